@@ -1,5 +1,5 @@
 /**
- * Small files that are either the old ones or the new ones, never half of each.
+ * Atomic writes of small files: a file has either its old or its new content, never a mixture.
  */
 
 import { closeSync, existsSync, fsync, fsyncSync, open, openSync, writeFile, writeFileSync } from 'node:fs'
@@ -10,9 +10,12 @@ import { batchPerTick } from './batch-per-tick.ts'
 import { DataFolderGuard } from './data-folder-guard.ts'
 import { renameFile, renameFileSync } from './rename.ts'
 
-/** End of the name of a file that is being written. What is found at start with it can go. */
+/** The suffix of a file that is being written. Such files found at startup can be deleted. */
 export const TEMPORARY_SUFFIX = '.tmp'
-/** One page goes to the kernel's cache in less time than a call through the thread pool takes. */
+/**
+ * Content up to this size is written synchronously: one page reaches the kernel's cache faster than a call through the thread
+ * pool.
+ */
 const PAGE_BYTES = 4_096
 
 // Descriptors take about half the CPU time of a `FileHandle`.
@@ -42,16 +45,16 @@ export async function writeAtomically(
     }
     await renameFile(temporary, path)
   } catch (error) {
-    // What failed is the write; that its remains cannot be deleted either adds nothing.
+    // The write error is the one to report, so a failure to delete the temporary file is ignored.
     await unlink(temporary).catch(() => {})
-    // The errors of an open file do not name it.
+    // Errors from a file descriptor do not include the path.
     if (error instanceof Error && !('path' in error)) error.message += ` '${path}'`
     throw error
   }
   if (options.durable) await syncFolder(dirname(path))
 }
 
-/** A leftover is not reused: it may have a wider mode, or be a link. */
+/** Creates a file of mode 0600. A leftover file is deleted rather than reused, because it may have a wider mode or be a link. */
 async function createPrivate(path: string): Promise<number> {
   try {
     return await openFd(path, 'wx', 0o600)
@@ -62,7 +65,7 @@ async function createPrivate(path: string): Promise<number> {
   }
 }
 
-/** Makes the names in a folder as durable as the files behind them. Simultaneous calls share one sync. */
+/** Syncs a folder, which makes its entries durable. Calls in the same tick share one sync. */
 export const syncFolder = batchPerTick(async (paths: string[]) => {
   const syncs = new Map(Array.from(new Set(paths), path => [path, syncNames(path)]))
   return (path: string) => syncs.get(path)
@@ -73,7 +76,7 @@ async function syncNames(path: string): Promise<void> {
     using opened = new DisposableStack()
     await syncFd(opened.adopt(await openFd(path, 'r'), closeSync))
   } catch {
-    // Windows opens no folders, some network disks sync none: the name is as durable there as it can be.
+    // Windows cannot open folders, and some network disks cannot sync them. Nothing more can be done there.
   }
 }
 
@@ -82,7 +85,7 @@ export function syncFolderSync(path: string): void {
     using opened = new DisposableStack()
     fsyncSync(opened.adopt(openSync(path, 'r'), closeSync))
   } catch {
-    // As in `syncFolder`.
+    // Ignored for the same reasons as in `syncFolder`.
   }
 }
 

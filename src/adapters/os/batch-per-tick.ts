@@ -1,11 +1,11 @@
 /**
- * Combines the calls of one turn of the event loop into one piece of work.
+ * Combines the calls of one event-loop tick into one batch.
  */
 import { setImmediate as yieldTurn } from 'node:timers/promises'
 
 type ResultOf<Item, Result> = (item: Item, index: number) => Result | Promise<Result>
 
-/** @param work - gets the items of a turn, and returns a function that gives the result of each */
+/** @param work - receives the items of a tick, and returns a function that gives the result of each */
 export function batchPerTick<Item, Result>(
   work: (items: Item[]) => Promise<ResultOf<Item, Result>>
 ): (item: Item) => Promise<Result> {

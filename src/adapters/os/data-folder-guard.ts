@@ -1,12 +1,12 @@
 /**
- * Notices that the data folder of a running node was deleted, moved or replaced. Writing on would leave a part of the node's
- * state behind, and a later start would take that for all of it.
+ * Detects that the data folder of a running node was deleted, moved or replaced. Further writes would leave partial state behind,
+ * which a later start would mistake for the complete state.
  */
 import { statSync } from 'node:fs'
 import { resolve, sep } from 'node:path'
 
-/** Of the whole process, like the locks on these folders. */
-const held = new Set<DataFolderGuard>()
+/** The active guards. The set is process-wide, like the locks on the data folders. */
+const guards = new Set<DataFolderGuard>()
 
 export class DataFolderGuard implements Disposable {
   readonly #path: string
@@ -16,33 +16,33 @@ export class DataFolderGuard implements Disposable {
   #hadEssentials = false
   #isLost = false
 
-  /** @param essentials - files in it. Once they are all gone, it has been emptied */
+  /** @param essentials - files in the folder; once all of them are missing, the folder counts as emptied */
   constructor(path: string, essentials: readonly string[], error: Error) {
     this.#error = error
     this.#path = resolve(path)
     this.#essentials = essentials
     this.#inode = statSync(path, { bigint: true }).ino
-    held.add(this)
+    guards.add(this)
     this.isLost()
   }
 
-  /** @throws the error of the lost folder that contains a path */
+  /** @throws the guard's error if the path is inside a lost data folder */
   static checkWritable(path: string): void {
     const inside = resolve(path) + sep
-    for (const folder of held)
+    for (const folder of guards)
       if (inside.startsWith(folder.#path + sep) && folder.isLost()) throw folder.#error
   }
 
   isLost(): boolean {
-    this.#isLost ||= this.#isGone()
+    this.#isLost ||= this.#detectLoss()
     return this.#isLost
   }
 
   [Symbol.dispose](): void {
-    held.delete(this)
+    guards.delete(this)
   }
 
-  #isGone(): boolean {
+  #detectLoss(): boolean {
     const inodeOf = (path: string): bigint | undefined =>
       statSync(path, { bigint: true, throwIfNoEntry: false })?.ino
     try {

@@ -1,23 +1,23 @@
 /**
  * Limits the pending calls to one network disk, and fails them when it stops responding.
  *
- * A file system call cannot be cancelled, and keeps its thread until the disk answers. Its caller is released with an error, and
- * further calls fail at once until all abandoned ones have ended, so that a retry never overlaps them.
+ * A file system call cannot be cancelled, and occupies its thread until the disk responds. Its caller is released with an error,
+ * and further calls fail immediately until all abandoned ones have ended, so that a retry never overlaps them.
  */
 import { statfs } from 'node:fs/promises'
 
 const REASON = 'disk-not-responding'
-/** Of libuv's pool, which the whole process shares. */
+/** The size of libuv's thread pool, which the whole process shares. */
 const THREADS = Number(process.env.UV_THREADPOOL_SIZE) || 4
 const MAX_CALLS = 4
-/** Silence is counted in ticks, so that a suspended or busy process does not blame the disk. */
+/** The time without a response is counted in ticks, so that a suspended or busy process does not time out the disk. */
 const TICK_MS = 500
 const PROBE_AFTER_MS = 1_000
-const PATIENCE_MS = { usual: 8_000, stopping: 2_000, max: 128_000 }
-/** A disk that keeps falling silent this soon after it has answered is slow, and gets more time. */
+const TIMEOUT_MS = { usual: 8_000, stopping: 2_000, max: 128_000 }
+/** A disk that repeatedly stalls this soon after responding is considered slow, and gets a longer timeout. */
 const RELAPSE_MS = 5_000
 
-/** Those with a call that waits or runs. */
+/** The gates with a waiting or running call. */
 const busy = new Set<DiskGate>()
 const listeners = new Set<(mount: string) => void>()
 let usedThreads = 0
@@ -25,11 +25,11 @@ let stoppingNodes = 0
 
 export class DiskGate {
   readonly mount: string
-  /** Rejects each caller that has no answer yet. */
+  /** The reject functions of the callers that are still waiting for a result. */
   readonly #callers = new Set<(error: Error) => void>()
   /** Calls that wait for a thread, oldest first. */
   readonly #waiting = new Set<() => void>()
-  /** Calls that have started, and those of them in libuv's pool. */
+  /** The number of running calls, and how many of them occupy a thread of libuv's pool. */
   #running = 0
   #threads = 0
   #isProbing = false
@@ -51,12 +51,12 @@ export class DiskGate {
     return Object.assign(new Error(message), { code: 'ETIMEDOUT', reason: REASON })
   }
 
-  /** Resolves when the disk takes calls. */
+  /** Resolves when the disk accepts calls. */
   async responding(): Promise<void> {
     await this.#outage?.promise
   }
 
-  /** @param call - uses one thread of libuv's pool, and does not pass a gate itself */
+  /** @param call - uses one thread of libuv's pool, and does not itself go through a gate */
   run<T>(call: () => Promise<T>): Promise<T> {
     return this.#unlessHung(
       () =>
@@ -67,7 +67,7 @@ export class DiskGate {
     )
   }
 
-  /** For a request to a worker, which needs no thread of the pool. */
+  /** Like `run`, but for a request to a worker, which needs no thread of the pool. */
   supervise<T>(request: () => Promise<T>): Promise<T> {
     return this.#unlessHung(() => this.#start(request, 0))
   }
@@ -102,12 +102,12 @@ export class DiskGate {
       this.#running--
       this.#threads -= threads
       usedThreads -= threads
-      this.#onAnswer()
+      this.#onResponse()
     }
   }
 
-  #onAnswer(): void {
-    if (this.#silentMs >= PATIENCE_MS.usual)
+  #onResponse(): void {
+    if (this.#silentMs >= TIMEOUT_MS.usual)
       this.#relapses = { count: this.#relapses.count + 1, until: performance.now() + RELAPSE_MS }
     this.#silentMs = 0
     for (const gate of busy) gate.#startWaiting()
@@ -129,16 +129,19 @@ export class DiskGate {
     if (this.#silentMs === 0 && performance.now() > this.#relapses.until) this.#relapses.count = 0
     this.#silentMs += TICK_MS
     if (this.isHung) return
-    if (this.#silentMs >= this.#patienceMs()) this.#giveUp()
+    if (this.#silentMs >= this.#timeoutMs()) this.#giveUp()
     else if (this.#silentMs >= PROBE_AFTER_MS) void this.#probe()
   }
 
-  #patienceMs(): number {
-    if (stoppingNodes > 0) return PATIENCE_MS.stopping
-    return Math.min(PATIENCE_MS.usual * 2 ** Math.max(0, this.#relapses.count - 1), PATIENCE_MS.max)
+  #timeoutMs(): number {
+    if (stoppingNodes > 0) return TIMEOUT_MS.stopping
+    return Math.min(TIMEOUT_MS.usual * 2 ** Math.max(0, this.#relapses.count - 1), TIMEOUT_MS.max)
   }
 
-  /** A long call on a disk that answers others is merely slow. No cache answers `statfs`, and an error is an answer too. */
+  /**
+   * Checks whether the disk still responds, in which case a long call is merely slow. `statfs` is never served from a cache, and
+   * an error also counts as a response.
+   */
   async #probe(): Promise<void> {
     if (this.#isProbing || usedThreads >= THREADS / 2) return
     this.#isProbing = true
@@ -147,7 +150,7 @@ export class DiskGate {
   }
 
   #giveUp(): void {
-    // Otherwise other disks have taken all threads, and no answer would end the outage.
+    // With no running call, other disks have taken all threads, and no response would ever end the outage.
     if (this.#running > 0) this.#outage = Promise.withResolvers()
     this.#waiting.clear()
     for (const reject of this.#callers) reject(this.error)
@@ -158,7 +161,10 @@ export function isHungDisk(error: unknown): boolean {
   return error instanceof Error && 'reason' in error && error.reason === REASON
 }
 
-/** A `catch` handler where a failure means that there is no such file. A hung disk must not be taken for that. */
+/**
+ * A `catch` handler for calls whose failure means that the file does not exist. Rethrows the error of a hung disk, which does not
+ * mean that.
+ */
 export function rethrowIfHung(error: unknown): undefined {
   if (isHungDisk(error)) throw error
 }
@@ -168,7 +174,10 @@ export function onDiskReturned(listener: (mount: string) => void, signal: AbortS
   signal.addEventListener('abort', () => listeners.delete(listener))
 }
 
-/** Gives up on silent disks sooner, until the result is disposed: a stopping node has only seconds to save its state. */
+/**
+ * Shortens the timeout of unresponsive disks until the result is disposed, because a stopping node has only seconds to save its
+ * state.
+ */
 export function shortenDiskTimeouts(): Disposable {
   stoppingNodes++
   return { [Symbol.dispose]: () => void stoppingNodes-- }

@@ -1,6 +1,6 @@
 /**
- * What the mount table says about disks: the network disk that a path leads to (local disks have no gate), and which file
- * attributes last from one mount to the next.
+ * Reads the mount table to find the network disk that a path is on (local disks have no gate), and which file attributes are
+ * stable across mounts.
  */
 import { type BigIntStats, readFileSync, type Stats } from 'node:fs'
 import { readlink } from 'node:fs/promises'
@@ -9,25 +9,27 @@ import { DiskGate } from './disk-gate.ts'
 
 const MOUNT_TABLE = '/proc/self/mountinfo'
 const NETWORK_TYPES = /^(nfs4?|cifs|smb3|9p|afs|autofs|ceph|coda|drvfs|lustre|virtiofs|vboxsf|fuse(\..+)?)$/
-/** These drivers number files in the order of their use. FUSE drivers may, and SMB does without the option `serverino`. */
+/**
+ * File systems that assign inode numbers in order of access. FUSE drivers may do so, and SMB does without the `serverino` option.
+ */
 const RENUMBERING_TYPES = /^(vfat|msdos|exfat|vboxsf|fuse(blk)?(\..+)?)$/
 const SMB_TYPES = /^(cifs|smb3)$/
-/** These keep the ctime only in memory. */
+/** File systems that keep the ctime only in memory. */
 const FAT_TYPES = /^(vfat|msdos|exfat)$/
 /** Without a mount table, every volume but the system's may be on the network. */
 const VOLUME = /^(\/Volumes\/[^/]+|[ABD-Z]:\\|\\\\[^\\]+\\[^\\]+)/i
-const TABLE_MS = 1_000
-const FOLDERS_MS = 10_000
+const TABLE_TTL_MS = 1_000
+const FOLDER_TTL_MS = 10_000
 const MAX_LINKS = 40
 
-/** By device or volume. */
+/** The gates by device or volume. */
 const gates = new Map<string, DiskGate>()
 const realFolders = new Map<string, Promise<string>>()
-/** The longest path first. Each ends with a slash. */
+/** The network mounts, longest path first. Each prefix ends with a slash. */
 let mounts: Array<{ prefix: string; gate: DiskGate }> | undefined
-/** Of all disks, the longest first. */
+/** The mount points of all disks, longest first. */
 let mountPoints: string[] = []
-/** By device number. */
+/** The stable attributes by device number. */
 let devices = new Map<number, StableAttributes>()
 let table: string | undefined
 let tableReadAt = -Infinity
@@ -39,21 +41,24 @@ export interface StableAttributes {
   readonly ctime: boolean
 }
 
-const ALL_LAST: StableAttributes = { inode: true, ctime: true }
+const ALL_STABLE: StableAttributes = { inode: true, ctime: true }
 
-/** Without a birth time, an inode number identifies nothing: a new file can get that of a deleted one. */
+/**
+ * Returns the stable attributes of a file. Without a birth time the inode number is not one, because a new file can reuse that of
+ * a deleted file.
+ */
 export function stableAttributesOf({
   dev,
   birthtimeMs
 }: Pick<Stats | BigIntStats, 'dev' | 'birthtimeMs'>): StableAttributes {
   const device = Number(dev)
-  // It may have been mounted since the table was read.
+  // The device may have been mounted since the table was read.
   if (!devices.has(device)) tableReadAt = -Infinity
   networkMounts()
   // A Btrfs subvolume has a device number that is not in the table.
-  const lasting = devices.get(device) ?? ALL_LAST
-  devices.set(device, lasting)
-  return birthtimeMs ? lasting : { ...lasting, inode: false }
+  const stable = devices.get(device) ?? ALL_STABLE
+  devices.set(device, stable)
+  return birthtimeMs ? stable : { ...stable, inode: false }
 }
 
 /** Runs one file system call through the gate of its disk. @param followsLink - false for a call such as `lstat` */
@@ -69,7 +74,7 @@ export async function gateOf(path: string, followsLink = true): Promise<DiskGate
   return gateOfReal(followsLink ? await followLink(named, { left: MAX_LINKS }) : named)
 }
 
-/** For a path without symlinks. */
+/** Returns the gate for a path without symlinks; undefined on a local disk. */
 export function gateOfReal(real: string): DiskGate | undefined {
   const listed = networkMounts()
   if (listed !== undefined) return listed.find(({ prefix }) => `${real}/`.startsWith(prefix))?.gate
@@ -79,7 +84,7 @@ export function gateOfReal(real: string): DiskGate | undefined {
 
 /** The mount point or volume of a path without symlinks. */
 export function mountOf(real: string): string {
-  // The answer may be stored, so only consecutive calls share a reading of the table.
+  // The result may be stored, so only calls in the same tick share one read of the mount table.
   if (!isTableFresh) {
     tableReadAt = -Infinity
     isTableFresh = true
@@ -98,7 +103,7 @@ export function hungDisks(): Error[] {
   return [...mounted].flatMap(gate => (gate.isHung ? gate.error : []))
 }
 
-/** `realpath` would enter a disk before it is known which one. */
+/** Resolves the symlinks of a folder one component at a time, because `realpath` would access a disk before its gate is known. */
 function realFolder(folder: string): Promise<string> {
   if (dirname(folder) === folder) return Promise.resolve(folder)
   let real = realFolders.get(folder)
@@ -106,18 +111,18 @@ function realFolder(folder: string): Promise<string> {
     real = realFolder(dirname(folder)).then(above =>
       followLink(join(above, basename(folder)), { left: MAX_LINKS })
     )
-    if (realFolders.size === 0) setTimeout(() => realFolders.clear(), FOLDERS_MS).unref()
+    if (realFolders.size === 0) setTimeout(() => realFolders.clear(), FOLDER_TTL_MS).unref()
     realFolders.set(folder, real)
   }
   return real
 }
 
-/** @param path - in a folder whose path is real */
+/** @param path - a path whose parent folder contains no symlinks */
 async function followLink(path: string, links: { left: number }): Promise<string> {
   const gate = gateOfReal(path)
   const isMountPoint = gate !== gateOfReal(dirname(path))
   if (isMountPoint || links.left <= 0) return path
-  // It is no link, or the call itself will meet the same error.
+  // A failure means that the path is not a link, or the gated call will get the same error.
   const target = await (gate?.run(() => readlink(path)) ?? readlink(path)).catch(() => undefined)
   if (target === undefined) return path
   links.left--
@@ -126,9 +131,12 @@ async function followLink(path: string, links: { left: number }): Promise<string
   return await follow(resolve(dirname(path), target))
 }
 
-/** Undefined on a system without the table. The kernel answers from memory; the format is in proc(5). */
+/**
+ * Returns the network mounts; undefined on a system without a mount table. The kernel serves the table from memory; its format is
+ * in proc(5).
+ */
 function networkMounts(): typeof mounts {
-  if (performance.now() - tableReadAt < TABLE_MS) return mounts
+  if (performance.now() - tableReadAt < TABLE_TTL_MS) return mounts
   tableReadAt = performance.now()
   const topmost = new Map<string, string | undefined>()
   const listed = new Map<number, StableAttributes>()
@@ -146,11 +154,11 @@ function networkMounts(): typeof mounts {
       listed.set(deviceNumber(device), stableAttributesOn(type, options))
     }
   } catch {
-    // There is no table, or no free descriptor just now.
+    // There is no mount table, or no file descriptor is free at the moment.
     return mounts
   }
   // Unlisted devices stay known, so that each causes only one extra read.
-  devices = new Map([...[...devices].filter(([, lasting]) => lasting === ALL_LAST), ...listed])
+  devices = new Map([...[...devices].filter(([, stable]) => stable === ALL_STABLE), ...listed])
   mountPoints = [...topmost.keys()].sort((a, b) => b.length - a.length)
   const inUse = new Map<string, DiskGate>()
   mounts = []
@@ -164,7 +172,7 @@ function networkMounts(): typeof mounts {
   return mounts.sort((a, b) => b.prefix.length - a.prefix.length)
 }
 
-/** @param options - of the superblock */
+/** @param options - the superblock options from the mount table */
 export function stableAttributesOn(type: string, options: string): StableAttributes {
   const renumbers = SMB_TYPES.test(type)
     ? !options.split(',').includes('serverino')

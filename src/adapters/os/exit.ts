@@ -9,7 +9,7 @@ import { exitByReplacement } from './programs.ts'
 export function abandonDisksOnExit(): void {
   process.once('exit', code => {
     if (!hasPendingCalls()) return
-    // Replacing the program keeps the exit code, but waits until its files are closed.
+    // Replacing the process image (execve) keeps the exit code, but blocks until open files are closed.
     if (process.platform === 'win32' || hasOpenNetworkFile())
       process.removeAllListeners('SIGTERM').kill(process.pid, 'SIGTERM')
     exitByReplacement(code)
@@ -22,7 +22,7 @@ function hasOpenNetworkFile(): boolean {
     try {
       return gateOfReal(readlinkSync(`/proc/self/fd/${fd}`)) !== undefined
     } catch {
-      // It has been closed, as that of the listing has.
+      // The descriptor has been closed, e.g. the one that `readdirSync` used.
       return false
     }
   })

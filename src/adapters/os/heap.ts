@@ -2,11 +2,11 @@
  * On a machine with plenty of memory, V8 lets garbage grow to several times the live heap before it collects.
  */
 
-/** The lowest applies. */
+/** The active growth limits, in percent. The lowest applies. */
 const limits: number[] = []
 let isAllowed = false
 
-/** The flag affects the whole process, so only the command calls this, and never the library. */
+/** Enables heap limits. The V8 flag affects the whole process, so only the CLI calls this, never the library. */
 export function allowHeapLimits(): void {
   isAllowed = true
 }
@@ -25,7 +25,7 @@ export function limitHeapGrowth(percent = 30): Disposable {
 
 function apply(): void {
   if (!isAllowed || process.execArgv.some(flag => /^--heap.growing.percent/.test(flag))) return
-  // Not imported: most commands never need the module.
+  // Loaded lazily, because most commands never need the module.
   const { setFlagsFromString } = process.getBuiltinModule('node:v8')
   setFlagsFromString(`--heap-growing-percent=${limits.length > 0 ? Math.min(...limits) : 0}`)
 }

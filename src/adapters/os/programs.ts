@@ -10,13 +10,13 @@ import { promisify } from 'node:util'
 export type { ChildProcess } from 'node:child_process'
 
 const SYSTEM_FOLDERS = ['/usr/bin', '/bin', '/usr/sbin', '/sbin']
-/** With a drive or a server: `\name` and `C:name` depend on the current folder. */
+/** Matches a path with a drive or a server. `\name` and `C:name` depend on the current folder. */
 const WINDOWS_ABSOLUTE = /^([a-z]:[\\/]|\\\\)/i
 
 type Options = Pick<childProcess.SpawnOptions, 'env' | 'shell'>
 type Start = (program: string, args: readonly string[], options: Options) => unknown
 
-/** As in node:child_process, with `run` for the promisified `execFile`. The list of arguments is required. */
+/** Counterparts of the node:child_process functions; `run` is the promisified `execFile`. The argument list is required. */
 export const spawn = resolving(() => childProcess.spawn)
 export const run = resolving(() => promisify(childProcess.execFile))
 export const runSync = resolving(() => childProcess.execFileSync)
@@ -65,7 +65,7 @@ function identityOf(folder: string): string {
     const { dev, ino } = statSync(folder, { bigint: true })
     return `${dev} ${ino}`
   } catch {
-    // It cannot be searched either.
+    // A folder that cannot be examined cannot be searched either.
     return folder
   }
 }
@@ -75,15 +75,15 @@ function isExecutable(path: string): boolean {
     accessSync(path, constants.X_OK)
     return statSync(path).isFile()
   } catch {
-    // The next folder may have it.
+    // The program may be in the next folder.
     return false
   }
 }
 
-/** For each process that runs a node: without it, V8's young generation grows to 128 MiB (decision 19). */
+/** A V8 flag for each process that runs a node. Without it, the young generation grows to 128 MiB (decision 19). */
 export const HEAP_FLAG = '--max-semi-space-size=8'
 
-/** For the same processes: otherwise glibc keeps free memory for each thread. */
+/** Environment for each process that runs a node. Without it, glibc retains free memory for each thread. */
 export const ALLOCATOR = { MALLOC_ARENA_MAX: '2' }
 
 /** Replaces this program with one that exits, which ends all threads without waiting for them. Not on Windows. */

@@ -1,6 +1,6 @@
 /**
- * A full disk refuses a new file, but still lets an existing one be renamed and overwritten. The files that keep old versions out
- * of a data folder also work when they are empty, so each can lend its disk block to one small file.
+ * A full disk refuses a new file, but still allows renaming and overwriting an existing one. The downgrade barrier files of a
+ * data folder also work when empty, so each can lend its disk block to one small file.
  */
 import {
   closeSync,
@@ -28,7 +28,11 @@ export function isNoSpace(error: unknown): boolean {
   return code === 'ENOSPC' || code === 'EDQUOT' || (cause instanceof Error && isNoSpace(cause))
 }
 
-/** Creates a file of mode 0600 in the block of `barrier`. @throws `failure` unless that solves it */
+/**
+ * Creates a file of mode 0600 in the disk block of `barrier`.
+ *
+ * @throws `failure` if it is not a lack of space, or the file still cannot be written
+ */
 export function writeInSpareBlock(
   path: string,
   content: string | Uint8Array,
@@ -50,7 +54,7 @@ export function writeInSpareBlock(
   }
 }
 
-/** Deletes a file, if it exists. Its block goes to `barrier` if that is empty. */
+/** Deletes a file, if it exists. If `barrier` is empty, it takes over the file's disk block. */
 export function removeToSpareBlock(path: string, barrier: string | undefined): void {
   try {
     if (barrier !== undefined && sizeOf(barrier) === 0 && sizeOf(path)) {

@@ -22,7 +22,7 @@ const FILE_SYSTEMS = {
 const debug = debuglog('p2pnode')
 let loaded: { exchange?: SwapFiles } | undefined
 
-/** Undefined if files on this folder's disk cannot be swapped. */
+/** Returns the swap function for a folder, or undefined if files on its disk cannot be swapped. */
 export function fileSwapperIn(folder: string, platform = process.platform): SwapFiles | undefined {
   if (!canSwap(folder, platform)) return undefined
   loaded ??= load()

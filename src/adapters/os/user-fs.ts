@@ -1,5 +1,5 @@
 /**
- * `node:fs/promises` for every path outside the data folder: each call passes the gate of its disk.
+ * `node:fs/promises` for every path outside the data folder. Each call goes through the `DiskGate` of its disk.
  */
 import fs, { type FileHandle } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -53,7 +53,7 @@ export async function open(path: string, flags?: string | number, mode?: number)
   }
 }
 
-/** A broken symlink exists too. */
+/** Whether a path exists. A broken symlink counts as existing. */
 export function exists(path: string): Promise<boolean> {
   return lstat(path).then(
     () => true,
@@ -61,7 +61,10 @@ export function exists(path: string): Promise<boolean> {
   )
 }
 
-/** As `rm` with `recursive` and `force`, which would start a call for every file at once. */
+/**
+ * Like `rm` with `recursive` and `force`, but sequential on a network disk, where `rm` would start calls for all files
+ * concurrently.
+ */
 export async function removeTree(path: string): Promise<void> {
   if ((await gateOf(path, false)) === undefined) return await fs.rm(path, { recursive: true, force: true })
   try {
@@ -91,7 +94,7 @@ function gateFile(file: FileHandle, gate: DiskGate): FileHandle {
   file.close = () =>
     gate.run(close).catch(error => {
       if (!isHungDisk(error)) throw error
-      // Until then, an abandoned write may still use the descriptor.
+      // Closes the file once the disk responds. Until then, an abandoned write may still use the descriptor.
       void Promise.allSettled([gate.responding().then(file.close)])
     })
   return file

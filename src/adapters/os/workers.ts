@@ -3,10 +3,13 @@
  */
 import { Worker } from 'node:worker_threads'
 
-/** Workers keep little between two requests. The default would let each of them grow by tens of megabytes. */
+/**
+ * Limit of a worker's young generation. Workers retain little between requests, and the default would let each grow by tens of
+ * megabytes.
+ */
 const YOUNG_HEAP_MB = 6
 
-/** The script of a worker beside the module `from`: in a checkout both are .ts, in dist .js. */
+/** Returns the URL of a worker script next to the module `from`. Both are .ts in a checkout, and .js in dist. */
 export function workerScript(name: string, from: ImportMeta): URL {
   return new URL(`${name}${from.url.slice(-3)}`, from.url)
 }

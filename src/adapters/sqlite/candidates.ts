@@ -8,17 +8,17 @@ import { cheapPrefixes } from './prefixes.ts'
 import { matchText } from './row-words.ts'
 import type { EntryRow, PreparedStatements } from './statements.ts'
 
-/** Examined in one step: about 10 ms if each must be split into words. */
+/** The maximum number of entries examined in one step: about 10 ms if each must be split into words. */
 const MAX_CANDIDATES = 2_000
 
 export interface CandidateRows {
-  /** Those that pass the filters for size and time. */
+  /** The candidates that pass the size and time filters. */
   rows: EntryRow[]
-  /** The lowest row id that was examined; undefined: there are no candidates below it. */
+  /** The lowest row id that was examined; undefined if there are no candidates below it. */
   last: number | undefined
 }
 
-/** @param wanted - if nearly every candidate matches: no more are needed */
+/** @param wanted - a lower limit on the candidates, for queries that nearly every candidate matches */
 export function candidates(
   sql: PreparedStatements,
   query: ParsedQuery,
@@ -26,9 +26,9 @@ export function candidates(
   { floor, below }: IdRange,
   wanted = MAX_CANDIDATES
 ): CandidateRows {
-  const most = Math.min(MAX_CANDIDATES, wanted)
-  const ids = candidateIds(sql, query, providers, [below, most + 1]).filter(id => id >= floor)
-  const examined = ids.slice(0, most)
+  const limit = Math.min(MAX_CANDIDATES, wanted)
+  const ids = candidateIds(sql, query, providers, [below, limit + 1]).filter(id => id >= floor)
+  const examined = ids.slice(0, limit)
   const rows = sql.fitting.all(JSON.stringify(examined), query.minSize, query.maxSize, query.newerThan)
   return {
     rows: rows as unknown as EntryRow[],
@@ -52,14 +52,14 @@ function candidateIds(
 }
 
 /**
- * Offers of one cid. If there are thousands, only some of them, but at least one of each provider.
+ * Returns the entry rows with a cid. If there are thousands, returns only some, but at least one per provider.
  *
- * @param providers - how many the store may have
+ * @param providers - an upper bound on the number of providers in the store
  */
 export function rowsOf(sql: PreparedStatements, cid: string, providers: number): EntryRow[] {
   const bytes = cidToBytes(cid)
   const rows = sql.byCid.all(bytes, MAX_CANDIDATES) as unknown as EntryRow[]
-  // The second query reads every row of the cid, and the own store may have a million.
+  // The second query reads every row of the cid, and this node's own store may have a million.
   if (rows.length < MAX_CANDIDATES || providers === 1) return rows
   const firsts = sql.firstsByCid.all(bytes) as unknown as EntryRow[]
   const ids = new Set(rows.map(([id]) => id))

@@ -1,6 +1,9 @@
 import type { DatabaseSync, DatabaseSyncOptions } from 'node:sqlite'
 
-/** Not imported: on an old Node, a missing module would fail before the library can report the version it needs. */
+/**
+ * Opens a database. Loads `node:sqlite` lazily, because on an old Node an import would fail before the library can report the
+ * version it needs.
+ */
 export function connect(path: string, options: DatabaseSyncOptions = {}): DatabaseSync {
   const database = new (process.getBuiltinModule('node:sqlite').DatabaseSync)(path, options)
   // On macOS, a plain fsync leaves the data in the drive's cache. Other systems ignore this.

@@ -28,7 +28,7 @@ import {
 import { FileStamp } from './file-stamp.ts'
 
 const BUSY_MS = 2_000
-/** Between two attempts to return to the disk. */
+/** Interval between attempts to return to the disk. */
 const RETRY_MS = 60_000
 /** Only an exclusive connection can read an existing log without shared memory. */
 const ROLLBACK_JOURNAL =
@@ -43,11 +43,11 @@ export interface DatabaseOptions {
   migrations: ReadonlyArray<string | ((connection: DatabaseSync) => void)>
   /** `full`: every commit survives a power cut. `normal`: the latest may be lost. `off`: the file may be damaged. */
   synchronous: 'full' | 'normal' | 'off'
-  /** An empty database may take its place. */
+  /** Whether the database may be replaced by an empty one. */
   isRebuildable?: boolean | undefined
-  /** Other connections may use the file, unless the disk is too full for that. */
+  /** Whether other connections may use the file, unless the disk is too full for that. */
   isShared?: boolean | undefined
-  /** Another connection writes at any time. Each commit inside `writing` must then set a new `application_id`. */
+  /** Whether another connection may write at any time. Each commit inside `writing` must then set a new `application_id`. */
   isWrittenUnannounced?: boolean | undefined
   /** With `isShared`: uses a rollback journal instead of the write-ahead log, which needs shared memory. */
   lacksSharedMemory?: boolean | undefined
@@ -55,9 +55,9 @@ export interface DatabaseOptions {
   busyMs?: number | undefined
   /** Runs on each new connection, after the migrations. */
   onOpen?: ((connection: DatabaseSync) => void) | undefined
-  /** Receives the path to which a damaged file was moved. It does not exist if the file was deleted. */
+  /** Receives the path to which a damaged file was moved. Nothing exists at that path if the file had been deleted. */
   onCorrupt?: ((path: string, error: unknown) => void) | undefined
-  /** Receives the error because of which the database has moved to memory. */
+  /** Receives the error that made the database fall back to memory. */
   onTrouble?: ((error: unknown) => void) | undefined
 }
 
@@ -70,14 +70,16 @@ export class DatabaseFile implements Disposable {
   }
   #connection: DatabaseSync | undefined
   #isShared = false
-  #trouble: Error | undefined
+  #problem: Error | undefined
   #retryAt = 0
   #stamp: FileStamp | undefined
-  /** Reveals that the shared memory was overwritten, which its file does not. */
+  /**
+   * The last seen `data_version` or `application_id`. It reveals overwritten shared memory, which the file's metadata does not.
+   */
   #version: unknown
   #writers = 0
   #isVerified = false
-  /** The last comparison has failed, so the next cannot tell whose changes it finds. */
+  /** Whether the last comparison failed, so that the next cannot distinguish our changes from external ones. */
   #isUnsure = false
 
   /** @param path - undefined for a database that exists only in memory */
@@ -86,7 +88,10 @@ export class DatabaseFile implements Disposable {
     this.#options = options
   }
 
-  /** Call it regularly, so that idle databases in a folder also notice a change of their files, and return to the disk. */
+  /**
+   * Checks the open databases in a folder. Call it regularly, so that idle ones also detect changes to their files and return to
+   * the disk.
+   */
   static checkAll(folder: string, onError: (error: unknown) => void): void {
     for (const database of [...opened])
       try {
@@ -96,7 +101,7 @@ export class DatabaseFile implements Disposable {
       }
   }
 
-  /** False until something is written. A full disk may leave an empty file, which it cannot initialize. */
+  /** Whether the database exists; false until the first write. An empty file, which a full disk may leave, does not count. */
   get exists(): boolean {
     return this.#connection !== undefined || Boolean(statSync(this.path, { throwIfNoEntry: false })?.size)
   }
@@ -105,17 +110,17 @@ export class DatabaseFile implements Disposable {
     return this.#connection !== undefined
   }
 
-  /** Whether another thread can open it now. */
+  /** Whether another thread can open the database now. */
   get isShared(): boolean {
     return this.#isShared
   }
 
-  /** Why it is kept in memory. Undefined while it is on the disk. */
+  /** The error that made the database fall back to memory. Undefined while it is on disk. */
   get trouble(): Error | undefined {
-    return this.#trouble
+    return this.#problem
   }
 
-  /** Opens the file if necessary. It recovers from nothing, so call it inside `use` or `write`. */
+  /** The connection, opened if necessary. This getter does no recovery, so use it inside `use` or `write`. */
   get connection(): DatabaseSync {
     return this.#connection ?? this.#switchTo(this.path)
   }
@@ -130,7 +135,7 @@ export class DatabaseFile implements Disposable {
     return this.#prepared(text, true)
   }
 
-  /** If the database is damaged, sets it aside and repeats `run` on a new one. */
+  /** Calls `run`. If the database turns out to be damaged, sets it aside and repeats `run` on a new one. */
   use<Result>(run: () => Result): Result {
     this.verify()
     try {
@@ -142,7 +147,7 @@ export class DatabaseFile implements Disposable {
     }
   }
 
-  /** As `use`, in one transaction. */
+  /** Like `use`, but in one transaction. */
   write(run: () => void): void {
     using _writing = this.writing()
     this.use(() => inTransaction(this.connection, run))
@@ -157,7 +162,11 @@ export class DatabaseFile implements Disposable {
     }
   }
 
-  /** Call it before a read. It examines the files once per turn of the event loop. @returns false if they were set aside */
+  /**
+   * Checks the files for external changes, at most once per event-loop tick. Call it before a read.
+   *
+   * @returns false if the files were set aside
+   */
   verify(): boolean {
     if (this.#isVerified || this.#writers > 0 || this.#stamp === undefined) return true
     this.#isVerified = true
@@ -167,14 +176,21 @@ export class DatabaseFile implements Disposable {
     return this.#compare(false)
   }
 
-  /** Hold it during every commit: any other change of the files counts as damage. Both ends may set them aside. */
+  /**
+   * Returns a guard to hold during every commit; any other change to the files counts as damage. Both acquiring and releasing it
+   * may set the files aside.
+   */
   writing(): Disposable {
     this.#check()
     this.#writers++
     return { [Symbol.dispose]: () => void (--this.#writers === 0 && this.#compare(true)) }
   }
 
-  /** Merges the log into the file. @returns false if another connection has prevented that */
+  /**
+   * Checkpoints the write-ahead log into the database file.
+   *
+   * @returns false if another connection prevented it
+   */
   checkpoint(): boolean {
     if (!this.#compare(false) || !this.isOpen) return true
     try {
@@ -184,17 +200,22 @@ export class DatabaseFile implements Disposable {
     }
   }
 
-  /** After this, a failed operation can be repeated: on a new database, or in memory. @throws an error that has no remedy */
+  /**
+   * Recovers from an error, so that the failed operation can be retried on a new database or in memory.
+   *
+   * @throws the error if it is not recoverable
+   */
   recover(error: unknown): void {
     if (this.isDamage(error)) this.setAside(error)
-    else this.#leaveDisk(error)
+    else this.#fallBackToMemory(error)
   }
 
-  #leaveDisk(error: unknown): void {
-    const { isRebuildable, onTrouble } = this.#options
-    // Opening writes only to a file without tables. After another failure, the copy would lack the file's records.
-    const isCopyWhole = this.isOpen || isDiskFull(error) || !this.exists
-    if (!isTransientDiskError(error) || this.#trouble !== undefined || !(isCopyWhole || isRebuildable))
+  #fallBackToMemory(error: unknown): void {
+    const { isRebuildable, onTrouble: onProblem } = this.#options
+    // Opening writes only to a file without tables. After any other failure to open, the in-memory copy would lack the file's
+    // records.
+    const isCopyComplete = this.isOpen || isDiskFull(error) || !this.exists
+    if (!isTransientDiskError(error) || this.#problem !== undefined || !(isCopyComplete || isRebuildable))
       throw error
     try {
       this.#moveToMemory()
@@ -203,12 +224,12 @@ export class DatabaseFile implements Disposable {
       this.setAside(cause)
       this.#moveToMemory()
     }
-    this.#trouble = error as Error
+    this.#problem = error as Error
     this.#retryAt = performance.now() + RETRY_MS
-    onTrouble?.(error)
+    onProblem?.(error)
   }
 
-  /** While opening, tables that are not ours count as damage too. */
+  /** Whether an error means that the database is damaged. While opening, an unexpected schema also counts as damage. */
   isDamage(error: unknown): boolean {
     return this.#connection === undefined ? isUnusable(error) : isDamage(error)
   }
@@ -221,18 +242,18 @@ export class DatabaseFile implements Disposable {
 
   /** Replaces the file with the copy in memory, if there is one. @throws if the disk still fails; the copy stays in use */
   returnToDisk(): void {
-    if (this.#trouble === undefined) return
+    if (this.#problem === undefined) return
     this.#retryAt = performance.now() + RETRY_MS
     this.#rewrite(() => deleteDatabase(this.path))
   }
 
-  /** The next use opens the file again. */
+  /** Closes the connection. The next use reopens the file. */
   close(): void {
     this.#statements.objects.clear()
     this.#statements.arrays.clear()
     this.#connection?.close()
     this.#connection = undefined
-    this.#trouble = undefined
+    this.#problem = undefined
     this.#isShared = false
     this.#stamp = undefined
     opened.delete(this)
@@ -265,7 +286,7 @@ export class DatabaseFile implements Disposable {
       }
       this.#isUnsure = false
       if (change === undefined) return true
-      // A node whose whole folder is gone stops, and recreates nothing.
+      // If the entire data folder is missing, the node stops and recreates nothing.
       DataFolderGuard.checkWritable(this.path)
     } catch (error) {
       this.#isUnsure = true
@@ -277,13 +298,19 @@ export class DatabaseFile implements Disposable {
     return false
   }
 
-  /** With a log, only a checkpoint writes to the database. One that fails, as on a full disk, leaves the log long. */
+  /**
+   * Whether SQLite may have written to the database file, which in WAL mode only a checkpoint does. A failed checkpoint, e.g. on
+   * a full disk, leaves the log long.
+   */
   #mayHaveCheckpointed(): boolean {
     const { log, checkpointed } = this.#pragma('wal_checkpoint(noop)') ?? {}
     return checkpointed !== 0 || Number(log) >= Number(this.#pragma('wal_autocheckpoint')?.wal_autocheckpoint)
   }
 
-  /** The connection still reads the files that have lost their names, so no record need be lost. */
+  /**
+   * Rewrites the database from the open connection, which can still read the deleted or replaced files, so that no record is
+   * lost.
+   */
   #rescue(error: Error): boolean {
     let aside = ''
     try {
@@ -299,16 +326,20 @@ export class DatabaseFile implements Disposable {
     return true
   }
 
-  /** Continues on a copy, or on an empty database if the file is not open. */
+  /** Switches to an in-memory copy, or to an empty in-memory database if the file is not open. */
   #moveToMemory(): void {
     const address = memoryAddress()
-    // A database in memory lasts as long as a connection to it.
+    // An in-memory database exists only while a connection to it is open.
     using _keeper = connect(address)
     this.#copyTo(address)
     this.#switchTo(address)
   }
 
-  /** Continues on a new file with the content of the connection. @param vacate - removes the old files */
+  /**
+   * Copies the connection's content to a new file, and switches to that file.
+   *
+   * @param vacate - removes the old files
+   */
   #rewrite(vacate: () => void): void {
     const draft = `${this.path}-draft`
     try {
@@ -360,7 +391,10 @@ export class DatabaseFile implements Disposable {
     return statement
   }
 
-  /** A disk may lack shared memory, and a full one also the room to switch to a rollback journal. */
+  /**
+   * Opens with fallbacks: a disk may not support shared memory, and a full disk may also lack the space to switch to a rollback
+   * journal.
+   */
   #open(path: string, options: DatabaseOptions): [connection: DatabaseSync, isShared: boolean] {
     const { isShared = false, lacksSharedMemory } = options
     try {

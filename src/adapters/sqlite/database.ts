@@ -8,14 +8,17 @@ import type { DatabaseSync } from 'node:sqlite'
 import { setAside } from '../os/atomic-write.ts'
 import { DataFolderGuard } from '../os/data-folder-guard.ts'
 
-/** Of the database, its log and its shared memory. */
+/** The file name suffixes of a database, its write-ahead log and its shared memory. */
 export const SUFFIXES = ['', '-wal', '-shm']
 
 export function isMemoryAddress(path: string): boolean {
   return path.startsWith('file:')
 }
 
-/** It names the user's files: nobody else may read it. SQLite gives the files beside it the same rights. */
+/**
+ * Creates the database file with mode 0600, because it lists the user's files. SQLite gives its auxiliary files the same
+ * permissions.
+ */
 export function makeFile(path: string): void {
   if (isMemoryAddress(path)) return
   DataFolderGuard.checkWritable(path)
@@ -24,11 +27,11 @@ export function makeFile(path: string): void {
   try {
     closeSync(openSync(path, 'a', 0o600))
   } catch {
-    // SQLite fails, too, and with the codes that its callers know.
+    // SQLite then fails too, with the error codes that the callers handle.
   }
 }
 
-/** All that `run` writes, or nothing of it. */
+/** Calls `run` in a transaction, which is rolled back if it throws. */
 export function inTransaction(database: DatabaseSync, run: () => void): void {
   database.exec('begin immediate')
   try {
@@ -40,19 +43,19 @@ export function inTransaction(database: DatabaseSync, run: () => void): void {
   }
 }
 
-/** As `setAside`, and deletes the files beside it. */
+/** Like `setAside`, but also deletes the log and shared-memory files. */
 export function setDatabaseAside(path: string): string {
   const aside = setAside(path)
   deleteDatabase(path)
   return aside
 }
 
-/** Deletes the file, if there is one. */
+/** Deletes a database with its log and shared-memory files, if they exist. */
 export function deleteDatabase(path: string): void {
   for (const suffix of SUFFIXES) rmSync(path + suffix, { force: true })
 }
 
-/** While opening also SQLITE_ERROR: tables that are not ours. */
+/** Whether an error while opening means that the database is unusable: damage, or SQLITE_ERROR from an unexpected schema. */
 export function isUnusable(error: unknown): boolean {
   return isDamage(error) || codeOf(error) === 1
 }
@@ -62,7 +65,7 @@ export function isDamage(error: unknown): boolean {
   return [11, 26].includes(codeOf(error))
 }
 
-/** The disk is full or read-only, or failed, or somebody holds the file: what may be over later. */
+/** Whether an error may be temporary: the disk is full, read-only or failing, or another connection has locked the file. */
 export function isTransientDiskError(error: unknown): boolean {
   // SQLITE_BUSY, _LOCKED, _READONLY, _IOERR, _FULL, _CANTOPEN
   return [5, 6, 8, 10, 13, 14].includes(codeOf(error))
@@ -78,7 +81,7 @@ export function isDiskFull(error: unknown): boolean {
   return codeOf(error) === 13
 }
 
-/** Somebody else was writing all the time. */
+/** SQLITE_BUSY: another connection held the lock for the entire timeout. */
 export function isBusy(error: unknown): boolean {
   return codeOf(error) === 5
 }

@@ -1,5 +1,5 @@
 /**
- * The database of an entry store, as the store and the maintenance thread open it.
+ * The schema and settings of an entry store's database, shared by the store and the maintenance thread.
  */
 import { DatabaseFile, type DatabaseOptions } from './database-file.ts'
 
@@ -54,15 +54,18 @@ create virtual table entry_words using fts5 (
 insert into entry_words (entry_words, rank) values ('automerge', 0);
 insert into entry_words (entry_words, rank) values ('crisismerge', 1000);
 `
-/** It has all that the totals of a folder need. */
+/** A covering index for the totals of a folder. */
 const PATH_INDEX = 'create index entry_by_path on entry (owner, path, page, size, modified)'
-/** The maintenance thread makes most checkpoints. Under constant writes it never catches up, so writers make one at 16 MiB. */
+/**
+ * The log size, in pages (16 MiB), at which a writer checkpoints. The maintenance thread makes most checkpoints, but cannot catch
+ * up under constant writes.
+ */
 const CHECKPOINT_PAGES = 4_096
-/** Kept lists are far larger than any cache, so they rely on that of the operating system. */
+/** Page cache sizes. Kept lists are far larger than any cache, so they rely on the operating system's. */
 const CACHE_KIB = { cached: 8_000, kept: 1_000 }
 
 export interface OpenOptions {
-  /** It outlasts the run, so a change of the schema needs a migration. */
+  /** Whether the database persists across runs, so that a schema change needs a migration. */
   isKept?: boolean | undefined
   /** The file is on a network disk. */
   onNetwork?: boolean | undefined

@@ -1,8 +1,9 @@
 /**
- * Numbers of entries that a store has read or written, kept in their objects: who comes with another page is known again.
+ * The row ids of the entries that a store has read or written, so that an entry put again with another page is recognised.
  *
- * Nobody else sees these numbers, and they go with their entries. A `WeakMap` does the same, but with a million of them it stands
- * still for seconds when it makes room, and it took a quarter of the time of filling a store.
+ * The ids are private fields of the entry objects, so other code cannot see them and they are collected with the entries. A
+ * `WeakMap` would do the same, but with a million keys it stalls for seconds when it grows, and takes a quarter of the time of
+ * filling a store.
  */
 import type { Entry } from '../../wire/entry.ts'
 
@@ -16,32 +17,32 @@ export class EntryNumbers {
   }
 }
 
-/** A constructor that returns another object gives the fields of its heirs to that one. */
-class Given {
+/** A base class whose constructor returns its argument, so that the private fields of a subclass are added to that object. */
+class ReturnsArgument {
   constructor(entry: object) {
     // biome-ignore lint/correctness/noConstructorReturn: this is all that the class is for
     return entry
   }
 }
 
-class Numbered extends Given {
-  #by: EntryNumbers
+class Numbered extends ReturnsArgument {
+  #owner: EntryNumbers
   #number: number
 
-  constructor(entry: Entry, by: EntryNumbers, number: number) {
+  constructor(entry: Entry, owner: EntryNumbers, number: number) {
     super(entry)
-    this.#by = by
+    this.#owner = owner
     this.#number = number
   }
 
-  static get(entry: Entry, by: EntryNumbers): number | undefined {
-    return #by in entry && entry.#by === by ? entry.#number : undefined
+  static get(entry: Entry, owner: EntryNumbers): number | undefined {
+    return #owner in entry && entry.#owner === owner ? entry.#number : undefined
   }
 
-  static set(entry: Entry, by: EntryNumbers, number: number): void {
-    if (#by in entry) {
-      entry.#by = by
+  static set(entry: Entry, owner: EntryNumbers, number: number): void {
+    if (#owner in entry) {
+      entry.#owner = owner
       entry.#number = number
-    } else new Numbered(entry, by, number)
+    } else new Numbered(entry, owner, number)
   }
 }

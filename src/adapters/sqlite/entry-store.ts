@@ -1,8 +1,8 @@
 /**
- * Entries in SQLite, their words in its full-text index.
+ * Stores entries in SQLite, and their words in its full-text index.
  *
- * All calls are answered at once, on the caller's thread: a search takes a bounded number of candidates, the newest first, and
- * matches them here. What takes long - deleting, merging, waiting for the disk - is done by a thread of its own.
+ * All queries run synchronously on the caller's thread: a search reads a bounded number of candidates, newest first, and matches
+ * them in JavaScript. Slow work (deleting, merging, waiting for the disk) runs in the maintenance thread.
  */
 
 import { randomBytes, randomInt } from 'node:crypto'
@@ -40,21 +40,21 @@ import { PageWriter } from './page-writer.ts'
 import { matchText } from './row-words.ts'
 import { type EntryRow, entryOf, type PreparedStatements, prepareStatements } from './statements.ts'
 
-/** Some candidates belong to dropped pages, or only seem to have an extension. */
+/** Extra candidates to read, because some belong to dropped pages or only seem to have the requested extension. */
 const SPARE_CANDIDATES = 100
 
 export interface SqliteEntryStoreOptions {
-  /** The entries outlast the run. If the disk fails, they are deleted instead of being moved to memory. */
+  /** Whether the entries persist across runs. If the disk fails, they are deleted instead of being moved to memory. */
   isKept?: boolean
-  /** The file lies on a network disk. */
+  /** Whether the file is on a network disk. */
   onNetwork?: boolean
-  /** False: nobody tidies up, for tests that do it themselves. */
+  /** If false, no maintenance is scheduled; for tests that run it themselves. */
   tidy?: boolean
   /** How long a write waits for another writer, ms. */
   busyMs?: number
-  /** Told where a damaged database was moved. The store is empty then. */
+  /** Receives the path to which a damaged database was moved. The store is then empty. */
   onCorrupt?: (path: string, error: unknown) => void
-  /** Told when the disk makes trouble. Everything is in memory then, and is written when that is over. */
+  /** Called on a disk error. The store then works in memory, and is written back when the disk recovers. */
   onTrouble?: (error: unknown) => void
 }
 
@@ -66,20 +66,20 @@ export class SqliteEntryStore implements KeptStore {
   readonly #file: DatabaseFile
   readonly #isKept: boolean
   readonly #schedule: MaintenanceSchedule | undefined
-  /** Of a copy in memory, which no other thread can open. */
+  /** Inline maintenance for an in-memory copy, which no other thread can open. */
   #maintenance: Maintenance | undefined
   #database!: DatabaseSync
   #sql!: PreparedStatements
   #pages = new PageIndex()
   #writer!: PageWriter
-  /** Entries of dropped pages that may still be in the index, by page. */
-  #gone = new Map<number, number>()
-  /** What is written together. */
+  /** For each dropped page, the number of its entries that may still be in the index. */
+  #droppedCounts = new Map<number, number>()
+  /** The changes of the open batch, which are written in one transaction. */
   #batch: Change[] | undefined
   /** Prefix of cursors. It changes whenever row ids may be reused. */
   #run = ''
 
-  /** Unless it is kept, makes an empty database, and deletes it at `close`. */
+  /** Unless `isKept` is set, creates an empty database and deletes it at `close`. */
   constructor(path: string, options: SqliteEntryStoreOptions = {}) {
     const { onNetwork, busyMs, isKept = false } = options
     const opening = { onNetwork, busyMs, isKept }
@@ -97,13 +97,17 @@ export class SqliteEntryStore implements KeptStore {
       }
     })
     if (options.tidy !== false)
-      this.#schedule = new MaintenanceSchedule({ path, opening, onSwept: page => this.#gone.delete(page) })
-    // Left by a node that ended while it returned to the disk.
+      this.#schedule = new MaintenanceSchedule({
+        path,
+        opening,
+        onSwept: page => this.#droppedCounts.delete(page)
+      })
+    // Deletes a draft left by a node that ended while writing its in-memory copy back to the disk.
     rmSync(`${path}-draft`, { force: true })
     if (!isKept) deleteDatabase(path)
     this.#file.open()
     // The last run may have left dropped pages.
-    if (this.count() > 0 || this.#sql.goneEntries.get()?.n) this.#tidyUp()
+    if (this.count() > 0 || this.#sql.goneEntries.get()?.n) this.#maintain()
   }
 
   async close(): Promise<void> {
@@ -174,7 +178,7 @@ export class SqliteEntryStore implements KeptStore {
     const numbers = only?.map(each => this.#writer.numbers.get(each) as number)
     const isInexact =
       query.phrases.length + query.excluded.length + query.cids.length > 0 || query.words.some(prefixOf)
-    // Single words were looked up as they are; only what the index cannot say needs the path in words.
+    // The index has matched plain words exactly. The path is split into words only for conditions that the index cannot evaluate.
     const needsWords = isInexact || query.words.some(word => piecesOf(word)[0] !== word)
     const isSelective =
       isInexact || query.minSize > 0 || Number.isFinite(query.maxSize) || Number.isFinite(query.newerThan)
@@ -198,7 +202,7 @@ export class SqliteEntryStore implements KeptStore {
     return next === undefined ? { offers } : { offers, cursor: next }
   }
 
-  /** Undefined if the store has no file below it. */
+  /** Returns the totals and cids of a provider's folder, or undefined if the store has no file below it. */
   folder(provider: PeerKey, path: string): CachedFolder | undefined {
     const number = this.#writer.numbers.get(provider)
     if (number === undefined) return undefined
@@ -255,19 +259,19 @@ export class SqliteEntryStore implements KeptStore {
       } finally {
         const commit =
           this.#batch.length > 0 ? `pragma application_id = ${randomInt(2 ** 31)}; commit` : 'commit'
-        // Once more when it had to be done again somewhere else.
+        // Commits again if recovery has replayed the batch on another database.
         while (this.#database.isTransaction) this.#attempt(() => this.#database.exec(commit))
       }
     } finally {
       const hasWritten = this.#batch.length > 0
       this.#batch = undefined
-      if (hasWritten) this.#tidyUp()
+      if (hasWritten) this.#maintain()
     }
   }
 
-  #tidyUp(): void {
-    if (this.#file.trouble === undefined) this.#schedule?.wrote(this.#goneEntries)
-    else this.#maintenance ??= new Maintenance(this.#database, page => this.#gone.delete(page))
+  #maintain(): void {
+    if (this.#file.trouble === undefined) this.#schedule?.wrote(this.#droppedEntries)
+    else this.#maintenance ??= new Maintenance(this.#database, page => this.#droppedCounts.delete(page))
     while (this.#maintenance?.sweep() || this.#maintenance?.merge());
   }
 
@@ -280,7 +284,7 @@ export class SqliteEntryStore implements KeptStore {
     this.#attempt(() => this.#write(change))
   }
 
-  /** Does a part of the open batch; where that fails, the whole batch again in another place. */
+  /** Runs one step of the open batch. If it fails, replays the entire batch on a new or in-memory database. */
   #attempt(write: () => void): void {
     try {
       write()
@@ -296,7 +300,7 @@ export class SqliteEntryStore implements KeptStore {
       deleteDatabase(this.#file.path)
     }
     this.#file.recover(error)
-    this.#redo()
+    this.#replayBatch()
   }
 
   #write(change: Change): void {
@@ -306,13 +310,13 @@ export class SqliteEntryStore implements KeptStore {
     else if (page !== undefined) this.#writer.drop(page)
   }
 
-  /** Why it is kept in memory. */
+  /** The error that made the store fall back to memory, if any. */
   get trouble(): Error | undefined {
     return this.#file.trouble
   }
 
-  /** What the open batch has done so far is not in this database. */
-  #redo(): void {
+  /** Replays the open batch, whose changes are missing from the database after a recovery. */
+  #replayBatch(): void {
     const batch = this.#batch
     if (batch === undefined) return
     this.#attempt(() => {
@@ -322,11 +326,11 @@ export class SqliteEntryStore implements KeptStore {
   }
 
   /** Entries of dropped pages that are still in the index. */
-  get #goneEntries(): number {
-    return this.#gone.values().reduce((sum, count) => sum + count, 0)
+  get #droppedEntries(): number {
+    return this.#droppedCounts.values().reduce((sum, count) => sum + count, 0)
   }
 
-  /** Undefined when the database turns out to be damaged, or its disk fails. */
+  /** Runs a read. Returns undefined if the database turns out to be damaged, or its disk fails. */
   #read<Result>(run: (sql: PreparedStatements) => Result): Result | undefined {
     if (!this.#file.verify()) return undefined
     try {
@@ -340,12 +344,12 @@ export class SqliteEntryStore implements KeptStore {
   #load(database: DatabaseSync): void {
     const sql = prepareStatements(database)
     const pages = readPages(sql)
-    this.#writer = new PageWriter(sql, pages, (page, entries) => this.#gone.set(page, entries))
+    this.#writer = new PageWriter(sql, pages, (page, entries) => this.#droppedCounts.set(page, entries))
     this.#database = database
     this.#sql = sql
     this.#run = randomBytes(6).toString('hex')
     this.#pages = pages
     this.#maintenance = undefined
-    this.#gone.clear()
+    this.#droppedCounts.clear()
   }
 }

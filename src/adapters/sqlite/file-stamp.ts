@@ -1,5 +1,5 @@
 /**
- * Notices that another program has deleted, replaced or overwritten the files of an open database, which SQLite does not.
+ * Detects that another program has deleted, replaced or overwritten the files of an open database, which SQLite does not notice.
  *
  * The files are never opened here, because closing a descriptor would release SQLite's locks.
  */
@@ -13,7 +13,7 @@ export class FileStamp {
   readonly #trustsTimes: boolean
   #last: Array<BigIntStats | undefined>
 
-  /** @param isWrittenUnannounced - another thread writes at any time */
+  /** @param isWrittenUnannounced - whether another thread may write at any time */
   constructor(path: string, isWrittenUnannounced: boolean) {
     this.#paths = existsSync(`${path}-wal`)
       ? SUFFIXES.map(suffix => path + suffix).filter(existsSync)
@@ -27,7 +27,7 @@ export class FileStamp {
   }
 
   /**
-   * Compares the files with the previous call.
+   * Compares the files' metadata with that of the previous call.
    *
    * @param isOwnChange - whether SQLite may have changed the database (0), its log (1) or its shared memory (2) since then
    */
@@ -38,7 +38,7 @@ export class FileStamp {
       const now = this.#last[file]
       if (before === undefined) continue
       if (now === undefined) return 'deleted'
-      // On FAT, an empty file may get another number with its first byte.
+      // On FAT, an empty file may get a new inode number when its first byte is written.
       if (now.ino !== before.ino && before.size > 0n) return 'replaced'
       // SQLite shortens only the log, and readers also write to the shared memory.
       if (now.size < before.size && (file !== 1 || !isOwnChange(file))) return 'overwritten'

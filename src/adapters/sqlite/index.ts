@@ -1,5 +1,5 @@
 /**
- * What is kept in SQLite: the index of this node's files, the entries of peers, and what was downloaded and published.
+ * The SQLite stores: the index of this node's files, the entries of peers, and the records of downloaded and published files.
  */
 export { SqliteEntryStore, type SqliteEntryStoreOptions } from './entry-store.ts'
 export { SqliteFileIndex } from './files/file-index.ts'

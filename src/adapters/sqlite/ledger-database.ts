@@ -1,8 +1,8 @@
 /**
- * `private.db`: its schema, and changes that are effective at once and durable later.
+ * `private.db`: its schema, and changes that take effect immediately and become durable later.
  *
- * Changes collect in an open transaction. If the disk refuses it, they are repeated on a copy in memory, which replaces the file
- * when there is room again.
+ * Changes accumulate in an open transaction. If the disk refuses it, they are replayed on an in-memory copy, which replaces the
+ * file when there is free space again.
  */
 import { randomUUID } from 'node:crypto'
 import { existsSync, statSync } from 'node:fs'
@@ -47,15 +47,17 @@ export interface LedgerState {
   hasRecords: boolean
   hasPaths: boolean
   doubt?: LedgerGap | undefined
-  /** What was adopted last from the outside node. */
+  /** The version of the records last imported from the outside node, the temporary node for transfers outside a group. */
   outside?: [jsonStamp: string, revision: string] | undefined
 }
 
 export class LedgerDatabase {
-  /** Stored with the next commit. */
+  /** The ledger's state, which is stored with the next commit. */
   state: LedgerState = { commits: 0, revision: '', hasRecords: false, hasPaths: false }
   readonly #file: DatabaseFile
-  /** The file is locked only while it is used: in the outside node, whose ledger the main node reads, and after `close`. */
+  /**
+   * Whether the file is locked only while in use. True in the outside node, whose ledger the main node reads, and after `close`.
+   */
   #locksBriefly: boolean
   readonly #run = randomUUID()
   #changes = 0
@@ -83,7 +85,7 @@ export class LedgerDatabase {
     return this.#file.path
   }
 
-  /** Something is not durable yet. */
+  /** Whether there are changes that are not durable yet. */
   get isDirty(): boolean {
     return this.#isChanged
   }
@@ -91,7 +93,7 @@ export class LedgerDatabase {
   /** Loads the state. It creates no file. @throws NodeError `disk` */
   open(): void {
     const { path } = this
-    this.#explaining('read', () => {
+    this.#wrapErrors('read', () => {
       // The node was killed while a complete copy from memory replaced the file.
       if (!existsSync(path) && existsSync(`${path}-draft`)) {
         deleteDatabase(path)
@@ -106,29 +108,39 @@ export class LedgerDatabase {
         if (json !== undefined) this.state = JSON.parse(json as unknown as string)
       } catch (error) {
         if (error instanceof SyntaxError) this.#file.setAside(error)
-        // Opening writes only to a file that has no tables yet.
+        // Opening writes only to a file without tables, so a full disk means that there is no state to load.
         else if (!isDiskFull(error)) throw error
       }
     })
   }
 
-  /** Empty, without a query, until a record has been written. @throws NodeError `disk` */
+  /**
+   * Runs a query. Returns no rows, without accessing the database, until a record has been written.
+   *
+   * @throws NodeError `disk`
+   */
   read<Row extends unknown[]>(sql: string, ...values: SQLInputValue[]): Row[] {
     if (!this.state.hasRecords) return []
-    return this.#explaining('read', () =>
+    return this.#wrapErrors('read', () =>
       this.#use(() => this.#file.rows(sql).all(...values) as unknown as Row[])
     )
   }
 
-  /** Changes the state, and the revision. */
+  /** Updates the state and assigns a new revision. */
   change(fields: Partial<LedgerState> = {}): void {
     Object.assign(this.state, fields).revision = `${this.#run}-${++this.#changes}`
     this.#isChanged = true
   }
 
-  /** @param isRecord - false if the revision stays @returns whether a row has changed @throws NodeError `disk` */
+  /**
+   * @param isRecord - false to leave the revision unchanged
+   * @returns whether a row has changed
+   * @throws NodeError `disk`
+   */
   write(sql: string, values: SQLInputValue[], isRecord = true): boolean {
-    const hasChanged = this.#explaining('write', () => this.#orInMemory(() => this.#execute(sql, values)))
+    const hasChanged = this.#wrapErrors('write', () =>
+      this.#withMemoryFallback(() => this.#execute(sql, values))
+    )
     if (!hasChanged) {
       if (this.#pending.length === 0) this.#file.connection.exec('rollback')
       return false
@@ -140,13 +152,13 @@ export class LedgerDatabase {
     return true
   }
 
-  /** @throws NodeError `disk`; the changes stay effective */
+  /** @throws NodeError `disk`; the changes then remain in effect, but are not durable */
   commit(): void {
-    this.#explaining('write', () => {
+    this.#wrapErrors('write', () => {
       using _writing = this.#file.writing()
       if (this.#isChanged) {
         this.state.commits++
-        this.#orInMemory(() => {
+        this.#withMemoryFallback(() => {
           this.#execute('replace into state values (1, ?)', [JSON.stringify(this.state)])
           this.#file.connection.exec('commit')
         })
@@ -158,7 +170,7 @@ export class LedgerDatabase {
     })
   }
 
-  /** Drops what is not committed. */
+  /** Closes the file and discards uncommitted changes. */
   close(): void {
     this.#locksBriefly = true
     this.#file.close()
@@ -170,7 +182,7 @@ export class LedgerDatabase {
     return this.#file.sql(sql).run(...values).changes > 0
   }
 
-  #orInMemory<Result>(run: () => Result): Result {
+  #withMemoryFallback<Result>(run: () => Result): Result {
     try {
       return this.#use(run)
     } catch (error) {
@@ -179,7 +191,7 @@ export class LedgerDatabase {
     }
   }
 
-  /** Repeats the pending statements if an error has ended their transaction. */
+  /** Calls `run`, after replaying the pending statements if an error has ended their transaction. */
   #use<Result>(run: () => Result): Result {
     if (this.#locksBriefly) this.#releasing ??= setImmediate(() => this.#release())
     return this.#file.use(() => {
@@ -194,13 +206,13 @@ export class LedgerDatabase {
     if (!this.isDirty) this.#file.close()
   }
 
-  #explaining<Result>(doing: string, run: () => Result): Result {
+  #wrapErrors<Result>(verb: string, run: () => Result): Result {
     try {
       return run()
     } catch (cause) {
       if (cause instanceof NodeError) throw cause
       const why = isDiskFull(cause) ? 'the disk is full' : (cause as Error).message
-      throw new NodeError({ code: 'disk', message: `cannot ${doing} ${this.path}: ${why}` }, { cause })
+      throw new NodeError({ code: 'disk', message: `cannot ${verb} ${this.path}: ${why}` }, { cause })
     }
   }
 }

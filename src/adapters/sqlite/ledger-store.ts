@@ -24,12 +24,12 @@ import { connect } from './connection.ts'
 import { isBusy, isDamage } from './database.ts'
 import { LedgerDatabase, type LedgerState } from './ledger-database.ts'
 
-/** The outside node locks its ledger while it records a download. */
+/** Retries for reading the ledger of the outside node, which locks it while recording a download. */
 const OUTSIDE_BUSY = { attempts: 1_200, ms: 50 }
 
 const FILES = 'select inode, born, cid, at, allowed, is_undated from files'
 const PATHS = 'select key, json from paths'
-const PLACES = 'select path, id, number, modified, at, is_lost, name from places'
+const LOCATIONS = 'select path, id, number, modified, at, is_lost, name from places'
 
 type FileRow = [
   inode: string,
@@ -40,7 +40,7 @@ type FileRow = [
   isUndated: number
 ]
 type PathRow = [key: string, json: string]
-type PlaceRow = [
+type LocationRow = [
   path: string,
   id: string,
   number: string,
@@ -58,10 +58,10 @@ export class SqliteLedgerStore implements LedgerStore {
   readonly #database: LedgerDatabase
   readonly #evidence: LedgerEvidence
   readonly #onCorrupt: (path: string, error: unknown) => void
-  /** Imported, but not yet durably. */
+  /** The legacy ledger that has been imported, until the import is durable. */
   #imported: LegacyLedger | undefined
   #disks: string[] | undefined
-  /** Collects the changes of one turn of the event loop. */
+  /** The next flush, which collects the changes made until it starts. */
   #next: Promise<void> | undefined
   #last: Promise<unknown> = Promise.resolve()
 
@@ -97,7 +97,7 @@ export class SqliteLedgerStore implements LedgerStore {
       database.change({ hasPaths: hasPaths || this.hasPaths })
       this.#imported = json
     }
-    // Without room, the next start finds the same again.
+    // If the disk is full, the next start repeats these steps.
     await this.flush().catch(error => debug('cannot store the private ledger: %s', error))
   }
 
@@ -108,7 +108,7 @@ export class SqliteLedgerStore implements LedgerStore {
       this.#database.commit()
       if (isDirty) await this.#onDurable()
     })
-    // The caller gets the error.
+    // The caller receives the error through `#next`.
     this.#last = Promise.allSettled([this.#next])
     return this.#next
   }
@@ -131,7 +131,7 @@ export class SqliteLedgerStore implements LedgerStore {
     return this.#evidence.detectCopy()
   }
 
-  /** A restore does not hide damage. */
+  /** Records why the ledger may lack records. `restored` never replaces `damaged`. */
   setDoubt(doubt: LedgerGap): void {
     if (this.doubt !== 'damaged') this.#database.change({ doubt })
   }
@@ -154,18 +154,18 @@ export class SqliteLedgerStore implements LedgerStore {
     state.hasPaths = true
   }
 
-  /** All of them, for a backup. */
+  /** Returns all records, for a backup. */
   records(): LedgerRecords {
     return recordsIn(sql => this.#database.read(sql))
   }
 
   adopt({ files, paths, places = [] }: LedgerRecords): void {
     for (const record of files) this.#writeFile('insert or ignore', record)
-    for (const place of places) this.#writePlace(place, false)
+    for (const location of places) this.#writeLocation(location, false)
     for (const { expected = [], ...record } of paths) {
       const { kind, path, at, download = '' } = record
       const isNew = this.#database.write('insert or ignore into paths values (?, ?, ?)', pathRow(record))
-      if (isNew && kind === 'file') this.#writePlace({ path, id: '', number: '', modified: '', at }, false)
+      if (isNew && kind === 'file') this.#writeLocation({ path, id: '', number: '', modified: '', at }, false)
       this.expect(download, expected)
     }
   }
@@ -184,7 +184,10 @@ export class SqliteLedgerStore implements LedgerStore {
     }
   }
 
-  /** That node imports its own JSON files at its next start, and removes them only afterwards, so they are read first. */
+  /**
+   * Imports the outside node's records. Its JSON files are read first, because that node removes them after importing them into
+   * its database at its next start.
+   */
   #adoptFrom(folder: string): void {
     const [jsonStamp = '', revision = ''] = this.#database.state.outside ?? []
     const adopt = ({ paths, ...records }: LedgerRecords): void =>
@@ -196,7 +199,7 @@ export class SqliteLedgerStore implements LedgerStore {
     try {
       if (existsSync(path)) {
         using connection = connect(path)
-        // This needs no shared memory.
+        // Exclusive locking needs no shared memory.
         connection.exec('pragma locking_mode = exclusive')
         const read: Read = sql => connection.prepare(sql, { returnArrays: true }).all() as never
         const [[state] = []] = read<[number]>('pragma user_version')[0]?.[0]
@@ -251,7 +254,7 @@ export class SqliteLedgerStore implements LedgerStore {
         `update or replace files set inode = '' where rowid = (select rowid from files where ${where} limit 1)`,
         values
       )
-    // The id of a place is longer than any number.
+    // The length test excludes the id of a `FileLocation`, which is longer than any inode number.
     if (!retire('inode = ? and born = ?', inode, born))
       retire('born = ? and is_undated and length(inode) between 1 and 20', born)
   }
@@ -303,7 +306,7 @@ export class SqliteLedgerStore implements LedgerStore {
 
   arrivalOf(cid: string): number | undefined {
     const [begun] = this.#database.read<[number]>('select number from arrivals where cid = ?', cid)[0] ?? []
-    // Releases recorded no arrivals. Then one file without a birth time leaves the time unknown.
+    // Earlier releases recorded no arrivals. Without one, a single file that lacks a birth time leaves the time unknown.
     const sql = `select min(iif(is_undated or born = '0', ?, cast(born as integer) / 1000000)) from files where cid = ? and cid <> ''`
     const born = this.#database.read<[number | null]>(sql, begun ?? 0, cid)[0]?.[0] ?? begun
     return born && Math.min(born, begun ?? born)
@@ -333,26 +336,26 @@ export class SqliteLedgerStore implements LedgerStore {
   }
 
   placeAt(path: string): FileLocation | undefined {
-    return this.#database.read<PlaceRow>(`${PLACES} where path = ?`, path).map(placeOf)[0]
+    return this.#database.read<LocationRow>(`${LOCATIONS} where path = ?`, path).map(locationOf)[0]
   }
 
   findPlaces(path: string, number: string, name: string): FileLocation[] {
     return this.#database
-      .read<PlaceRow>(`${PLACES} where path = ? or number = ? or name = ?`, path, number, name)
-      .map(placeOf)
+      .read<LocationRow>(`${LOCATIONS} where path = ? or number = ? or name = ?`, path, number, name)
+      .map(locationOf)
   }
 
   placesOn(disk: string, limit = -1): FileLocation[] {
-    const sql = `${PLACES} where disk = ? order by is_lost, cast(number as integer) desc limit ?`
-    return this.#database.read<PlaceRow>(sql, disk, limit).map(placeOf)
+    const sql = `${LOCATIONS} where disk = ? order by is_lost, cast(number as integer) desc limit ?`
+    return this.#database.read<LocationRow>(sql, disk, limit).map(locationOf)
   }
 
-  putPlace(place: FileLocation): void {
-    this.#writePlace(place, true)
+  putPlace(location: FileLocation): void {
+    this.#writeLocation(location, true)
   }
 
-  /** A lost place stays with its disk, which may be unmounted. */
-  #writePlace({ path, id, number, modified, at, isLost, name }: FileLocation, replaces: boolean): void {
+  /** Writes a file location. A lost location keeps its recorded disk, which may be unmounted. */
+  #writeLocation({ path, id, number, modified, at, isLost, name }: FileLocation, replaces: boolean): void {
     const update = `update set disk = iif(?7, disk, ?2), id = ?3, number = ?4, modified = ?5, at = ?6, is_lost = ?7, name = ?8
       where (disk, id, number, modified, is_lost, name) is not (iif(?7, disk, ?2), ?3, ?4, ?5, ?7, ?8)`
     const sql = `insert into places values (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8) on conflict do ${replaces ? update : 'nothing'}`
@@ -369,7 +372,7 @@ function recordsIn(read: Read): LedgerRecords {
   return {
     files: read<FileRow>(`${FILES} order by rowid`).map(fileOf),
     paths: read<PathRow>(PATHS).map(pathOf),
-    places: read<PlaceRow>(PLACES).map(placeOf)
+    places: read<LocationRow>(LOCATIONS).map(locationOf)
   }
 }
 
@@ -404,7 +407,7 @@ function pathOf([key, json]: PathRow): PrivatePath {
   return { path: key, ...JSON.parse(json) }
 }
 
-function placeOf([path, id, number, modified, at, isLost, name]: PlaceRow): FileLocation {
+function locationOf([path, id, number, modified, at, isLost, name]: LocationRow): FileLocation {
   return {
     path,
     id,

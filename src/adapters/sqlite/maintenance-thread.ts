@@ -1,25 +1,27 @@
 /**
- * When a database is tidied up, and the thread that does it. One thread serves all databases of the process: it takes 10 MB and
- * 100 ms to start. It starts when there is something to do, and ends when there was nothing for a while: a node that is left
- * alone has none.
+ * Schedules database maintenance, and manages the thread that runs it. One thread serves all databases of the process, because it
+ * takes 10 MB and 100 ms to start. It starts on demand and ends after an idle period, so an idle node has no such thread.
  */
 import type { Worker } from 'node:worker_threads'
 import { startWorker, workerScript } from '../os/workers.ts'
 import type { OpenOptions } from './entry-database.ts'
 import type { FromWorker, ToWorker } from './maintenance-worker.ts'
 
-/** Writes after which the thread is asked to look, and how long fewer wait, ms. */
-const WRITES_PER_CALL = 64
-const CALL_AFTER_MS = 60_000
-/** Entries of dropped pages that are too many to leave in the index for as long: searches meet them. */
-const MANY_GONE = 200
-/** A thread without work ends after this, ms. */
+/** Maintenance is requested after this many writes, or this many ms after the first write. */
+const WRITES_PER_RUN = 64
+const MAX_DELAY_MS = 60_000
+/**
+ * Maintenance is requested immediately when this many entries of dropped pages remain in the index, because they slow down
+ * searches.
+ */
+const MAX_DROPPED_ENTRIES = 200
+/** Idle time after which the thread ends, in ms. */
 const IDLE_MS = 30_000
 
 interface Database {
   path: string
   opening: OpenOptions
-  /** All entries of a dropped page are gone. */
+  /** Called when all entries of a dropped page have been deleted. */
   onSwept(page: number): void
 }
 
@@ -36,7 +38,7 @@ class MaintenanceThread {
     this.#send({ kind: 'maintain', path: database.path, opening: database.opening })
   }
 
-  /** Resolves when the thread has let go of the file. */
+  /** Resolves when the thread has closed the file. */
   async close(path: string): Promise<void> {
     if (!this.#databases.delete(path) || this.#worker === undefined) return
     const { promise, resolve } = Promise.withResolvers<void>()
@@ -76,7 +78,7 @@ class MaintenanceThread {
     const worker = startWorker(workerScript('maintenance-worker', import.meta))
     worker.unref()
     worker.on('message', message => this.#onMessage(message))
-    // Without it the databases only grow; the next call starts another one.
+    // Without the thread the databases merely grow, and the next request starts a new one.
     worker.on('error', () => {
       if (this.#worker === worker) this.#worker = undefined
     })
@@ -98,20 +100,24 @@ export class MaintenanceSchedule {
     this.#database = database
   }
 
-  /** Something was written. `gone`: entries of dropped pages that are still there. */
-  wrote(gone: number): void {
-    if (++this.#writes >= WRITES_PER_CALL || gone >= MANY_GONE) this.#call()
-    else this.#timer ??= setTimeout(() => this.#call(), CALL_AFTER_MS).unref()
+  /**
+   * Records a write.
+   *
+   * @param dropped - the number of entries of dropped pages that are still in the index
+   */
+  wrote(dropped: number): void {
+    if (++this.#writes >= WRITES_PER_RUN || dropped >= MAX_DROPPED_ENTRIES) this.#requestRun()
+    else this.#timer ??= setTimeout(() => this.#requestRun(), MAX_DELAY_MS).unref()
   }
 
-  /** Resolves when nobody else has the file open. */
+  /** Cancels scheduled maintenance. Resolves when the maintenance thread has closed the file. */
   async stop(): Promise<void> {
     clearTimeout(this.#timer)
     this.#timer = undefined
     await thread.close(this.#database.path)
   }
 
-  #call(): void {
+  #requestRun(): void {
     clearTimeout(this.#timer)
     this.#timer = undefined
     this.#writes = 0

@@ -1,5 +1,5 @@
 /**
- * Worker thread: maintains databases beside the threads that use them, a slice of each in turn.
+ * The worker thread that maintains databases while other threads use them, one slice of each in rotation.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parentPort } from 'node:worker_threads'
@@ -8,7 +8,7 @@ import { entryDatabase, type OpenOptions } from './entry-database.ts'
 import { Maintenance } from './maintenance.ts'
 
 export type ToWorker =
-  /** There is something to do. */
+  /** `maintain` reports that a database has pending work. */
   { kind: 'maintain'; path: string; opening: OpenOptions } | { kind: 'close'; path: string } | { kind: 'end' }
 
 export type FromWorker =
@@ -16,11 +16,11 @@ export type FromWorker =
   | { kind: 'closed'; path: string }
   | { kind: 'idle' }
 
-/** Between two slices, ms: the other thread may be waiting for its turn to write. */
-const PAUSE_MS = 3
-/** After trouble with the disk, ms. */
+/** Delay between two slices, in ms, so that the database's owning thread can get the write lock. */
+const SLICE_DELAY_MS = 3
+/** Delay before retrying after a disk error, in ms. */
 const RETRY_MS = 5_000
-/** Slices between two checkpoints while there is much to do. */
+/** The number of slices between checkpoints while work remains. */
 const SLICES_PER_CHECKPOINT = 100
 
 interface OpenDatabase {
@@ -31,7 +31,7 @@ interface OpenDatabase {
 }
 
 const open = new Map<string, OpenDatabase>()
-/** Those with something to do, in turn. */
+/** The databases with pending work, in round-robin order. */
 const waiting = new Set<OpenDatabase>()
 let busy = false
 
@@ -41,10 +41,10 @@ parentPort?.on('message', (message: ToWorker) => {
     if (database !== undefined) waiting.add(database)
     if (!busy) void work()
   } else if (message.kind === 'close') {
-    letGo(message.path)
+    closeDatabase(message.path)
     send({ kind: 'closed', path: message.path })
   } else {
-    for (const path of open.keys()) letGo(path)
+    for (const path of open.keys()) closeDatabase(path)
     parentPort?.close()
   }
 })
@@ -53,7 +53,10 @@ function send(message: FromWorker): void {
   parentPort?.postMessage(message)
 }
 
-/** Undefined for one that cannot be opened now. Damage is for the other thread to find: it knows what to do about it. */
+/**
+ * Opens a database, or returns undefined if that is not possible now. Damage is left for the owning thread to detect and recover
+ * from.
+ */
 function openForWork(path: string, opening: OpenOptions): OpenDatabase | undefined {
   try {
     const database = entryDatabase(path, opening)
@@ -67,16 +70,16 @@ function openForWork(path: string, opening: OpenOptions): OpenDatabase | undefin
   }
 }
 
-function letGo(path: string): void {
+function closeDatabase(path: string): void {
   const database = open.get(path)
   if (database === undefined) return
   open.delete(path)
   waiting.delete(database)
   try {
-    // Or whoever closes the file last does it, on its own thread.
+    // Otherwise the last connection to close makes the checkpoint, blocking its own thread.
     database.maintenance.checkpoint()
   } catch {
-    // Then it stays in the log, which is read as well.
+    // The data then stays in the log, where readers still find it.
   }
   database.close()
 }
@@ -86,12 +89,12 @@ async function work(): Promise<void> {
   for (let [database] = waiting; database !== undefined; [database] = waiting) {
     waiting.delete(database)
     try {
-      if (slice(database)) waiting.add(database)
-      await sleep(PAUSE_MS)
+      if (runSlice(database)) waiting.add(database)
+      await sleep(SLICE_DELAY_MS)
     } catch (error) {
-      if (!isTransientDiskError(error)) letGo(database.path)
+      if (!isTransientDiskError(error)) closeDatabase(database.path)
       else {
-        await sleep(isBusy(error) ? PAUSE_MS : RETRY_MS, undefined, { ref: false })
+        await sleep(isBusy(error) ? SLICE_DELAY_MS : RETRY_MS, undefined, { ref: false })
         if (open.has(database.path)) waiting.add(database)
       }
     }
@@ -100,8 +103,8 @@ async function work(): Promise<void> {
   send({ kind: 'idle' })
 }
 
-/** False when nothing is left to do. */
-function slice(database: OpenDatabase): boolean {
+/** Runs one slice of maintenance. Returns false when no work is left. */
+function runSlice(database: OpenDatabase): boolean {
   const more = database.maintenance.sweep() || database.maintenance.merge()
   if (!more || ++database.slices % SLICES_PER_CHECKPOINT === 0) database.maintenance.checkpoint()
   return more

@@ -1,6 +1,6 @@
 /**
- * What a database of entries needs now and then, in slices of a few ms: entries of dropped pages are deleted, the full-text
- * index is merged, and what was written comes from the log into the file.
+ * Periodic maintenance of an entry database, in slices of a few ms: deletes the entries of dropped pages, merges the full-text
+ * index, and checkpoints the write-ahead log.
  */
 import type { DatabaseSync, StatementSync } from 'node:sqlite'
 import { inTransaction } from './database.ts'
@@ -12,7 +12,7 @@ const SLICE_MERGE_PAGES = 32
 
 export class Maintenance {
   readonly #database: DatabaseSync
-  readonly #nextGone: StatementSync
+  readonly #nextDropped: StatementSync
   readonly #deleteEntry: StatementSync
   readonly #deleteWords: StatementSync
   readonly #deletePage: StatementSync
@@ -21,11 +21,11 @@ export class Maintenance {
   readonly #onSwept: (page: number) => void
   #sweeping: { page: number; entries: Uint32Array; at: number } | undefined
 
-  /** @param onSwept - all entries of a dropped page are gone */
+  /** @param onSwept - called when all entries of a dropped page have been deleted */
   constructor(database: DatabaseSync, onSwept: (page: number) => void) {
     this.#database = database
     this.#onSwept = onSwept
-    this.#nextGone = database.prepare('select id, entries from page where gone = 1 limit 1')
+    this.#nextDropped = database.prepare('select id, entries from page where gone = 1 limit 1')
     this.#deleteEntry = database.prepare('delete from entry where id = ? and page = ?')
     this.#deleteWords = database.prepare('delete from entry_words where rowid = ?')
     this.#deletePage = database.prepare('delete from page where id = ?')
@@ -42,7 +42,7 @@ export class Maintenance {
     const end = Math.min(entries.length, at + SLICE_ENTRIES)
     inTransaction(this.#database, () => {
       for (const id of entries.subarray(at, end)) {
-        // One that was put with another page meanwhile stays.
+        // An entry that has since moved to another page is not deleted.
         if (this.#deleteEntry.run(id, page).changes === 1) this.#deleteWords.run(id)
       }
       if (end === entries.length) this.#deletePage.run(page)
@@ -54,26 +54,26 @@ export class Maintenance {
     return true
   }
 
-  /** Merges some of the index; false when there is nothing left to merge. */
+  /** Merges part of the full-text index. Returns false when nothing is left to merge. */
   merge(): boolean {
     const before = this.#changes.get()?.n as number
     this.#merge.run(SLICE_MERGE_PAGES)
     return (this.#changes.get()?.n as number) - before >= 2
   }
 
-  /** Brings the log into the file, as far as no reader needs it. Waits for the disk. */
+  /** Checkpoints as much of the log as readers allow. Waits for the disk. */
   checkpoint(): void {
     this.#database.exec('pragma wal_checkpoint(passive)')
   }
 
   #next(): { page: number; entries: Uint32Array; at: number } | undefined {
-    const row = this.#nextGone.get()
+    const row = this.#nextDropped.get()
     if (row === undefined) return undefined
     return { page: row.id as number, entries: idsOf(row.entries as Uint8Array), at: 0 }
   }
 }
 
-/** Numbers of entries as a page keeps them. */
+/** Decodes the row ids in a page's `entries` column. */
 export function idsOf(bytes: Uint8Array): Uint32Array {
   return new Uint32Array(bytes.slice().buffer)
 }

@@ -1,5 +1,5 @@
 /**
- * Which pages there are, in memory: about 300 bytes for each, so that most questions need no statement.
+ * An in-memory index of the stored pages, about 300 bytes each, so that most lookups need no SQL statement.
  */
 import type { PeerKey } from '../../base/ports.ts'
 import type { PageFacts } from '../../catalog/index.ts'
@@ -8,50 +8,50 @@ import type { PreparedStatements } from './statements.ts'
 export interface PageRecord extends PageFacts {
   id: number
   provider: PeerKey
-  /** Entries that were put with this page last. */
+  /** The number of the page's entries that have not moved to another page. */
   live: number
 }
 
-interface Shelf {
+interface ProviderPages {
   pages: Map<string, PageRecord>
   entries: number
 }
 
 export class PageIndex {
-  readonly #shelves = new Map<PeerKey, Shelf>()
+  readonly #byProvider = new Map<PeerKey, ProviderPages>()
   readonly #byId = new Map<number, PageRecord>()
   #entries = 0
 
   add(page: PageRecord): void {
-    const shelf = this.#shelves.get(page.provider) ?? { pages: new Map(), entries: 0 }
-    this.#shelves.set(page.provider, shelf)
-    shelf.pages.set(page.hash, page)
-    shelf.entries += page.live
+    const group = this.#byProvider.get(page.provider) ?? { pages: new Map(), entries: 0 }
+    this.#byProvider.set(page.provider, group)
+    group.pages.set(page.hash, page)
+    group.entries += page.live
     this.#entries += page.live
     this.#byId.set(page.id, page)
   }
 
   remove(page: PageRecord): void {
-    const shelf = this.#shelves.get(page.provider)
-    if (shelf === undefined || !this.#byId.delete(page.id)) return
-    shelf.pages.delete(page.hash)
-    shelf.entries -= page.live
+    const group = this.#byProvider.get(page.provider)
+    if (group === undefined || !this.#byId.delete(page.id)) return
+    group.pages.delete(page.hash)
+    group.entries -= page.live
     this.#entries -= page.live
-    if (shelf.pages.size === 0) this.#shelves.delete(page.provider)
+    if (group.pages.size === 0) this.#byProvider.delete(page.provider)
   }
 
-  /** One entry of it was put with another page. */
+  /** Records that one entry of a page has moved to another page. */
   loseOne(id: number): void {
     const page = this.#byId.get(id)
-    const shelf = page && this.#shelves.get(page.provider)
-    if (page === undefined || shelf === undefined) return
+    const group = page && this.#byProvider.get(page.provider)
+    if (page === undefined || group === undefined) return
     page.live--
-    shelf.entries--
+    group.entries--
     this.#entries--
   }
 
   get(provider: PeerKey, hash: string): PageRecord | undefined {
-    return this.#shelves.get(provider)?.pages.get(hash)
+    return this.#byProvider.get(provider)?.pages.get(hash)
   }
 
   byId(id: number): PageRecord | undefined {
@@ -59,23 +59,23 @@ export class PageIndex {
   }
 
   of(provider: PeerKey): PageRecord[] {
-    return [...(this.#shelves.get(provider)?.pages.values() ?? [])]
+    return [...(this.#byProvider.get(provider)?.pages.values() ?? [])]
   }
 
   providers(): PeerKey[] {
-    return [...this.#shelves.keys()]
+    return [...this.#byProvider.keys()]
   }
 
   count(provider?: PeerKey): number {
-    return provider === undefined ? this.#entries : (this.#shelves.get(provider)?.entries ?? 0)
+    return provider === undefined ? this.#entries : (this.#byProvider.get(provider)?.entries ?? 0)
   }
 }
 
-/** The pages in a database. */
+/** Builds the page index from a database. */
 export function readPages(sql: PreparedStatements): PageIndex {
   const index = new PageIndex()
   const rows = sql.pages.all()
-  const lives = livesOf(
+  const liveCounts = liveCountsOf(
     sql,
     rows.reduce((sum, row) => sum + (row.count as number), 0)
   )
@@ -89,15 +89,15 @@ export function readPages(sql: PreparedStatements): PageIndex {
       count,
       bytes: row.bytes as number,
       firstKey: (row.first_key as Uint8Array | null) ?? undefined,
-      live: lives === undefined ? count : (lives.get(id) ?? 0)
+      live: liveCounts === undefined ? count : (liveCounts.get(id) ?? 0)
     })
   }
   return index
 }
 
-/** Entries that pages still have; undefined when each has all that it was put with. */
-function livesOf(sql: PreparedStatements, listed: number): Map<number, number> | undefined {
-  const kept = (sql.allEntries.get()?.n as number) - (sql.goneEntries.get()?.n as number)
-  if (listed <= kept) return undefined
+/** Returns the number of live entries by page id, or undefined if every page still has all its entries. */
+function liveCountsOf(sql: PreparedStatements, listed: number): Map<number, number> | undefined {
+  const stored = (sql.allEntries.get()?.n as number) - (sql.goneEntries.get()?.n as number)
+  if (listed <= stored) return undefined
   return new Map(sql.entriesByPage.all() as unknown as Array<[number, number]>)
 }

@@ -1,5 +1,5 @@
 /**
- * Puts pages into the tables, and takes them out. An entry that only moves to another page keeps its row.
+ * Inserts pages into the tables, and drops them. An entry that only moves to another page keeps its row.
  */
 import type { PeerKey } from '../../base/ports.ts'
 import { setMostRecent } from '../../base/set-most-recent.ts'
@@ -11,25 +11,27 @@ import type { PageIndex, PageRecord } from './page-index.ts'
 import { providerWord, rowWords } from './row-words.ts'
 import type { PreparedStatements } from './statements.ts'
 
-/** Providers that are remembered before it is looked which of them still have a page; besides twice those that had. */
-const MANY_PROVIDERS = 1_000
-/** Entries whose words are remembered. After a shared download, every downloader announces the same paths. */
+/**
+ * Providers without pages are deleted when the provider count reaches this number plus twice the count after the last cleanup.
+ */
+const PROVIDER_SLACK = 1_000
+/** The number of entries whose words are cached. After a shared download, every downloader announces the same paths. */
 const MAX_RECENT_WORDS = 1_024
 
 export class PageWriter {
   readonly #sql: PreparedStatements
   readonly #pages: PageIndex
   readonly #onDropped: (page: number, entries: number) => void
-  /** Of entries that came in or went out as objects. */
+  /** The row ids of the entry objects that were written or read. */
   readonly ids = new EntryNumbers()
-  /** Of providers. */
+  /** The row ids of the providers. */
   numbers = new Map<PeerKey, number>()
   readonly #recentWords = new Map<string, string>()
-  #mostProviders = MANY_PROVIDERS
+  #maxProviders = PROVIDER_SLACK
   #nextEntry: number
   #nextPage: number
 
-  /** @param onDropped - a page was dropped; so many of its entries are still in the index */
+  /** @param onDropped - called with a dropped page and the number of its entries that are still in the index */
   constructor(sql: PreparedStatements, pages: PageIndex, onDropped: (page: number, entries: number) => void) {
     this.#sql = sql
     this.#pages = pages
@@ -39,7 +41,7 @@ export class PageWriter {
     this.#readProviders()
   }
 
-  /** The id of the next row. */
+  /** The row id of the next entry. */
   get nextEntry(): number {
     return this.#nextEntry
   }
@@ -53,7 +55,7 @@ export class PageWriter {
     })
     const before = this.#pages.get(provider, hash)
     if (before !== undefined) this.drop(before)
-    // Two entries can say more than a number holds, which the database would not give back.
+    // The sum of two sizes can exceed the largest safe integer, which could not be read back from the database.
     const bytes = Math.min(
       entries.reduce((sum, { size }) => sum + size, 0),
       Number.MAX_SAFE_INTEGER
@@ -64,7 +66,7 @@ export class PageWriter {
     this.#pages.add({ id, provider, hash, count: entries.length, bytes, firstKey, live: entries.length })
   }
 
-  /** Numbers a new page, and moves into it those of its entries that are in another one. */
+  /** Assigns an id to a new page, and moves into it those of its entries that are stored in another page. */
   #move(entries: readonly Entry[]): { id: number; moved: ReadonlySet<number> } {
     const known = new Set(entries.map(entry => this.ids.get(entry)).filter(id => id !== undefined))
     const fresh = this.#nextPage++
@@ -84,7 +86,7 @@ export class PageWriter {
     return { id, moved: new Set(rows.map(([entry]) => entry)) }
   }
 
-  /** The new entry's number. */
+  /** Inserts an entry and its words, and returns its row id. */
   #addEntry(entry: Entry, page: number, provider: number): number {
     const id = this.#nextEntry++
     const { cid, path, size, mime, modified } = entry
@@ -111,7 +113,7 @@ export class PageWriter {
   #numberOf(provider: PeerKey): number {
     const known = this.numbers.get(provider)
     if (known !== undefined) return known
-    if (this.numbers.size >= this.#mostProviders) {
+    if (this.numbers.size >= this.#maxProviders) {
       this.#sql.forgetProviders.run()
       this.#readProviders()
     }
@@ -122,6 +124,6 @@ export class PageWriter {
 
   #readProviders(): void {
     this.numbers = new Map(this.#sql.providers.all().map(row => [row.peer as string, row.id as number]))
-    this.#mostProviders = 2 * this.numbers.size + MANY_PROVIDERS
+    this.#maxProviders = 2 * this.numbers.size + PROVIDER_SLACK
   }
 }

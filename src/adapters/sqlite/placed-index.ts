@@ -1,5 +1,5 @@
 /**
- * `placed.db`. It is created by the first write, and set aside when it is damaged.
+ * `placed.db`: the index of local copies and their files. It is created by the first write, and set aside when it is damaged.
  */
 
 import type { DatabaseSync, SQLInputValue, SQLOutputValue } from 'node:sqlite'
@@ -23,7 +23,7 @@ import { inTransaction, isDamage, isDiskFull } from './database.ts'
 import { DatabaseFile } from './database-file.ts'
 import { RowBlocks } from './row-blocks.ts'
 
-/** Rows that are read at once. No statement stays open while a caller waits or writes. */
+/** The number of rows read per query. No statement stays open while a caller waits or writes. */
 const PAGE_ROWS = 500
 /** Sorts after every character. */
 const LAST = '\u{10ffff}'
@@ -78,21 +78,21 @@ const COLUMNS = `path, key, is_folder, is_renamed, saved_as, wanted, wanted_size
 const PUT = `insert into files (copy, source, ${COLUMNS}) values (${'?, '.repeat(17)}?)
   on conflict (copy, source) do update set (${COLUMNS}) = (${COLUMNS.replace(/\w+/g, 'excluded.$&')})`
 
-type Stored = Record<string, SQLOutputValue>
+type StoredRow = Record<string, SQLOutputValue>
 
-interface Open {
+interface OpenState {
   copies: Map<string, { number: number; copy: LocalCopy }>
   blocks?: RowBlocks
-  /** Ids by target and by share; built on demand. */
+  /** The local copies by target and by share; built on demand. */
   groups?: Map<string, LocalCopy[]> | undefined
 }
 
 export class SqlitePlacedIndex implements PlacedIndex {
   readonly #file: DatabaseFile
-  #open: Open | undefined
+  #open: OpenState | undefined
   #isClosed = false
 
-  /** @param onCorrupt - `path` is where the damaged file is now */
+  /** @param onCorrupt - receives the path to which a damaged file was moved */
   constructor(path: string, onCorrupt?: (path: string, error: unknown) => void) {
     this.#file = new DatabaseFile(path, {
       migrations: MIGRATIONS,
@@ -260,7 +260,7 @@ export class SqlitePlacedIndex implements PlacedIndex {
   }
 
   withCid(id: string, cid: string): PlacedRow[] {
-    // A few are enough, however many copies of one file there are.
+    // A few rows are enough, however many files have this content.
     return this.#where(id, 'substr(cid, 9, 12) = substr(?, 9, 12) and cid = ? limit 8', cid, cid)
   }
 
@@ -299,22 +299,22 @@ export class SqlitePlacedIndex implements PlacedIndex {
     return this.#select(id, `select * from files where copy = ? and ${condition}`, ...values).map(rowOf)
   }
 
-  #select(id: string, sql: string, ...values: SQLInputValue[]): Stored[] {
+  #select(id: string, sql: string, ...values: SQLInputValue[]): StoredRow[] {
     const open = this.#existing()
     const { number } = open?.copies.get(id) ?? {}
     if (open === undefined || number === undefined) return []
     return this.#guarded(() => this.#file.sql(sql).all(number, ...values))
   }
 
-  #existing(): Open | undefined {
+  #existing(): OpenState | undefined {
     this.#file.verify()
     return this.#open ?? (this.#file.exists ? this.#opened() : undefined)
   }
 
-  #opened(): Open {
+  #opened(): OpenState {
     if (this.#isClosed) throw stoppingError()
     if (this.#open === undefined) this.#guarded(() => this.#file.use(() => this.#file.connection))
-    return this.#open as Open
+    return this.#open as OpenState
   }
 
   #guarded<T>(work: () => T): T {
@@ -333,8 +333,8 @@ export class SqlitePlacedIndex implements PlacedIndex {
   }
 }
 
-function readCopies(connection: DatabaseSync): Open['copies'] {
-  const copies: Open['copies'] = new Map()
+function readCopies(connection: DatabaseSync): OpenState['copies'] {
+  const copies: OpenState['copies'] = new Map()
   // `json` makes malformed text an SQLite error, which counts as damage.
   for (const { number, json } of connection
     .prepare('select number, json(json) as json from copies order by number')
@@ -377,7 +377,7 @@ function valuesOf(row: PlacedRow): SQLInputValue[] {
   ]
 }
 
-function rowOf(stored: Stored): PlacedRow {
+function rowOf(stored: StoredRow): PlacedRow {
   const { source, path, wanted, cid } = stored
   return {
     source: source as string,

@@ -5,14 +5,14 @@
 import { prefixOf } from '../../catalog/index.ts'
 import type { PreparedStatements } from './statements.ts'
 
-/** FTS5 merges this many in a few ms. */
+/** The number of occurrences of a prefix that FTS5 merges in a few ms. */
 export const MAX_OCCURRENCES = 10_000
 const MAX_COMPLETIONS = 24
-/** Further prefixes of a query do not narrow its candidates. */
+/** The maximum number of a query's prefixes that are used to narrow its candidates. */
 const MAX_PREFIXES = 4
 const LAST_CHARACTER = '\u{10ffff}'
 
-/** For each prefix among `words` that the index can look up cheaply: the words to look up in its place. */
+/** Maps each prefix among `words` that the index can look up cheaply to the terms to look up for it. */
 export function cheapPrefixes(
   sql: Pick<PreparedStatements, 'occurrence'>,
   words: readonly string[]
@@ -28,7 +28,7 @@ export function cheapPrefixes(
   return cheap
 }
 
-/** At most one more than the limit. */
+/** Returns the indexed words that start with a prefix, up to `MAX_COMPLETIONS` + 1. */
 function completionsOf(sql: Pick<PreparedStatements, 'occurrence'>, prefix: string): string[] {
   const words: string[] = []
   for (let from = prefix; words.length <= MAX_COMPLETIONS; from = `${words.at(-1)}\x01`) {

@@ -1,12 +1,12 @@
 /**
- * `published.db`: the paths that each share has published, and the folder that each linked cid meant.
+ * `published.db`: the paths that each share has published, and the folder that each linked cid referred to.
  */
 import type { PublishedStore } from '../../node/share/share-ports.ts'
 import type { FolderId } from '../../wire/follow-message.ts'
 import { isTransientDiskError } from './database.ts'
 import { DatabaseFile } from './database-file.ts'
 
-/** The oldest is forgotten. */
+/** Limit on the stored folder links. Beyond it, the oldest is deleted. */
 export const MAX_LINKED_FOLDERS = 10_000
 
 /** The log is kept short, so that many small changes do not grow the data folder. */
@@ -37,7 +37,7 @@ export class SqlitePublishedStore implements PublishedStore {
   readonly #database: DatabaseFile
   readonly #onError: PublishedStoreOptions['onError']
 
-  /** @param path - opened on first use */
+  /** @param path - the database file, which is opened on first use */
   constructor(path: string, { onNetwork, onCorrupt, onError }: PublishedStoreOptions = {}) {
     this.#onError = onError
     this.#database = new DatabaseFile(path, {
@@ -83,7 +83,7 @@ export class SqlitePublishedStore implements PublishedStore {
         using _writing = this.#database.writing()
         this.#database.sql(CID_INDEX).run()
       } catch (error) {
-        // The query works without it.
+        // The query also works without the index.
         if (!isTransientDiskError(error)) throw error
         this.#onError?.(error)
       }

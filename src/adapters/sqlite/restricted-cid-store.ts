@@ -5,7 +5,7 @@ import { stoppingError } from '../../node/api/errors.ts'
 import type { RestrictedCid, RestrictedCidStore } from '../../node/restricted/ports.ts'
 import { DatabaseFile } from './database-file.ts'
 
-/** `peers` is separated by spaces. The query detects a foreign table of that name. */
+/** `peers` is a space-separated list. The `select` fails if an existing table of that name has other columns. */
 const SCHEMA = `
   create table if not exists restricted (cid text primary key, name text, peers text not null) strict;
   select cid, name, peers from restricted limit 0;
@@ -15,7 +15,7 @@ export class SqliteRestrictedCidStore implements RestrictedCidStore {
   readonly #file: DatabaseFile
   #isClosed = false
 
-  /** @param onCorrupt - `path` is where the damaged file is now */
+  /** @param onCorrupt - receives the path to which a damaged file was moved */
   constructor(path: string, onCorrupt?: (path: string, error: unknown) => void) {
     // A migration would write to existing files, which must stay readable on a full disk.
     this.#file = new DatabaseFile(path, {

@@ -1,5 +1,5 @@
 /**
- * `/p2pnode/library/1.0.0` over libp2p: one request and its answer for each stream.
+ * `/p2pnode/library/1.0.0` over libp2p: one request and its response per stream.
  */
 
 import type { Connection, Libp2p } from '@libp2p/interface'
@@ -25,7 +25,7 @@ import { type FrameStream, frame } from '../streams.ts'
 
 export const LIBRARY: RequestProtocol<LibraryMessage> = {
   id: '/p2pnode/library/1.0.0',
-  // Enough for all the searches that a node runs at once. Only MAX_OPEN_ANSWERS of them are answered at a time.
+  // Enough for all of a node's concurrent searches. Only MAX_OPEN_RESPONSES of them are served at a time.
   maxStreams: 128,
   maxFrameBytes: MAX_LIBRARY_FRAME_BYTES,
   encode: encodeLibraryMessage,
@@ -34,26 +34,26 @@ export const LIBRARY: RequestProtocol<LibraryMessage> = {
 }
 
 /** Concurrent responses per requester. Further requests must be retried. */
-const MAX_OPEN_ANSWERS = 4
+const MAX_OPEN_RESPONSES = 4
 const BUSY: LibraryMessage = { type: 'busy', retryMs: 50 }
 
-/** It has its own limits, so that it holds up no search. */
+/** Handles thumbnail requests. It has its own limits, so that thumbnails do not delay searches. */
 type ThumbnailServer = (
   peer: PeerKey,
   request: ThumbnailRequest,
-  reply: { send(answer: LibraryMessage): Promise<void>; signal: AbortSignal }
+  reply: { send(response: LibraryMessage): Promise<void>; signal: AbortSignal }
 ) => Promise<void>
 
 export interface LibraryStreamsInit {
   host: Libp2p
   protocols: Protocols
-  /** Undefined: only connected peers can be asked. */
+  /** Dials a peer. If undefined, only connected peers can be queried. */
   connect: ((peer: PeerKey, signal: AbortSignal) => Promise<Connection>) | undefined
 }
 
 export class LibraryStreams extends HostService<LibraryStreamsInit> implements LibraryLinks {
   readonly counts = new Counters<'requests-in' | 'requests-out' | 'bytes-in' | 'bytes-out' | 'dials'>()
-  readonly #answering = new Set<{ peer: PeerKey }>()
+  readonly #openResponses = new Set<{ peer: PeerKey }>()
   #server: LibraryServer | undefined
   #thumbnailServer: ThumbnailServer | undefined
 
@@ -94,25 +94,25 @@ export class LibraryStreams extends HostService<LibraryStreamsInit> implements L
     try {
       this.counts.add('requests-out')
       onSent(frame(encodeLibraryMessage(message)).length)
-      const answer = await this.options.protocols.request(
+      const response = await this.options.protocols.request(
         connection,
         { ...LIBRARY, decode },
         message,
         AbortSignal.any([signal, silence.signal])
       )
       this.counts.add('bytes-in', bytes)
-      if (answer.type === 'busy') return { kind: 'busy', retryMs: answer.retryMs }
-      if (answer.type !== 'found') return { kind: 'old-version' }
-      const { type: _, ...page } = answer
+      if (response.type === 'busy') return { kind: 'busy', retryMs: response.retryMs }
+      if (response.type !== 'found') return { kind: 'old-version' }
+      const { type: _, ...page } = response
       return { kind: 'found', bytes, ...page }
     } catch (error) {
-      // `request` has logged it.
+      // `request` has already logged the error.
       if (silence.signal.aborted) return { kind: 'silent' }
       return { kind: (error as Error).name === 'UnsupportedProtocolError' ? 'old-version' : 'unreachable' }
     }
   }
 
-  /** Asks a connected peer. */
+  /** Sends a request to a connected peer. */
   async request(peer: PeerKey, request: LibraryMessage, signal: AbortSignal): Promise<LibraryMessage> {
     const connection = directConnection(this.options.host, peer)
     if (connection === undefined) throw new Error(`not connected to ${peer}`)
@@ -145,22 +145,23 @@ export class LibraryStreams extends HostService<LibraryStreamsInit> implements L
     this.counts.add('requests-in')
     const request = decodeLibraryMessage(received)
     if (request.type === 'get-thumbnail') {
-      const send = (answer: LibraryMessage): Promise<void> => this.#send(frames, answer, signal)
+      const send = (response: LibraryMessage): Promise<void> => this.#send(frames, response, signal)
       return await (this.#thumbnailServer?.(peer, request, { send, signal }) ?? send(BUSY))
     }
-    const hasRoom = [...this.#answering].filter(each => each.peer === peer).length < MAX_OPEN_ANSWERS
-    const answer = (hasRoom ? this.#server?.(peer, request) : undefined) ?? BUSY
+    const hasCapacity =
+      [...this.#openResponses].filter(each => each.peer === peer).length < MAX_OPEN_RESPONSES
+    const reply = (hasCapacity ? this.#server?.(peer, request) : undefined) ?? BUSY
     const open = { peer }
-    if (answer.type !== 'busy') this.#answering.add(open)
+    if (reply.type !== 'busy') this.#openResponses.add(open)
     try {
-      await this.#send(frames, answer, signal)
+      await this.#send(frames, reply, signal)
     } finally {
-      this.#answering.delete(open)
+      this.#openResponses.delete(open)
     }
   }
 
-  async #send(frames: FrameStream, answer: LibraryMessage, signal: AbortSignal): Promise<void> {
-    const bytes = encodeLibraryMessage(answer)
+  async #send(frames: FrameStream, response: LibraryMessage, signal: AbortSignal): Promise<void> {
+    const bytes = encodeLibraryMessage(response)
     this.counts.add('bytes-out', bytes.length)
     await frames.write(bytes, { signal, timeoutMs: LIBRARY.timeoutMs })
     using closing = timeLimit(systemClock, 6 * LIBRARY.timeoutMs, signal)
@@ -168,27 +169,27 @@ export class LibraryStreams extends HostService<LibraryStreamsInit> implements L
   }
 }
 
-/** The signal aborts when the peer has not answered a ping, and nothing else has arrived on the connection. */
+/** Returns a signal that aborts when the peer has not responded to a ping and no other data has arrived on the connection. */
 function watchSilence(connection: Connection): { signal: AbortSignal } & Disposable {
   const silent = new AbortController()
-  const line = pacedConnectionOf(connection)
+  const paced = pacedConnectionOf(connection)
   const silence = new SilenceDetector(performance.now())
-  const facts = () => ({ rttMs: line?.rttMs ?? null, bytesRead: line?.bytesRead })
+  const stats = () => ({ rttMs: paced?.rttMs ?? null, bytesRead: paced?.bytesRead })
   let timer: NodeJS.Timeout | undefined
   let immediate: NodeJS.Immediate | undefined
   const check = (): void => {
-    const verdict = silence.check(facts(), performance.now())
-    if (verdict === 'ping') line?.ping()
+    const verdict = silence.check(stats(), performance.now())
+    if (verdict === 'ping') paced?.ping()
     if (verdict === 'silent') silent.abort(new Error('the peer does not respond'))
     else schedule()
   }
-  // The check follows the poll for I/O, so that what arrived while this node was busy counts.
+  // The check runs after pending I/O, so that data received while this node was busy counts.
   const schedule = (): void => {
     timer = setTimeout(() => {
       immediate = setImmediate(check)
-    }, silence.dueAt(facts()) - performance.now())
+    }, silence.dueAt(stats()) - performance.now())
   }
-  if (line !== undefined) schedule()
+  if (paced !== undefined) schedule()
   return {
     signal: silent.signal,
     [Symbol.dispose]: () => {

@@ -16,7 +16,7 @@ import { FrameStream } from '../streams.ts'
 
 export const SEND_PROTOCOL = '/p2pnode/send/1.0.0'
 
-/** Of one connection: somebody who comes back may have left one open. */
+/** Limit on streams per connection. A peer that retries may have left an earlier stream open. */
 const MAX_STREAMS = 4
 const OPEN_TIMEOUT_MS = 5_000
 const WRITE_TIMEOUT_MS = 5_000

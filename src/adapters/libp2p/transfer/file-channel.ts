@@ -1,6 +1,5 @@
 /**
- * One file stream, seen from the side that asks: sends requests, fits the answers to them, and ends at the first
- * thing that was not asked for.
+ * The client side of one file stream: sends requests, matches responses to them, and ends at the first unsolicited response.
  */
 import { ContentError, isSendersFault } from '../../../content/index.ts'
 import type {
@@ -34,69 +33,77 @@ import { type FrameStream, isMalformed } from '../streams.ts'
 import { unpack } from './packing.ts'
 import { protocolFault, sourceError } from './source-errors.ts'
 
-/** Silence, in ms, after which a stream with open requests is given up. */
+/** A stream with open requests is aborted after this time without data, in ms. */
 export const RESPONSE_TIMEOUT_MS = 15_000
-const WATCH_MS = 1_000
-/** Bytes of the connection between two checks that show the peer at work: our answer may wait in or behind a large frame. */
-const LIFE_BYTES = 512
-/** An answer that has taken this long is cut off when nobody wants it any more, ms. Otherwise it is skipped. */
-const SLOW_ANSWER_MS = 500
-/** Of one cancelled request: more than can be in flight. */
+const TIMEOUT_CHECK_MS = 1_000
+/**
+ * Bytes received on the connection between two checks that show that the peer is alive. Our response may be in or behind a large
+ * frame.
+ */
+const LIVENESS_BYTES = 512
+/**
+ * A cancelled response that has been arriving for this long is interrupted by a reset, in ms. A faster one is read and discarded.
+ */
+const SLOW_RESPONSE_MS = 500
+/** Limit on the bytes received for one cancelled request. It exceeds what can legitimately be in flight. */
 const MAX_UNWANTED_BYTES = 32 * BLOCK_BYTES
 
-/** Bytes of a stream's room that a request for a block takes: a whole block's when nobody said how many it has. */
+/** Returns how many bytes of a stream's capacity a block request takes: those of a full block if the length is unknown. */
 export function costOf(length: number | undefined): number {
   return Math.min(length ?? BLOCK_BYTES, BLOCK_BYTES)
 }
 
-function traitsOf(answer: FileResponse): FileTraits {
-  const { modified, executable, private: isPrivate } = answer as Extract<FileResponse, { type: 'block' }>
+function traitsOf(response: FileResponse): FileTraits {
+  const { modified, executable, private: isPrivate } = response as Extract<FileResponse, { type: 'block' }>
   return { modified, executable, ...(isPrivate === true && { private: true }) }
 }
 
-/** The server refuses the whole request or the block that it asks for. */
-type Answer<T> = { kind: 'ok'; value: T } | Refused
+/** The result of a request: its value, or the server's refusal of the request or of the requested block. */
+type RequestResult<T> = { kind: 'ok'; value: T } | Refused
 
 interface Pending {
   /** Bytes counted against MAX_STREAM_BYTES. */
   cost: number
-  /** Not wanted any more; may still come. */
+  /** Whether the request was cancelled. Its responses may still arrive. */
   cancelled: boolean
-  /** Bytes that have arrived since it was cancelled. */
+  /** Bytes that have arrived since the request was cancelled. */
   unwanted?: number
-  /** How many raw bytes follow this answer. Throws when it is no answer to this request. */
-  lengthAfter(answer: FileResponse): number
+  /** Returns how many raw bytes follow a response. Throws if the response does not match this request. */
+  lengthAfter(response: FileResponse): number
   onBytes(bytes: number): void
   /** The beginning of the block, from an earlier attempt. */
   begun?: Uint8Array | undefined
-  onCut?: ((begun: Uint8Array) => void) | undefined
+  onCut?: ((partial: Uint8Array) => void) | undefined
   onRestricted?: (() => void) | undefined
-  /** Takes an answer with its bytes; true when it was the last one. */
-  take(answer: FileResponse, bytes: Uint8Array<ArrayBuffer>): boolean
+  /** Consumes a response and its bytes. Returns true if it was the last one. */
+  take(response: FileResponse, bytes: Uint8Array<ArrayBuffer>): boolean
   fail(error: Error): void
 }
 
 type Handler<T> = Pick<Pending, 'lengthAfter' | 'begun' | 'onCut'> & {
   cost: number
   onBytes?: ((bytes: number) => void) | undefined
-  /** Where a part can be refused: throws when it cannot be that one now, or takes it as `take` does. */
+  /**
+   * For requests whose parts can be refused separately: `checkPart` throws unless `block` is the next expected part, and
+   * `takeRefused` consumes the refusal as `take` does a response.
+   */
   checkPart?(block: number): void
   takeRefused?(refused: Refused): T | undefined
-  /** Undefined: more answers follow. */
-  take(answer: FileResponse, bytes: Uint8Array<ArrayBuffer>): T | undefined
+  /** Consumes a response. Returns the result, or undefined if more responses follow. */
+  take(response: FileResponse, bytes: Uint8Array<ArrayBuffer>): T | undefined
 }
 
 export type ChannelOptions = RequestOptions & Pick<SessionEvents, 'onRestricted'>
 
-/** `onCut`: the stream ended in the middle of the block. */
+/** Options for resuming a block. `onInterrupted` is called when the stream ends in the middle of the block. */
 export type BlockResumeOptions = Pick<Pending, 'begun' | 'onCut'>
 
 export interface ChannelEvents {
-  /** Bytes of an answer, or other bytes of the connection, were received. */
+  /** Called when bytes of a response, or other bytes on the connection, are received. */
   onAlive(bytes: number): void
-  /** There is room for more requests, or the channel has ended. */
+  /** Called when there is capacity for more requests, or the channel has ended. */
   onChange(): void
-  /** What the server sent breaks the protocol, whatever was asked. */
+  /** Called when the server sends a malformed message. */
   onMalformed?(): void
 }
 
@@ -107,43 +114,48 @@ export class FileChannel {
   readonly #pending = new Map<number, Pending>()
   #nextId = 1
   #open = 0
-  #asked = 0
-  /** A pause of this process is not the peer's silence. */
+  #requestedBytes = 0
+  /** A clock that excludes stalls of this process, so that they do not count towards the peer's timeout. */
   readonly #clock = new StallAwareClock({ now: () => performance.now() })
-  #heardAt = this.#clock.now()
-  #lineBytes: number
-  /** When the raw bytes began that are being read. */
+  #receivedAt = this.#clock.now()
+  #connectionBytes: number
+  /** The time at which the current read of raw bytes began; undefined between reads. */
   #readingSince: number | undefined
-  /** Whether answers of a `packed` message are still unread. */
+  /** Whether responses from a `packed` message are still unread. */
   #isUnpacking: () => boolean = () => false
   #error: SourceError | undefined
   #writing: Promise<void> = Promise.resolve()
-  readonly #watch: NodeJS.Timeout
+  readonly #timeoutTimer: NodeJS.Timeout
 
-  /** Takes over the stream at once. */
+  /** Takes ownership of the stream and starts reading immediately. */
   constructor(frames: FrameStream, events: ChannelEvents, timeoutMs = RESPONSE_TIMEOUT_MS) {
     this.#frames = frames
     this.#events = events
     this.#timeoutMs = timeoutMs
-    this.#lineBytes = pacedConnectionOf(frames.stream)?.bytesRead ?? 0
-    const watchMs = Math.min(WATCH_MS, timeoutMs / 2)
-    this.#clock.expect(watchMs)
-    this.#watch = setInterval(() => {
-      this.#clock.expect(watchMs)
-      this.#checkSilence()
-    }, watchMs)
-    this.#watch.unref()
-    void this.#readAnswers()
+    this.#connectionBytes = pacedConnectionOf(frames.stream)?.bytesRead ?? 0
+    const checkMs = Math.min(TIMEOUT_CHECK_MS, timeoutMs / 2)
+    this.#clock.expect(checkMs)
+    this.#timeoutTimer = setInterval(() => {
+      this.#clock.expect(checkMs)
+      this.#checkTimeout()
+    }, checkMs)
+    this.#timeoutTimer.unref()
+    void this.#readResponses()
   }
 
   get isOpen(): boolean {
     return this.#error === undefined
   }
 
-  /** Whether a request for `bytes` of blocks may be sent now. It would keep an unwanted answer from being cut off. */
+  /**
+   * Whether a request for `bytes` of blocks may be sent now. False while only a cancelled response is being read, because a new
+   * request would prevent its interruption.
+   */
   hasRoom(bytes: number): boolean {
     if (this.#open === 0 && this.#readingSince !== undefined) return false
-    return this.isOpen && this.#open < MAX_REQUESTS_PER_STREAM && this.#asked + bytes <= MAX_STREAM_BYTES
+    return (
+      this.isOpen && this.#open < MAX_REQUESTS_PER_STREAM && this.#requestedBytes + bytes <= MAX_STREAM_BYTES
+    )
   }
 
   async block(
@@ -151,70 +163,71 @@ export class FileChannel {
     block: number,
     options: BlockOptions & ChannelOptions & BlockResumeOptions
   ): Promise<BlockResponse> {
-    const { length, onBytes, crowd, begun, onCut } = options
-    const answer = await this.#ask<BlockResponse>(
-      id => ({ type: 'get-blocks', id, root, blocks: [block], zstd: true, crowd, skip: begun?.length }),
+    const { length, onBytes, crowd, begun: partial, onCut: onInterrupted } = options
+    const response = await this.#request<BlockResponse>(
+      id => ({ type: 'get-blocks', id, root, blocks: [block], zstd: true, crowd, skip: partial?.length }),
       options,
       {
         cost: costOf(length),
         onBytes,
-        begun,
-        onCut,
-        lengthAfter(answer) {
-          if (answer.type !== 'block' || answer.block !== block) throw protocolFault('unasked-block')
-          if (length === undefined ? answer.length > BLOCK_BYTES : answer.length !== length) {
+        begun: partial,
+        onCut: onInterrupted,
+        lengthAfter(response) {
+          if (response.type !== 'block' || response.block !== block) throw protocolFault('unasked-block')
+          if (length === undefined ? response.length > BLOCK_BYTES : response.length !== length) {
             throw protocolFault('wrong-length')
           }
-          // A released server ignores `skip`.
-          if (answer.skip !== undefined && answer.skip !== begun?.length) throw protocolFault('wrong-length')
-          return answer.length
+          // A legacy server ignores `skip`.
+          if (response.skip !== undefined && response.skip !== partial?.length)
+            throw protocolFault('wrong-length')
+          return response.length
         },
-        take: (answer, bytes) => ({ kind: 'block', bytes, traits: traitsOf(answer) })
+        take: (response, bytes) => ({ kind: 'block', bytes, traits: traitsOf(response) })
       }
     )
-    return answer.kind === 'ok' ? answer.value : answer
+    return response.kind === 'ok' ? response.value : response
   }
 
   /**
-   * Files of one block each, in the order asked.
+   * Requests single-block files, and returns the responses in request order.
    *
-   * @param cost - bytes of the stream's room to take for all of them
+   * @param cost - bytes of the stream's capacity to reserve for all of the files
    */
   async leaves(
     roots: readonly string[],
     cost: number,
     options: PieceOptions & ChannelOptions
   ): Promise<BlockResponse[]> {
-    const answers: BlockResponse[] = []
+    const responses: BlockResponse[] = []
     let received = 0
     const checkPart = (block: number): void => {
-      if (block !== answers.length) throw protocolFault('unasked-block')
+      if (block !== responses.length) throw protocolFault('unasked-block')
     }
-    const answer = await this.#ask<BlockResponse[]>(
+    const response = await this.#request<BlockResponse[]>(
       id => ({ type: 'get-leaves', id, roots: [...roots], zstd: true, crowd: options.crowd }),
       options,
       {
         cost,
         onBytes: options.onBytes,
         checkPart,
-        lengthAfter(answer) {
-          if (answer.type !== 'block' || answer.skip !== undefined) throw protocolFault('wrong-answer')
-          checkPart(answer.block)
-          received += answer.length
+        lengthAfter(response) {
+          if (response.type !== 'block' || response.skip !== undefined) throw protocolFault('wrong-answer')
+          checkPart(response.block)
+          received += response.length
           if (received > MAX_STREAM_BYTES) throw protocolFault('wrong-length')
-          return answer.length
+          return response.length
         },
-        take(answer, bytes) {
-          answers.push({ kind: 'block', bytes, traits: traitsOf(answer) })
-          return answers.length === roots.length ? answers : undefined
+        take(response, bytes) {
+          responses.push({ kind: 'block', bytes, traits: traitsOf(response) })
+          return responses.length === roots.length ? responses : undefined
         },
         takeRefused(refused) {
-          answers.push(refused)
-          return answers.length === roots.length ? answers : undefined
+          responses.push(refused)
+          return responses.length === roots.length ? responses : undefined
         }
       }
     )
-    return answer.kind === 'ok' ? answer.value : roots.map(() => answer)
+    return response.kind === 'ok' ? response.value : roots.map(() => response)
   }
 
   async manifest(
@@ -223,56 +236,60 @@ export class FileChannel {
     { slots, ...options }: ChannelOptions & { slots?: readonly number[] | undefined }
   ): Promise<ManifestResponse> {
     let isPrivate = false
-    const answer = await this.#ask<true>(id => ({ type: 'get-manifest', id, root, slots }), options, {
+    const response = await this.#request<true>(id => ({ type: 'get-manifest', id, root, slots }), options, {
       cost: 0,
-      lengthAfter(answer) {
-        if (answer.type === 'end') return 0
-        if (answer.type !== 'node') throw protocolFault('wrong-answer')
-        if (answer.length > MAX_DIRECTORY_NODE_BYTES) throw protocolFault('wrong-length')
-        return answer.length
+      lengthAfter(response) {
+        if (response.type === 'end') return 0
+        if (response.type !== 'node') throw protocolFault('wrong-answer')
+        if (response.length > MAX_DIRECTORY_NODE_BYTES) throw protocolFault('wrong-length')
+        return response.length
       },
-      take(answer, bytes) {
-        if (answer.type === 'end') return true
-        isPrivate ||= answer.type === 'node' && answer.private === true
+      take(response, bytes) {
+        if (response.type === 'end') return true
+        isPrivate ||= response.type === 'node' && response.private === true
         onNode(bytes)
         return undefined
       }
     })
-    return answer.kind === 'ok' ? { kind: 'end', ...(isPrivate ? { private: true } : {}) } : answer
+    return response.kind === 'ok' ? { kind: 'end', ...(isPrivate ? { private: true } : {}) } : response
   }
 
   async have(root: string, first: number, options: ChannelOptions): Promise<HaveResponse> {
-    const answer = await this.#ask<HaveResponse>(id => ({ type: 'get-have', id, root, first }), options, {
-      cost: 0,
-      lengthAfter(answer) {
-        if (answer.type !== 'have' || answer.first !== first) throw protocolFault('wrong-answer')
-        return 0
-      },
-      take(answer) {
-        const { bits, total } = answer as Extract<FileResponse, { type: 'have' }>
-        return { kind: 'have', bits, total }
+    const response = await this.#request<HaveResponse>(
+      id => ({ type: 'get-have', id, root, first }),
+      options,
+      {
+        cost: 0,
+        lengthAfter(response) {
+          if (response.type !== 'have' || response.first !== first) throw protocolFault('wrong-answer')
+          return 0
+        },
+        take(response) {
+          const { bits, total } = response as Extract<FileResponse, { type: 'have' }>
+          return { kind: 'have', bits, total }
+        }
       }
-    })
-    return answer.kind === 'ok' ? answer.value : answer
+    )
+    return response.kind === 'ok' ? response.value : response
   }
 
   async sources(root: string, options: ChannelOptions): Promise<KnownSource[]> {
-    const answer = await this.#ask<KnownSource[]>(id => ({ type: 'get-sources', id, root }), options, {
+    const response = await this.#request<KnownSource[]>(id => ({ type: 'get-sources', id, root }), options, {
       cost: 0,
-      lengthAfter(answer) {
-        if (answer.type !== 'sources') throw protocolFault('wrong-answer')
+      lengthAfter(response) {
+        if (response.type !== 'sources') throw protocolFault('wrong-answer')
         return 0
       },
-      take: answer => (answer as Extract<FileResponse, { type: 'sources' }>).sources
+      take: response => (response as Extract<FileResponse, { type: 'sources' }>).sources
     })
-    return answer.kind === 'ok' ? answer.value : []
+    return response.kind === 'ok' ? response.value : []
   }
 
   /** Ends the stream; open requests fail with `error`. */
   end(error: SourceError): void {
     if (this.#error !== undefined) return
     this.#error = error
-    clearInterval(this.#watch)
+    clearInterval(this.#timeoutTimer)
     const pendings = [...this.#pending.values()]
     this.#pending.clear()
     if (error.fault.code === 'closed' && this.#open === 0 && this.#readingSince === undefined)
@@ -282,14 +299,14 @@ export class FileChannel {
     this.#events.onChange()
   }
 
-  #ask<T>(
+  #request<T>(
     request: (id: number) => FileRequest,
     { signal, onRestricted }: ChannelOptions,
     handler: Handler<T>
-  ): Promise<Answer<T>> {
+  ): Promise<RequestResult<T>> {
     signal.throwIfAborted()
     if (this.#error !== undefined) return Promise.reject(this.#error)
-    const { promise, resolve, reject } = Promise.withResolvers<Answer<T>>()
+    const { promise, resolve, reject } = Promise.withResolvers<RequestResult<T>>()
     const id = this.#nextId++
     const onAbort = (): void => {
       this.#cancel(id)
@@ -300,33 +317,33 @@ export class FileChannel {
     const pending: Pending = {
       cost: handler.cost,
       cancelled: false,
-      lengthAfter(answer) {
-        if (answer.type !== 'refused') return handler.lengthAfter(answer)
-        if (answer.block !== undefined) handler.checkPart?.(answer.block)
+      lengthAfter(response) {
+        if (response.type !== 'refused') return handler.lengthAfter(response)
+        if (response.block !== undefined) handler.checkPart?.(response.block)
         return 0
       },
       onBytes: bytes => handler.onBytes?.(bytes),
       begun: handler.begun,
       onCut: handler.onCut,
       onRestricted,
-      take(answer, bytes) {
+      take(response, bytes) {
         let value: T | undefined
-        if (answer.type === 'refused') {
-          const refused: Refused = { kind: 'refused', reason: answer.reason, position: answer.position }
-          const isPart = answer.block !== undefined && handler.takeRefused !== undefined
+        if (response.type === 'refused') {
+          const refused: Refused = { kind: 'refused', reason: response.reason, position: response.position }
+          const isPart = response.block !== undefined && handler.takeRefused !== undefined
           if (!isPart) resolve(refused)
           if (!isPart) return true
           value = handler.takeRefused?.(refused)
-        } else value = handler.take(answer, bytes)
+        } else value = handler.take(response, bytes)
         if (value !== undefined) resolve({ kind: 'ok', value })
         return value !== undefined
       },
       fail: reject
     }
-    if (this.#open === 0) this.#heardAt = this.#clock.now()
+    if (this.#open === 0) this.#receivedAt = this.#clock.now()
     this.#pending.set(id, pending)
     this.#open++
-    this.#asked += handler.cost
+    this.#requestedBytes += handler.cost
     this.#send(request(id))
     return settled
   }
@@ -337,35 +354,41 @@ export class FileChannel {
       .catch(error => this.end(sourceError(error)))
   }
 
-  /** The server gives back what was cancelled when it reads this, so its room can be used by what we send after it. */
+  /**
+   * Cancels a request and frees its capacity immediately. That is safe because the server reads the cancellation before any later
+   * request.
+   */
   #cancel(id: number): void {
     const pending = this.#pending.get(id)
     if (pending === undefined || pending.cancelled) return
     pending.cancelled = true
     this.#release(pending)
     this.#send({ type: 'cancel', id })
-    this.#cutUnwanted()
+    this.#interruptUnwanted()
     this.#events.onChange()
   }
 
-  /** The rest of a block can occupy a slow line for a minute, and only a reset stops it. */
-  #cutUnwanted(): void {
-    const isSlow = performance.now() - (this.#readingSince ?? Number.POSITIVE_INFINITY) > SLOW_ANSWER_MS
+  /**
+   * Resets the stream if only a slow, cancelled response is arriving. The rest of a block can occupy a slow link for a minute,
+   * and only a reset stops it.
+   */
+  #interruptUnwanted(): void {
+    const isSlow = performance.now() - (this.#readingSince ?? Number.POSITIVE_INFINITY) > SLOW_RESPONSE_MS
     if (isSlow && this.#open === 0) this.end(new SourceError({ code: 'closed', reason: 'cancelled' }))
   }
 
   #release(pending: Pending): void {
     this.#open--
-    this.#asked -= pending.cost
+    this.#requestedBytes -= pending.cost
   }
 
-  async #readAnswers(): Promise<void> {
+  async #readResponses(): Promise<void> {
     try {
       for (;;) {
         const bytes = await this.#frames.read()
         if (bytes === undefined)
           throw new SourceError({ code: 'closed', reason: 'the peer ended the stream' })
-        await this.#onAnswer(decodeFileMessage(bytes) as FileResponse)
+        await this.#onResponse(decodeFileMessage(bytes) as FileResponse)
       }
     } catch (error) {
       if (isMalformed(error)) this.#events.onMalformed?.()
@@ -373,29 +396,30 @@ export class FileChannel {
     }
   }
 
-  async #onAnswer(answer: FileResponse): Promise<void> {
-    const pending = this.#pending.get(answer.id)
+  async #onResponse(response: FileResponse): Promise<void> {
+    const pending = this.#pending.get(response.id)
     if (pending === undefined) throw protocolFault('unasked')
-    if (answer.type === 'packed') return await this.#unpack(answer)
-    const bytes = await this.#readBytes(pending, answer)
+    if (response.type === 'packed') return await this.#unpack(response)
+    const bytes = await this.#readBytes(pending, response)
     this.#onBytes(pending, 0)
-    if (pending.cancelled) pending.unwanted = (pending.unwanted ?? 0) + Math.max(bytes.length, LIFE_BYTES)
+    if (pending.cancelled) pending.unwanted = (pending.unwanted ?? 0) + Math.max(bytes.length, LIVENESS_BYTES)
     if ((pending.unwanted ?? 0) > MAX_UNWANTED_BYTES)
       throw new SourceError({ code: 'closed', reason: 'cancelled' })
-    if ('restricted' in answer && answer.restricted && !pending.cancelled) pending.onRestricted?.()
-    const isLast = !(pending.cancelled && answer.type === 'node') && this.#take(pending, answer, bytes)
-    if (isLast) this.#pending.delete(answer.id)
+    if ('restricted' in response && response.restricted && !pending.cancelled) pending.onRestricted?.()
+    const isLast = !(pending.cancelled && response.type === 'node') && this.#take(pending, response, bytes)
+    if (isLast) this.#pending.delete(response.id)
     if (isLast && !pending.cancelled) this.#release(pending)
     if (!isLast && !pending.cancelled) return
-    this.#forgetCancelledBefore(answer.id)
+    this.#forgetCancelledBefore(response.id)
     this.#events.onChange()
   }
 
-  async #readBytes(pending: Pending, answer: FileResponse): Promise<Uint8Array<ArrayBuffer>> {
-    const length = pending.lengthAfter(answer)
-    // Pieces of 16 KiB that are kept until their block is complete grow old, and V8 comes to them late.
+  async #readBytes(pending: Pending, response: FileResponse): Promise<Uint8Array<ArrayBuffer>> {
+    const length = pending.lengthAfter(response)
+    // One buffer per block: 16 KiB chunks retained until the block is complete would reach the old generation, which V8 collects
+    // late.
     const bytes = new Uint8Array(Buffer.allocUnsafeSlow(length).buffer)
-    let received = (answer.type === 'block' && answer.skip) || 0
+    let received = (response.type === 'block' && response.skip) || 0
     if (received > 0) bytes.set(pending.begun as Uint8Array)
     try {
       await this.#readInto(bytes.subarray(received), count => {
@@ -412,11 +436,11 @@ export class FileChannel {
   async #unpack({ length, unpacked }: Extract<FileResponse, { type: 'packed' }>): Promise<void> {
     if (this.#isUnpacking()) throw protocolFault('bad-packing')
     const packed = Buffer.allocUnsafeSlow(length)
-    await this.#readInto(packed, count => this.#onHeard(count))
-    const answers = await unpack(packed, unpacked).catch(cause => {
+    await this.#readInto(packed, count => this.#onReceived(count))
+    const responses = await unpack(packed, unpacked).catch(cause => {
       throw new SourceError({ code: 'protocol', reason: 'bad-packing' }, { cause })
     })
-    this.#isUnpacking = this.#frames.unread(answers)
+    this.#isUnpacking = this.#frames.unread(responses)
   }
 
   async #readInto(into: Uint8Array, onBytes: (bytes: number) => void): Promise<void> {
@@ -426,30 +450,30 @@ export class FileChannel {
     this.#readingSince = undefined
   }
 
-  #take(pending: Pending, answer: FileResponse, bytes: Uint8Array<ArrayBuffer>): boolean {
+  #take(pending: Pending, response: FileResponse, bytes: Uint8Array<ArrayBuffer>): boolean {
     try {
-      return pending.take(answer, bytes)
+      return pending.take(response, bytes)
     } catch (error) {
-      // Only what was received can be at fault: the receiver of a node verifies it.
+      // The error can only be about the received data, because the `onNode` callback verifies each node.
       pending.fail(error as Error)
       if (!(error instanceof ContentError) || isSendersFault(error)) throw protocolFault('bad-node')
-      // The node is the one that was asked for, and no file of ours: no fault of the peer's.
-      this.#cancel(answer.id)
+      // The node has the requested hash but is not a supported file format, so the peer is not at fault.
+      this.#cancel(response.id)
       return false
     }
   }
 
   #onBytes(pending: Pending, bytes: number): void {
     if (bytes > 0 && !pending.cancelled) pending.onBytes(bytes)
-    this.#onHeard(bytes)
+    this.#onReceived(bytes)
   }
 
-  #onHeard(bytes: number): void {
-    this.#heardAt = this.#clock.now()
+  #onReceived(bytes: number): void {
+    this.#receivedAt = this.#clock.now()
     this.#events.onAlive(bytes)
   }
 
-  /** Answers come in the order of the requests, so what was cancelled before this one will not come any more. */
+  /** Forgets the cancelled requests before `id`. Responses arrive in request order, so theirs can no longer arrive. */
   #forgetCancelledBefore(id: number): void {
     for (const [earlier, pending] of this.#pending) {
       if (earlier >= id) return
@@ -457,12 +481,12 @@ export class FileChannel {
     }
   }
 
-  #checkSilence(): void {
-    const before = this.#lineBytes
-    this.#lineBytes = pacedConnectionOf(this.#frames.stream)?.bytesRead ?? 0
-    if (this.#open === 0) return void this.#cutUnwanted()
-    if (this.#lineBytes - before >= LIFE_BYTES) this.#onHeard(0)
-    const silentMs = this.#clock.now() - this.#heardAt
+  #checkTimeout(): void {
+    const before = this.#connectionBytes
+    this.#connectionBytes = pacedConnectionOf(this.#frames.stream)?.bytesRead ?? 0
+    if (this.#open === 0) return void this.#interruptUnwanted()
+    if (this.#connectionBytes - before >= LIVENESS_BYTES) this.#onReceived(0)
+    const silentMs = this.#clock.now() - this.#receivedAt
     if (silentMs > this.#timeoutMs)
       this.end(new SourceError({ code: 'timeout', afterMs: Math.round(silentMs) }))
   }

@@ -1,6 +1,7 @@
 /**
- * Asks peers for blocks over `/p2pnode/file/1.0.0`. All sessions with one peer share up to two streams, which stay
- * open for a while, so that thousands of small files take no stream each. Listings and prompt requests get a third while those are busy.
+ * Requests blocks from peers over `/p2pnode/file/1.0.0`. All sessions with one peer share up to two streams, which stay open for
+ * a while, so that thousands of small files do not need a stream each. Listings and priority (`isPrompt`) requests use a third
+ * stream while those are busy.
  */
 import type { Libp2p } from '@libp2p/interface'
 import { peerIdFromString } from '@libp2p/peer-id'
@@ -37,43 +38,46 @@ import { protocolFault, sourceError } from './source-errors.ts'
 const MAX_CHANNELS = 2
 const OPEN_TIMEOUT_MS = 10_000
 const REPORT_TIMEOUT_MS = 5_000
-/** Interrupted blocks that are kept for resuming, of all peers. */
-const MAX_BEGUN_BLOCKS = 8
+/** Limit on the interrupted blocks retained for resuming, across all peers. */
+const MAX_PARTIAL_BLOCKS = 8
 /** Streams without a session are closed after this time, ms. */
 const IDLE_MS = 10_000
-/** Sessions are told that their peer is alive at most this often, ms. */
+/** Minimum interval between notifying sessions that their peer is alive, in ms. */
 const ALIVE_MS = 250
-/** One for all: of a thousand small files a stack each would show. */
+/** A shared error instance, because capturing a stack trace for each of thousands of small files is costly. */
 const CLOSED = new SourceError({ code: 'closed', reason: 'the session was closed' })
 
 export interface FileClientOptions {
   host: Pick<Libp2p, 'dialProtocol'>
-  /** False: only those are dialled that the user names. */
+  /** If false, this node dials only addresses that its user names. */
   dial?: boolean
-  /** Silence, in ms, after which a stream with open requests is given up. */
+  /** A stream with open requests is aborted after this time without data, in ms. */
   answerTimeoutMs?: number
-  /** A peer sent what breaks the protocol. */
+  /** Called when a peer sends a malformed message. */
   onStrike?: (peer: PeerKey, reason: 'malformed') => void
 }
 
-/** By peer, cid and block. Only the same peer continues a block, so that wrong bytes have one culprit. */
-type BegunBlocks = Map<string, Uint8Array>
+/**
+ * Partially received blocks, by peer, cid and block. Only the same peer resumes a block, so that corrupt bytes can be attributed
+ * to one peer.
+ */
+type PartialBlocks = Map<string, Uint8Array>
 
 export class FileClient implements BlockClient {
   readonly #options: FileClientOptions
-  readonly #lines = new Map<string, PeerLine>()
-  readonly #begun: BegunBlocks = new Map()
+  readonly #pools = new Map<string, ChannelPool>()
+  readonly #partialBlocks: PartialBlocks = new Map()
 
   constructor(options: FileClientOptions) {
     this.#options = options
   }
 
   async open(peer: PeerKey, options: BlockSessionOptions): Promise<BlockSession> {
-    const line = this.#lineOf(peer, 'main')
-    const session = new Session(line, () => this.#lineOf(peer, 'express'), options, this.#begun)
-    line.join(session)
+    const pool = this.#poolOf(peer, 'main')
+    const session = new Session(pool, () => this.#poolOf(peer, 'express'), options, this.#partialBlocks)
+    pool.join(session)
     try {
-      await line.ready(options.signal)
+      await pool.ready(options.signal)
       return session
     } catch (error) {
       await session.close()
@@ -81,28 +85,28 @@ export class FileClient implements BlockClient {
     }
   }
 
-  /** Hangs up on everybody. */
+  /** Closes the streams to all peers. */
   stop(): void {
-    for (const line of [...this.#lines.values()]) line.end()
+    for (const pool of [...this.#pools.values()]) pool.end()
   }
 
-  #lineOf(peer: PeerKey, lane: 'main' | 'express'): PeerLine {
+  #poolOf(peer: PeerKey, lane: 'main' | 'express'): ChannelPool {
     const key = `${peer} ${lane}`
-    const line =
-      this.#lines.get(key) ??
-      new PeerLine(peer, lane === 'main' ? MAX_CHANNELS : 1, this.#options, () => this.#lines.delete(key))
-    this.#lines.set(key, line)
-    return line
+    const pool =
+      this.#pools.get(key) ??
+      new ChannelPool(peer, lane === 'main' ? MAX_CHANNELS : 1, this.#options, () => this.#pools.delete(key))
+    this.#pools.set(key, pool)
+    return pool
   }
 }
 
-/** The streams to one peer, and those who wait for room on them. */
-class PeerLine {
+/** The streams to one peer, and the requests that are waiting for capacity on them. */
+class ChannelPool {
   readonly sessions = new Set<Session>()
   readonly peer: PeerKey
-  /** Of answers, on all streams. */
+  /** The number of response bytes received on all streams. */
   bytesRead = 0
-  /** Bytes of the requests that are open or wait for room. */
+  /** Bytes of the requests that are open or waiting for capacity. */
   readonly load = { bulk: 0, prompt: 0 }
   readonly #options: FileClientOptions
   readonly #maxChannels: number
@@ -111,7 +115,7 @@ class PeerLine {
   #opening: Promise<void> | undefined
   #dialing: AbortController | undefined
   readonly #waiting = new Set<() => void>()
-  /** One at a time, because a server accepts few streams. */
+  /** Sends reports of rejected blocks one at a time, because a server accepts few streams. */
   readonly #reports = new TaskLanes<'all'>(1)
   #aliveAt = 0
   #idleTimer: NodeJS.Timeout | undefined
@@ -130,15 +134,15 @@ class PeerLine {
   }
 
   /**
-   * Calls `ask` with a stream that has room for `bytes`, as soon as there is one. First come, first served.
-   * Nothing may happen between finding the room and taking it, so `ask` must take it at once.
+   * Calls `send` with a stream that has capacity for `bytes`, as soon as there is one, in FIFO order. `send` must issue its
+   * request synchronously, or another request could take the capacity.
    */
-  async use<T>(bytes: number, signal: AbortSignal, ask: (channel: FileChannel) => Promise<T>): Promise<T> {
+  async use<T>(bytes: number, signal: AbortSignal, send: (channel: FileChannel) => Promise<T>): Promise<T> {
     let mayGoFirst = this.#waiting.size === 0
     for (;;) {
       signal.throwIfAborted()
       const channel = mayGoFirst ? this.#channels.find(each => each.hasRoom(bytes)) : undefined
-      if (channel !== undefined) return await ask(channel)
+      if (channel !== undefined) return await send(channel)
       if (this.#channels.length === 0) {
         await this.ready(signal)
         // Reopening would loop forever with a peer that resets every stream.
@@ -165,7 +169,10 @@ class PeerLine {
     }
   }
 
-  /** Uses a separate stream, because hanging up on the source may reset the others. */
+  /**
+   * Reports rejected blocks to the peer. Uses a separate stream, because closing the session with the source may reset the other
+   * streams.
+   */
   async reject(blocks: readonly RejectedBlock[]): Promise<void> {
     using limit = timeLimit(systemClock, REPORT_TIMEOUT_MS)
     const { signal } = limit
@@ -175,7 +182,7 @@ class PeerLine {
         for (const rejected of blocks)
           await frames.write(encodeFileMessage({ type: 'cancel', id: 0, rejected }), { signal })
         await frames.close({ signal })
-        // The server closes its side when it has read them.
+        // The server closes its side when it has read the reports.
         if ((await frames.read({ signal })) !== undefined) throw protocolFault('unasked')
       } catch (error) {
         frames.abort('failed')
@@ -191,7 +198,7 @@ class PeerLine {
 
   leave(session: Session): void {
     if (!this.sessions.delete(session) || this.sessions.size > 0) return
-    // The dial may still be queued, and would take a circuit that nobody uses.
+    // The dial may still be queued, and would occupy a relay circuit for nothing.
     this.#dialing?.abort(CLOSED)
     this.#opening = undefined
     clearTimeout(this.#idleTimer)
@@ -206,12 +213,12 @@ class PeerLine {
       channel.end(new SourceError({ code: 'closed', reason: 'hung up' }))
   }
 
-  /** A second stream is a gain, not a need: without it the first goes on. */
+  /** Opens another stream in the background. It is optional: if it fails, requests continue on the first stream. */
   #openSecond(): void {
     if (this.#channels.length < this.#maxChannels) void this.#open()
   }
 
-  /** Who waits for it is told when it fails; it may be nobody. */
+  /** Opens a stream, or joins the attempt in progress. A failure reaches only the callers that await the promise, if any. */
   #open(): Promise<void> {
     if (this.#opening === undefined) {
       this.#opening = this.#openChannel()
@@ -230,7 +237,7 @@ class PeerLine {
     }
   }
 
-  /** Those who waited longest look first. */
+  /** Wakes the waiting requests, oldest first. */
   #wake(): void {
     for (const wake of this.#waiting) wake()
   }
@@ -249,7 +256,7 @@ class PeerLine {
       this.#channels.push(new FileChannel(frames, events, this.#options.answerTimeoutMs))
     } catch (cause) {
       const { name, message } = cause as Error
-      // Without dialling nobody finds out addresses either.
+      // With dialling disabled, no addresses are looked up either.
       const isNotDialled =
         name === 'DialDeniedError' || (this.#options.dial === false && name === 'NoValidAddressesError')
       const other = isNotDialled ? 'not-dialled' : name === 'TimeoutError' ? 'dial-timeout' : 'closed'
@@ -285,19 +292,24 @@ class PeerLine {
 
 class Session implements BlockSession {
   readonly events: SessionEvents
-  readonly #line: PeerLine
-  readonly #expressLine: () => PeerLine
-  /** Once the session has used it. */
-  #express: PeerLine | undefined
-  /** What is being asked. */
-  readonly #asks = new Set<AbortController>()
-  readonly #begun: BegunBlocks
+  readonly #pool: ChannelPool
+  readonly #expressPool: () => ChannelPool
+  /** The pool of the priority stream, once the session has used it. */
+  #express: ChannelPool | undefined
+  /** The abort controllers of the requests in progress. */
+  readonly #requests = new Set<AbortController>()
+  readonly #partialBlocks: PartialBlocks
   #isClosed = false
 
-  constructor(line: PeerLine, expressLine: () => PeerLine, events: SessionEvents, begun: BegunBlocks) {
-    this.#expressLine = expressLine
-    this.#begun = begun
-    this.#line = line
+  constructor(
+    pool: ChannelPool,
+    expressPool: () => ChannelPool,
+    events: SessionEvents,
+    partial: PartialBlocks
+  ) {
+    this.#expressPool = expressPool
+    this.#partialBlocks = partial
+    this.#pool = pool
     this.events = events
   }
 
@@ -306,94 +318,98 @@ class Session implements BlockSession {
     onNode: (bytes: Uint8Array) => void,
     { signal, slots }: RequestOptions & { slots?: readonly number[] | undefined }
   ): Promise<ManifestResponse> {
-    return this.#ask(0, { signal, isPrompt: true }, (channel, own) =>
+    return this.#request(0, { signal, isPrompt: true }, (channel, own) =>
       channel.manifest(root, onNode, { ...own, slots })
     )
   }
 
   have(root: string, first: number, options: RequestOptions): Promise<HaveResponse> {
-    return this.#ask(0, { signal: options.signal, isPrompt: true }, (channel, own) =>
+    return this.#request(0, { signal: options.signal, isPrompt: true }, (channel, own) =>
       channel.have(root, first, own)
     )
   }
 
   block(root: string, block: number, options: BlockOptions): Promise<BlockResponse> {
-    const key = `${this.#line.peer} ${root} ${block}`
-    const onCut = (begun: Uint8Array): void => setMostRecent(this.#begun, key, begun, MAX_BEGUN_BLOCKS)
-    return this.#ask(costOf(options.length), options, async (channel, own) => {
-      const answer = await channel.block(root, block, {
+    const key = `${this.#pool.peer} ${root} ${block}`
+    const onInterrupted = (partial: Uint8Array): void =>
+      setMostRecent(this.#partialBlocks, key, partial, MAX_PARTIAL_BLOCKS)
+    return this.#request(costOf(options.length), options, async (channel, own) => {
+      const response = await channel.block(root, block, {
         ...options,
         ...own,
-        begun: this.#begun.get(key),
-        onCut
+        begun: this.#partialBlocks.get(key),
+        onCut: onInterrupted
       })
-      if (answer.kind === 'block') this.#begun.delete(key)
-      return answer
+      if (response.kind === 'block') this.#partialBlocks.delete(key)
+      return response
     })
   }
 
   leaves(roots: readonly string[], expected: number, options: PieceOptions): Promise<BlockResponse[]> {
-    return this.#ask(expected, options, (channel, own) =>
+    return this.#request(expected, options, (channel, own) =>
       channel.leaves(roots, expected, { ...options, ...own })
     )
   }
 
   watch(root: string, options: WatchOptions): Promise<WatchResponse> {
-    return this.#line.watch(root, options)
+    return this.#pool.watch(root, options)
   }
 
   reject(blocks: readonly RejectedBlock[]): Promise<void> {
-    return this.#line.reject(blocks)
+    return this.#pool.reject(blocks)
   }
 
   bytesRead(): number {
-    return this.#line.bytesRead + (this.#express?.bytesRead ?? 0)
+    return this.#pool.bytesRead + (this.#express?.bytesRead ?? 0)
   }
 
   sources(root: string, options: RequestOptions): Promise<KnownSource[]> {
-    return this.#ask(0, options, (channel, own) => channel.sources(root, own))
+    return this.#request(0, options, (channel, own) => channel.sources(root, own))
   }
 
   async close(): Promise<void> {
     this.#isClosed = true
-    for (const ask of this.#asks) ask.abort(CLOSED)
-    this.#line.leave(this)
+    for (const request of this.#requests) request.abort(CLOSED)
+    this.#pool.leave(this)
     this.#express?.leave(this)
   }
 
-  /** Answers keep the order of their stream. Prompt blocks avoid only bulk blocks, so that they stay in order; listings avoid both. */
-  #promptLine(bytes: number): PeerLine {
-    const { bulk, prompt } = this.#line.load
-    if (bulk === 0 && (bytes > 0 || prompt === 0)) return this.#line
-    this.#express ??= this.#expressLine()
+  /**
+   * Chooses the pool for a priority request. A stream's responses arrive in order, so priority blocks avoid only bulk blocks,
+   * which keeps them in order, and listings avoid both kinds.
+   */
+  #priorityPool(bytes: number): ChannelPool {
+    const { bulk, prompt } = this.#pool.load
+    if (bulk === 0 && (bytes > 0 || prompt === 0)) return this.#pool
+    this.#express ??= this.#expressPool()
     this.#express.join(this)
-    return bytes > 0 || this.#express.load.prompt < bulk + prompt ? this.#express : this.#line
+    return bytes > 0 || this.#express.load.prompt < bulk + prompt ? this.#express : this.#pool
   }
 
-  async #ask<T>(
+  async #request<T>(
     bytes: number,
     { signal: given, isPrompt }: Pick<PieceOptions, 'signal' | 'isPrompt'>,
-    ask: (channel: FileChannel, options: ChannelOptions) => Promise<T>
+    send: (channel: FileChannel, options: ChannelOptions) => Promise<T>
   ): Promise<T> {
     given.throwIfAborted()
     if (this.#isClosed) throw CLOSED
-    // By hand: what AbortSignal.any makes stays until V8 looks through everything, two KiB for each block.
+    // Links the signals manually: the objects of AbortSignal.any survive until a full garbage collection, at 2 KiB per block.
     const own = new AbortController()
     const onAbort = (): void => own.abort(given.reason)
     given.addEventListener('abort', onAbort)
-    this.#asks.add(own)
-    const [line, kind] = isPrompt
-      ? [this.#promptLine(bytes), 'prompt' as const]
-      : [this.#line, 'bulk' as const]
-    line.load[kind] += bytes
+    this.#requests.add(own)
+    const [pool, kind] = isPrompt
+      ? [this.#priorityPool(bytes), 'prompt' as const]
+      : [this.#pool, 'bulk' as const]
+    pool.load[kind] += bytes
     try {
       const { signal } = own
       const { onRestricted } = this.events
-      return await line.use(bytes, signal, channel => ask(channel, { signal, onRestricted }))
+      return await pool.use(bytes, signal, channel => send(channel, { signal, onRestricted }))
     } finally {
-      line.load[kind] -= bytes
+      pool.load[kind] -= bytes
       given.removeEventListener('abort', onAbort)
-      this.#asks.delete(own)
+      this.#requests.delete(own)
     }
   }
 }

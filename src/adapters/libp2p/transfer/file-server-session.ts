@@ -1,8 +1,7 @@
 /**
- * One file stream, seen from the side that serves.
+ * The server side of one file stream.
  *
- * Requests are read and queued as answers still to be given, one for each block or node. Requests that break the limits
- * end the stream.
+ * Reads requests and queues their responses, one for each block or node. A request that exceeds the limits ends the stream.
  */
 import { setTimeout as wait } from 'node:timers/promises'
 import type { Counters } from '../../../base/counters.ts'
@@ -29,8 +28,8 @@ import { type RequestedBlock, SendBufferPool } from './send-buffer-pool.ts'
 
 /** A stream without any request ends after this time, ms. */
 const IDLE_TIMEOUT_MS = 120_000
-/** Room before a block for the frame that announces it: about 30 bytes. */
-const HEADER_ROOM_BYTES = 64
+/** Space reserved in front of a block for its header frame, which is about 30 bytes. */
+const HEADROOM_BYTES = 64
 /** A large folder has thousands of small nodes, which are sent and compressed together. */
 const NODE_GROUP_BYTES = 32 * 1024
 
@@ -41,7 +40,7 @@ export interface SessionPorts {
   directoryNode(folder: ServedFile, slots: readonly number[]): Promise<Uint8Array | undefined>
   knownSources(root: string): Promise<KnownSource[]>
   onRejected(block: RejectedBlock): void
-  /** Why streams were reset. */
+  /** Counts the reasons why streams were reset. */
   drops: Counters
   onFailure(error: unknown): void
 }
@@ -49,14 +48,14 @@ export interface SessionPorts {
 interface WantedBlock {
   file: ServedFile | undefined
   block: number
-  /** The number that the answer gives it. */
+  /** The block number in the response: the block's index, or the file's position in a `get-leaves` request. */
   place: number
   /** Bytes that the client has already. */
   skip: number
 }
 
-/** The peer broke the protocol; `reason` is counted. */
-class ProtocolBreach extends Error {
+/** A protocol violation by the peer. `reason` names a counter in `drops`. */
+class ProtocolViolation extends Error {
   readonly reason: string
   constructor(reason: string) {
     super(reason)
@@ -69,8 +68,8 @@ export class FileServerSession {
   readonly #peer: PeerKey
   readonly #ports: SessionPorts
   readonly #queue: ResponseQueue
-  readonly #memory = new SendBufferPool(HEADER_ROOM_BYTES)
-  #askedAt = performance.now()
+  readonly #memory = new SendBufferPool(HEADROOM_BYTES)
+  #requestedAt = performance.now()
   #signal = AbortSignal.abort()
   readonly #done = Promise.withResolvers<void>()
 
@@ -81,12 +80,12 @@ export class FileServerSession {
     this.#queue = new ResponseQueue(frames, peer, ports.uploads)
   }
 
-  /** Resolves when nothing of this session runs any more. */
+  /** Resolves when the session has stopped all its work. */
   get ended(): Promise<void> {
     return this.#done.promise
   }
 
-  /** Serves until the peer ends the stream, breaks the rules, or `signal` aborts. Never rejects. */
+  /** Serves until the peer ends the stream or violates the protocol, or `signal` aborts. Never rejects. */
   async run(signal: AbortSignal): Promise<void> {
     const failed = new AbortController()
     this.#signal = AbortSignal.any([signal, failed.signal])
@@ -104,10 +103,10 @@ export class FileServerSession {
     }
     const idle = setInterval(() => {
       if (this.#queue.isIdle) this.#memory.clear()
-      else this.#askedAt = performance.now()
-      if (performance.now() - this.#askedAt < IDLE_TIMEOUT_MS) return
+      else this.#requestedAt = performance.now()
+      if (performance.now() - this.#requestedAt < IDLE_TIMEOUT_MS) return
       this.#ports.drops.add('idle')
-      failed.abort(new ProtocolBreach('idle'))
+      failed.abort(new ProtocolViolation('idle'))
       this.#frames.abort('idle')
     }, IDLE_TIMEOUT_MS / 4)
     idle.unref()
@@ -116,7 +115,7 @@ export class FileServerSession {
     this.#done.resolve()
   }
 
-  /** Resets the stream if a queued answer is of content that the peer may no longer read. Never rejects. */
+  /** Resets the stream if a queued response carries content that the peer may no longer read. Never rejects. */
   async recheck(): Promise<void> {
     try {
       for (const root of this.#queue.roots())
@@ -131,7 +130,7 @@ export class FileServerSession {
     for (;;) {
       const bytes = await this.#frames.read({ signal: this.#signal })
       if (bytes === undefined) break
-      this.#askedAt = performance.now()
+      this.#requestedAt = performance.now()
       const message = decodeFileMessage(bytes)
       const files = message.type === 'get-leaves' ? message.roots.length : 1
       let waitMs = this.#ports.uploads.requestWaitMs(this.#peer, files)
@@ -151,13 +150,13 @@ export class FileServerSession {
       return
     }
     if (!isRequest(message)) throw new WireError({ code: 'unknown-message', field: 'frame' })
-    if (this.#queue.has(message.id)) throw new ProtocolBreach('id-in-use')
-    if (this.#queue.size >= MAX_REQUESTS_PER_STREAM) throw new ProtocolBreach('too-many-requests')
+    if (this.#queue.has(message.id)) throw new ProtocolViolation('id-in-use')
+    if (this.#queue.size >= MAX_REQUESTS_PER_STREAM) throw new ProtocolViolation('too-many-requests')
     const request = this.#queue.open(message.id)
     this.#queue.mayPack ||= 'zstd' in message
     if (message.type === 'get-sources') {
       const sources = await this.#ports.knownSources(message.root)
-      this.#tell(request, { type: 'sources', id: message.id, sources })
+      this.#respond(request, { type: 'sources', id: message.id, sources })
       return
     }
     if (message.type === 'get-leaves') {
@@ -181,10 +180,13 @@ export class FileServerSession {
     for (let i = 0; i < count; i++) {
       if (file.has(first + i)) bits[i >> 3] = (bits[i >> 3] as number) | (1 << (i & 7))
     }
-    this.#tell(request, { type: 'have', id: request.id, first, bits, total: file.size })
+    this.#respond(request, { type: 'have', id: request.id, first, bits, total: file.size })
   }
 
-  /** The nodes are looked up when their turn comes: a stream whose peer never reads holds those of one file at most. */
+  /**
+   * Queues a manifest response. The nodes are loaded only when it reaches the head of the queue, so a peer that never reads pins
+   * the nodes of at most one file.
+   */
   #acceptManifest(request: Request, file: ServedFile, slots: readonly number[] | undefined): void {
     const { id } = request
     request.roots.push(file.root)
@@ -194,7 +196,7 @@ export class FileServerSession {
         if (nodes === undefined) return [header({ type: 'refused', id, reason: 'not-found' })]
         const [first, ...others] = nodes
         const end = [header({ type: 'end', id })]
-        // Cancelled meanwhile, or a file of one block.
+        // The request was cancelled in the meantime, or the file has a single block.
         if (first === undefined || !this.#queue.isOpen(request)) return end
         const withHeader = (node: Uint8Array): Uint8Array[] => {
           return [
@@ -227,9 +229,9 @@ export class FileServerSession {
   #acceptBlocks(
     request: Request,
     file: ServedFile,
-    asked: Extract<FileRequest, { type: 'get-blocks' }>
+    requested: Extract<FileRequest, { type: 'get-blocks' }>
   ): void {
-    const { blocks, skip = 0 } = asked
+    const { blocks, skip = 0 } = requested
     if (blocks.some(block => block >= file.blocks) || skip > blockLength(file.size, blocks[0] as number)) {
       this.#refuse(request, 'bad-request')
       return
@@ -237,65 +239,70 @@ export class FileServerSession {
     this.#addBlocks(
       request,
       blocks.map((block, i) => ({ file, block, place: block, skip: i === 0 ? skip : 0 })),
-      asked
+      requested
     )
   }
 
   #acceptLeaves(
     request: Request,
     files: ReadonlyArray<ServedFile | undefined>,
-    terms: BlockCapabilities
+    capabilities: BlockCapabilities
   ): void {
     this.#addBlocks(
       request,
-      files.map((file, place) => ({ file: file?.blocks === 1 ? file : undefined, block: 0, place, skip: 0 })),
-      terms
+      files.map((file, index) => ({
+        file: file?.blocks === 1 ? file : undefined,
+        block: 0,
+        place: index,
+        skip: 0
+      })),
+      capabilities
     )
   }
 
   #addBlocks(request: Request, wanted: readonly WantedBlock[], { crowd = false }: BlockCapabilities): void {
     const lengths = wanted.map(({ file, block }) => (file === undefined ? 0 : blockLength(file.size, block)))
     const cost = lengths.reduce((sum, length) => sum + length, 0)
-    if (this.#queue.askedBytes + cost > MAX_STREAM_BYTES) throw new ProtocolBreach('too-much-asked')
+    if (this.#queue.askedBytes + cost > MAX_STREAM_BYTES) throw new ProtocolViolation('too-much-asked')
     const first = wanted.find(({ file }) => file !== undefined)
     if (first?.file !== undefined) {
-      const turn = this.#ports.uploads.begin(this.#peer, first.file, first.block, crowd)
-      if (turn.kind !== 'go') {
-        this.#refuse(request, turn.kind, turn.kind === 'busy' ? turn.position : undefined)
+      const admission = this.#ports.uploads.begin(this.#peer, first.file, first.block, crowd)
+      if (admission.kind !== 'go') {
+        this.#refuse(request, admission.kind, admission.kind === 'busy' ? admission.position : undefined)
         return
       }
-      request.onEnd = turn.end
+      request.onEnd = admission.end
     }
-    const asked = this.#memory.ask(request.id, lengths)
+    const requested = this.#memory.ask(request.id, lengths)
     for (const [i, each] of wanted.entries()) {
-      const { file, place } = each
-      if (file !== undefined) this.#addBlock(request, file, each, asked[i] as RequestedBlock)
-      else this.#tell(request, { type: 'refused', id: request.id, reason: 'not-found', block: place })
+      const { file, place: index } = each
+      if (file !== undefined) this.#addBlock(request, file, each, requested[i] as RequestedBlock)
+      else this.#respond(request, { type: 'refused', id: request.id, reason: 'not-found', block: index })
     }
   }
 
   #addBlock(
     request: Request,
     file: ServedFile,
-    { block, place, skip }: WantedBlock,
-    asked: RequestedBlock
+    { block, place: index, skip }: WantedBlock,
+    requested: RequestedBlock
   ): void {
     const { id } = request
     request.roots.push(file.root)
     let unreported = 0
     const prepare = async (): Promise<Uint8Array[]> => {
-      if (!file.has(block)) return [header({ type: 'refused', id, reason: 'not-found', block: place })]
+      if (!file.has(block)) return [header({ type: 'refused', id, reason: 'not-found', block: index })]
       try {
-        const memory = this.#memory.memoryFor(asked)
-        const bytes = await file.read(block, memory.subarray(HEADER_ROOM_BYTES))
+        const memory = this.#memory.memoryFor(requested)
+        const bytes = await file.read(block, memory.subarray(HEADROOM_BYTES))
         unreported = bytes.byteLength - skip
         const length = bytes.byteLength
         const { restricted, modified, executable } = file
         const traits = { modified, executable, private: file.private }
-        const head = header({ type: 'block', id, block: place, length, skip, restricted, ...traits })
+        const head = header({ type: 'block', id, block: index, length, skip, restricted, ...traits })
         return joined(head, bytes.subarray(skip), memory)
       } catch (error) {
-        return [header({ type: 'refused', id, reason: refusalFor(error), block: place })]
+        return [header({ type: 'refused', id, reason: refusalFor(error), block: index })]
       }
     }
     const report = (bytes: number): void => {
@@ -303,32 +310,32 @@ export class FileServerSession {
       if (bytes > 0) this.#ports.uploads.sent(this.#peer, file, bytes)
     }
     const onSent = (): void => report(unreported)
-    // The last byte is reported only when the block is out.
+    // The last byte is reported only when the complete block has been sent.
     const onProgress = (bytes: number): void => report(Math.max(0, Math.min(bytes, unreported - 1)))
-    this.#queue.add({ request, cost: asked.bytes, prepare, onSent, onProgress })
+    this.#queue.add({ request, cost: requested.bytes, prepare, onSent, onProgress })
   }
 
   #refuse(request: Request, reason: FileRefusal, position?: number): void {
     const refused: FileResponse = { type: 'refused', id: request.id, reason }
-    this.#tell(request, position === undefined ? refused : { ...refused, position })
+    this.#respond(request, position === undefined ? refused : { ...refused, position })
   }
 
-  /** An answer that is a frame and nothing more. */
-  #tell(request: Request, message: FileResponse): void {
+  /** Queues a response that consists of a single frame, without raw bytes. */
+  #respond(request: Request, message: FileResponse): void {
     this.#queue.add({ request, cost: 0, prepare: () => [header(message)] })
   }
 }
 
 function inGroups(nodes: readonly Uint8Array[]): Uint8Array[][] {
   const groups: Uint8Array[][] = []
-  let room = 0
+  let freeBytes = 0
   for (const node of nodes) {
-    if (node.length > room || groups.length === 0) {
+    if (node.length > freeBytes || groups.length === 0) {
       groups.push([])
-      room = NODE_GROUP_BYTES
+      freeBytes = NODE_GROUP_BYTES
     }
     groups.at(-1)?.push(node)
-    room -= node.length
+    freeBytes -= node.length
   }
   return groups
 }
@@ -338,19 +345,20 @@ function header(message: FileResponse): Uint8Array {
 }
 
 /**
- * Header and block in one piece where the block was read into `memory`: a TLS socket copies what is queued in
- * several pieces into one before it encrypts.
+ * Returns header and block as one buffer if the block was read into `memory`. A TLS socket would otherwise copy the queued
+ * buffers into one before encrypting.
  */
 function joined(head: Uint8Array, bytes: Uint8Array, memory: Uint8Array): Uint8Array[] {
-  const isInPlace =
-    bytes.buffer === memory.buffer && bytes.byteOffset === memory.byteOffset + HEADER_ROOM_BYTES
-  if (!isInPlace || head.byteLength > HEADER_ROOM_BYTES) return [head, bytes]
-  const start = HEADER_ROOM_BYTES - head.byteLength
+  const isInPlace = bytes.buffer === memory.buffer && bytes.byteOffset === memory.byteOffset + HEADROOM_BYTES
+  if (!isInPlace || head.byteLength > HEADROOM_BYTES) return [head, bytes]
+  const start = HEADROOM_BYTES - head.byteLength
   memory.set(head, start)
-  return [memory.subarray(start, HEADER_ROOM_BYTES + bytes.byteLength)]
+  return [memory.subarray(start, HEADROOM_BYTES + bytes.byteLength)]
 }
 
-/** Whatever else is wrong with a file of ours is nobody else's business. */
+/**
+ * Maps a read error to a refusal. All errors except a changed file become `not-found`, so that local details are not disclosed.
+ */
 function refusalFor(error: unknown): FileRefusal {
   return error instanceof ContentError && error.fault.code === 'changed' ? 'changed' : 'not-found'
 }
@@ -360,7 +368,7 @@ function isRequest(message: FileMessage): message is Extract<FileRequest, { type
 }
 
 function reasonOf(error: unknown): string {
-  if (error instanceof ProtocolBreach) return error.reason
+  if (error instanceof ProtocolViolation) return error.reason
   if (error instanceof StreamError) return error.fault.code
   if (error instanceof WireError) return 'malformed'
   return error instanceof Error && error.name === 'AbortError' ? 'stopped' : 'failed'

@@ -17,7 +17,7 @@ import { InnerNodeCache } from './inner-node-cache.ts'
 import { RejectedBlocks } from './rejected-blocks.ts'
 
 export const FILE_PROTOCOL = '/p2pnode/file/1.0.0'
-/** Streams of one connection: two of a session, and two more while old ones are still ending. */
+/** Limit on streams per connection: two in use by a client, and two more while old ones are still closing. */
 const MAX_STREAMS_PER_CONNECTION = 4
 
 const FILE: Protocol = {
@@ -29,11 +29,11 @@ const FILE: Protocol = {
 
 export interface FileServerOptions {
   protocols: Protocols
-  /** Asked in this order: shares, then running downloads. */
+  /** The block sources, queried in order: shares, then running downloads. */
   sources: readonly BlockSource[]
   uploads: Uploads
-  /** Peers that hold or fetch a cid, as far as this node may tell `asker`. */
-  knownSources?: (root: string, asker: PeerKey) => Promise<KnownSource[]>
+  /** Returns the peers that have or are downloading a cid, limited to those that may be disclosed to `requester`. */
+  knownSources?: (root: string, requester: PeerKey) => Promise<KnownSource[]>
   isBlocked?: (cid: string) => boolean
   /** Running downloads that other downloaders can follow. */
   downloads?: FollowedDownloads
@@ -53,7 +53,7 @@ export class FileServer {
   })
   #recheck: NodeJS.Immediate | undefined
   #ended = new AbortController()
-  /** Why streams were reset. */
+  /** Counts the reasons why streams were reset. */
   readonly drops = new Counters()
 
   constructor(options: FileServerOptions) {
@@ -108,11 +108,11 @@ export class FileServer {
     })
   }
 
-  /** A complete file is better than a download of the same that still runs. */
-  async #find(root: string, asker: PeerKey): Promise<ServedFile | undefined> {
+  /** Returns the file from the first source that has it, so a complete file is preferred to a running download. */
+  async #find(root: string, requester: PeerKey): Promise<ServedFile | undefined> {
     if (this.#options.isBlocked?.(root)) return undefined
     for (const source of this.#options.sources) {
-      const file = await source.find(root, asker)
+      const file = await source.find(root, requester)
       if (file !== undefined) return file
     }
     return undefined

@@ -15,11 +15,11 @@ import { protocolFault } from './source-errors.ts'
 export const HAVE_PROTOCOL = '/p2pnode/have/1.0.0'
 /** Enough streams for four folders, each with its running files. */
 export const HAVE: Protocol = { id: HAVE_PROTOCOL, maxStreams: 96, maxFrameBytes: MAX_CONTROL_FRAME_BYTES }
-/** For the request, the first answer and each write, ms. */
+/** Timeout for the request, the first response and each write, in ms. */
 const TIMEOUT_MS = 15_000
-/** Pieces that arrive within this time of a report share the next one, ms. Every piece is reported to every other downloader. */
+/** Minimum interval between reports, in ms. Pieces are batched because every piece is reported to every other downloader. */
 const REPORT_GAP_MS = 400
-/** In a crowd the gap grows, so that a download sends at most this many reports a second. */
+/** With many followers the interval grows, so that a download sends at most this many reports per second. */
 const MAX_REPORTS_PER_S = 16
 
 export interface ReportPorts {
@@ -44,7 +44,7 @@ export async function reportPieces(
     error => left.abort(error)
   )
   const limit = { signal: left.signal, timeoutMs: TIMEOUT_MS }
-  const send = (answer: FileResponse): Promise<void> => frames.write(encodeFileMessage(answer), limit)
+  const send = (response: FileResponse): Promise<void> => frames.write(encodeFileMessage(response), limit)
   const log = ports.follow(root)
   if (log === undefined)
     await send((await ports.has(root)) ? { type: 'end', id } : { type: 'refused', id, reason: 'not-found' })
@@ -59,7 +59,11 @@ export async function reportPieces(
   await frames.close({ signal: stopped })
 }
 
-/** The client's side of one stream. @throws StreamError, WireError or SourceError */
+/**
+ * Runs the client side of one stream.
+ *
+ * @throws StreamError, WireError or SourceError
+ */
 export async function watchPieces(
   frames: FrameStream,
   root: string,
@@ -70,16 +74,16 @@ export async function watchPieces(
     for (let reported: number | undefined; reported !== total; ) {
       const bytes = await frames.read({ signal, timeoutMs: reported === undefined ? TIMEOUT_MS : undefined })
       if (bytes === undefined) return { kind: 'ended' }
-      const answer = decodeFileMessage(bytes)
-      if (answer.type === 'end') break
-      if (answer.type === 'refused') return { kind: 'refused', reason: answer.reason }
-      if (answer.type !== 'pieces') throw protocolFault('wrong-answer')
-      const count = answer.runs.reduce((sum, run) => sum + run.count, 0)
+      const response = decodeFileMessage(bytes)
+      if (response.type === 'end') break
+      if (response.type === 'refused') return { kind: 'refused', reason: response.reason }
+      if (response.type !== 'pieces') throw protocolFault('wrong-answer')
+      const count = response.runs.reduce((sum, run) => sum + run.count, 0)
       // Each piece is reported once, which bounds the work that a peer can cause.
       const isExcess = (reported ?? 0) + count > total || (count === 0 && reported !== undefined)
-      if (answer.total !== total || isExcess) throw protocolFault('wrong-size')
+      if (response.total !== total || isExcess) throw protocolFault('wrong-size')
       reported = (reported ?? 0) + count
-      onPieces(answer.runs)
+      onPieces(response.runs)
     }
     return { kind: 'complete' }
   } finally {

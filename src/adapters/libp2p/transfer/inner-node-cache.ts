@@ -1,19 +1,21 @@
 /**
- * Inner nodes of the files that were asked for last. To make those of 4 GiB takes 20 ms, and anybody may ask.
+ * Caches the inner nodes of recently requested files. Building those of a 4 GiB file takes 20 ms, and any peer may request them.
  */
 import type { ServedFile } from '../../../swarm/index.ts'
 
-/** Bytes kept, but for the newest, which stays whatever its size: the nodes of 300 GiB of files. */
+/** Size limit of the cache, enough for the nodes of 300 GiB of files. The newest entry is retained whatever its size. */
 export const MAX_CACHED_NODE_BYTES = 16 * 1024 * 1024
 
-/** A single directory node below this size is cheap to encode again, and is not kept. */
+/** A single directory node below this size is cheap to encode again, and is not cached. */
 const MIN_CACHED_SHARD_BYTES = 4 * 1024
 
 export class InnerNodeCache {
   readonly #maxBytes: number
-  /** By root, or by root and slots, in order of last use. A cid names its nodes for ever. */
+  /**
+   * Cached nodes by root, or by root and slots, in order of last use. They never go stale, because a cid determines its nodes.
+   */
   readonly #nodes = new Map<string, { nodes: Uint8Array[]; bytes: number }>()
-  readonly #making = new Map<string, Promise<Uint8Array[]>>()
+  readonly #building = new Map<string, Promise<Uint8Array[]>>()
   #last: Promise<unknown> = Promise.resolve()
   #bytes = 0
 
@@ -21,36 +23,36 @@ export class InnerNodeCache {
     this.#maxBytes = maxBytes
   }
 
-  /** Those of one file are made after those of another, and once for all who ask meanwhile. */
+  /** Returns a file's inner nodes. Builds one file at a time, and concurrent requests for a file share one build. */
   async of(file: ServedFile): Promise<Uint8Array[]> {
     const known = this.#nodes.get(file.root)
     if (known !== undefined) {
-      this.#keep(file.root, known.nodes)
+      this.#store(file.root, known.nodes)
       return known.nodes
     }
-    const making = this.#making.get(file.root)
-    if (making !== undefined) return await making
-    const made = this.#last.then(() => file.innerNodes())
-    this.#making.set(file.root, made)
-    this.#last = made.catch(() => undefined)
+    const building = this.#building.get(file.root)
+    if (building !== undefined) return await building
+    const built = this.#last.then(() => file.innerNodes())
+    this.#building.set(file.root, built)
+    this.#last = built.catch(() => undefined)
     try {
-      const nodes = await made
-      this.#keep(file.root, nodes)
+      const nodes = await built
+      this.#store(file.root, nodes)
       return nodes
     } finally {
-      this.#making.delete(file.root)
+      this.#building.delete(file.root)
     }
   }
 
-  /** One node of a folder. It does not wait for the whole manifests that are being made. */
+  /** Returns one node of a folder, without waiting for the complete manifests that are being built. */
   async at(folder: ServedFile, slots: readonly number[]): Promise<Uint8Array | undefined> {
     const key = `${folder.root}/${slots.join('/')}`
     const node = this.#nodes.get(key)?.nodes[0] ?? (await folder.directoryNode?.(slots))
-    if (node !== undefined && node.byteLength >= MIN_CACHED_SHARD_BYTES) this.#keep(key, [node])
+    if (node !== undefined && node.byteLength >= MIN_CACHED_SHARD_BYTES) this.#store(key, [node])
     return node
   }
 
-  #keep(root: string, nodes: Uint8Array[]): void {
+  #store(root: string, nodes: Uint8Array[]): void {
     this.#bytes -= this.#nodes.get(root)?.bytes ?? 0
     this.#nodes.delete(root)
     const bytes = nodes.reduce((sum, node) => sum + node.byteLength, 0)

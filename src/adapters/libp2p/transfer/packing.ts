@@ -1,5 +1,5 @@
 /**
- * Compresses answers of the file protocol with zstd, on Node's thread pool.
+ * Compresses responses of the file protocol with zstd, on Node's thread pool.
  */
 import { promisify } from 'node:util'
 import zlib from 'node:zlib'
@@ -7,9 +7,9 @@ import { encodeFileMessage } from '../../../wire/file-message.ts'
 import { MAX_UNPACKED_BYTES } from '../../../wire/limits.ts'
 import { frame } from '../streams.ts'
 
-/** Less fits into one packet anyway. */
+/** Smaller responses are not compressed, because they fit into one packet anyway. */
 const MIN_BYTES = 1024
-/** Compression has to save a twentieth. */
+/** Compression must save at least 5%. */
 const MAX_RATIO = 0.95
 /** Bytes whose entropy is measured first, to recognize media, archives and ciphertext at almost no cost. */
 const SAMPLE_BYTES = 4 * 1024
@@ -17,13 +17,13 @@ const LEVEL = 5
 /** A window of 2 MiB holds the largest message. */
 const MAX_WINDOW_LOG = 21
 
-/** Whole answers as one `packed` message; undefined when that would not be smaller. */
+/** Compresses complete responses into one `packed` message. Returns undefined if that would not be smaller. */
 export async function pack(id: number, parts: readonly Uint8Array[]): Promise<Uint8Array[] | undefined> {
   const unpacked = parts.reduce((sum, { length }) => sum + length, 0)
   if (unpacked < MIN_BYTES || unpacked > MAX_UNPACKED_BYTES) return undefined
   if (!mayShrink(parts, unpacked)) return undefined
-  const answers = parts.length === 1 ? (parts[0] as Uint8Array) : Buffer.concat(parts)
-  const packed = await promisify(zlib.zstdCompress)(answers, {
+  const responses = parts.length === 1 ? (parts[0] as Uint8Array) : Buffer.concat(parts)
+  const packed = await promisify(zlib.zstdCompress)(responses, {
     pledgedSrcSize: unpacked,
     chunkSize: unpacked,
     params: { [zlib.constants.ZSTD_c_compressionLevel]: LEVEL }
@@ -32,20 +32,24 @@ export async function pack(id: number, parts: readonly Uint8Array[]): Promise<Ui
   return [frame(encodeFileMessage({ type: 'packed', id, length: packed.length, unpacked })), packed]
 }
 
-/** @throws unless the result has exactly `unpacked` bytes; it never takes more memory than that */
+/**
+ * Decompresses a `packed` message into at most `unpacked` bytes of memory.
+ *
+ * @throws unless the result has exactly `unpacked` bytes
+ */
 export async function unpack(packed: Uint8Array, unpacked: number): Promise<Uint8Array> {
-  const answers = await promisify(zlib.zstdDecompress)(packed, {
+  const responses = await promisify(zlib.zstdDecompress)(packed, {
     maxOutputLength: unpacked,
     chunkSize: Math.max(zlib.constants.Z_MIN_CHUNK, unpacked + 1),
     params: { [zlib.constants.ZSTD_d_windowLogMax]: MAX_WINDOW_LOG }
   })
-  if (answers.length !== unpacked) throw new RangeError(`${answers.length} bytes instead of ${unpacked}`)
-  return answers
+  if (responses.length !== unpacked) throw new RangeError(`${responses.length} bytes instead of ${unpacked}`)
+  return responses
 }
 
 /** Estimates the entropy from evenly spaced bytes. Small messages are always tried. */
 function mayShrink(parts: readonly Uint8Array[], bytes: number): boolean {
-  // Odd, so that it does not keep hitting the same byte of fixed-size records.
+  // The step is odd, so that the samples do not always hit the same byte of fixed-size records.
   const step = Math.floor(bytes / SAMPLE_BYTES) | 1
   if (step <= 3) return true
   const counts = new Uint16Array(256)

@@ -1,14 +1,14 @@
 /**
- * Blocks that peers claim to have received with wrong content. Each is verified locally at a bounded rate, with peers taking
- * turns, so that false claims cost little and cannot displace true ones.
+ * Blocks that peers claim to have received with wrong content. Each is verified locally at a bounded rate, round-robin by peer,
+ * so that false claims cost little and cannot displace true ones.
  */
 import { setTimeout as wait } from 'node:timers/promises'
 import type { PeerKey } from '../../../base/ports.ts'
 import type { RejectedBlock } from '../../../wire/file-message.ts'
 import { MAX_BLOCKS_PER_REQUEST } from '../../../wire/limits.ts'
 
-/** After each check, which reads at most 1 MiB. */
-const PAUSE_MS = 250
+/** Interval between checks, each of which reads at most 1 MiB. */
+const CHECK_INTERVAL_MS = 250
 const MAX_PEERS = 64
 
 export interface RejectedBlocksPorts {
@@ -19,7 +19,7 @@ export interface RejectedBlocksPorts {
 
 export class RejectedBlocks {
   readonly #ports: RejectedBlocksPorts
-  /** The first peer is next. */
+  /** The blocks to verify by peer, in round-robin order. */
   readonly #waiting = new Map<PeerKey, RejectedBlock[]>()
   #isRunning = false
 
@@ -38,7 +38,7 @@ export class RejectedBlocks {
     if (!this.#isRunning) void this.#run(stopped)
   }
 
-  /** Never rejects. */
+  /** Verifies the waiting blocks until none are left. Never rejects. */
   async #run(stopped: AbortSignal): Promise<void> {
     this.#isRunning = true
     for (const [peer, [first, ...rest]] of this.#waiting) {
@@ -47,7 +47,7 @@ export class RejectedBlocks {
       if (rest.length > 0) this.#waiting.set(peer, rest)
       // Not awaited, so that a hung disk does not hold up checks on other disks.
       this.#ports.verify(first as RejectedBlock, peer).catch(error => this.#ports.onError(error, peer))
-      await wait(PAUSE_MS, undefined, { ref: false })
+      await wait(CHECK_INTERVAL_MS, undefined, { ref: false })
     }
     this.#isRunning = false
   }

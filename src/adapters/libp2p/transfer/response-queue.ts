@@ -1,8 +1,8 @@
 /**
- * What a file stream still has to answer, and the one writer that sends it.
+ * The pending responses of a file stream, and the single writer that sends them.
  *
- * Answers go out in their order, with the next one being read from disk while the last one is on its way. So at most one
- * block, or a few small ones, lies ahead of the socket, and the same in memory.
+ * Responses are sent in order, and the next one is read from disk while the previous one is in flight. So at most one block, or a
+ * few small ones, is queued at the socket, and as much again is held in memory.
  */
 import { setTimeout as wait } from 'node:timers/promises'
 import { abortable } from '../../../base/abort.ts'
@@ -13,34 +13,34 @@ import { pacedConnectionOf } from '../pacing/paced-connection.ts'
 import type { FrameStream } from '../streams.ts'
 import { pack } from './packing.ts'
 
-/** A client that takes nothing of an answer for this time is gone, ms. */
+/** A client that reads nothing of a response for this long is considered dead, in ms. */
 const WRITE_TIMEOUT_MS = 30_000
-/** Small blocks that are sent, and compressed, together. */
-const MAX_TOGETHER = 64
-/** Bytes/s from which compression would cost more time than it saves: a few times less than one core compresses. */
-const FAST_LINE_RATE = 25e6
+/** The maximum number of small blocks that are sent and compressed together. */
+const MAX_BATCH_BLOCKS = 64
+/** The send rate above which compression costs more time than it saves, in bytes/s: a fraction of one core's compression rate. */
+const FAST_LINK_RATE = 25e6
 
 export interface Request {
   readonly id: number
-  /** Cids whose content its answers carry. */
+  /** The cids whose content the responses carry. */
   readonly roots: string[]
-  /** Answers not sent yet. */
+  /** The number of responses not sent yet. */
   left: number
   /** Bytes of blocks not sent yet. */
   cost: number
-  /** Called once, when its last answer has gone out or will not be sent. */
+  /** Called once, when the last response has been sent or will not be sent. */
   onEnd?: ((isSent: boolean) => void) | undefined
 }
 
-/** Something to send: one message, with the bytes that follow it. */
+/** One message to send, with the raw bytes that follow it. */
 export interface QueuedResponse {
   request: Request
-  /** Bytes of a block; 0 for what is none. */
+  /** The length of the block; 0 for other responses. */
   cost: number
   prepare(): Promise<Uint8Array[]> | Uint8Array[]
-  /** Of a block: it went out. */
+  /** Called when the block has been sent. Set only for blocks. */
   onSent?(): void
-  /** Of a block: a part of it went out. */
+  /** Called when part of the block has been sent. Set only for blocks. */
   onProgress?(bytes: number): void
 }
 
@@ -50,16 +50,16 @@ interface Ready {
 }
 
 export class ResponseQueue {
-  /** The client accepts compressed answers. */
+  /** Whether the client accepts compressed responses. */
   mayPack = false
   readonly #frames: FrameStream
   readonly #peer: PeerKey
   readonly #uploads: Uploads
   readonly #requests = new Map<number, Request>()
-  #answers: QueuedResponse[] = []
+  #responses: QueuedResponse[] = []
   #sending: readonly QueuedResponse[] = []
-  #askedBytes = 0
-  /** Blocks that were asked for and did not go out yet. */
+  #requestedBytes = 0
+  /** The number of blocks that were requested and have not been sent yet. */
   #dueBlocks = 0
   #ended = false
   #wake: (() => void) | undefined
@@ -71,14 +71,14 @@ export class ResponseQueue {
     this.#uploads = uploads
   }
 
-  /** Requests that are not answered. */
+  /** The number of open requests. */
   get size(): number {
     return this.#requests.size
   }
 
-  /** Bytes of blocks that were asked for and are not sent. */
+  /** Bytes of the blocks that were requested and have not been sent yet. */
   get askedBytes(): number {
-    return this.#askedBytes
+    return this.#requestedBytes
   }
 
   get isIdle(): boolean {
@@ -93,52 +93,62 @@ export class ResponseQueue {
     return this.#requests.has(id)
   }
 
-  /** It was neither answered nor cancelled. */
+  /** Whether the request is neither complete nor cancelled. */
   isOpen(request: Request): boolean {
     return this.#requests.get(request.id) === request
   }
 
-  /** A request has come; its answers are added, and the last one that is sent ends it. */
+  /** Registers a new request. Its responses are queued with `add`, and sending the last one completes it. */
   open(id: number): Request {
     const request = { id, roots: [], left: 0, cost: 0 }
     this.#requests.set(id, request)
     return request
   }
 
-  add(answer: QueuedResponse): void {
-    const { request, cost, onSent } = answer
+  add(response: QueuedResponse): void {
+    const { request, cost, onSent } = response
     request.left++
     request.cost += cost
-    this.#askedBytes += cost
-    if (onSent !== undefined) this.#due(1)
-    this.#answers.push(answer)
+    this.#requestedBytes += cost
+    if (onSent !== undefined) this.#adjustDueBlocks(1)
+    this.#responses.push(response)
     this.#wake?.()
   }
 
-  /** More answers to a request whose turn it is: they come before those of all others. */
-  addNext(request: Request, answers: ReadonlyArray<Uint8Array[]>): void {
-    this.#answers = [...answers.map(parts => ({ request, cost: 0, prepare: () => parts })), ...this.#answers]
-    request.left += answers.length
+  /** Adds responses to the request that is being served, at the front of the queue. */
+  addNext(request: Request, responses: ReadonlyArray<Uint8Array[]>): void {
+    this.#responses = [
+      ...responses.map(parts => ({ request, cost: 0, prepare: () => parts })),
+      ...this.#responses
+    ]
+    request.left += responses.length
   }
 
-  /** What has not begun is not sent. The client counts it as given back at once, so we do, too: also a block on its way. */
+  /**
+   * Drops the request's unsent responses. Frees its capacity immediately, even for a block in flight, because the client does the
+   * same.
+   */
   cancel(id: number): void {
     const request = this.#requests.get(id)
     if (request === undefined) return
-    const dropped = this.#answers.filter(answer => answer.request === request)
-    this.#answers = this.#answers.filter(answer => answer.request !== request)
-    this.#due(-dropped.filter(answer => answer.onSent !== undefined).length)
+    const dropped = this.#responses.filter(response => response.request === request)
+    this.#responses = this.#responses.filter(response => response.request !== request)
+    this.#adjustDueBlocks(-dropped.filter(response => response.onSent !== undefined).length)
     this.#forget(request)
     end(request, false)
   }
 
-  /** Nothing will be added any more. */
+  /** Signals that no more responses will be added. */
   end(): void {
     this.#ended = true
     this.#wake?.()
   }
 
-  /** Sends until the end, then ends our side of the stream. @throws StreamError, or the reason of `signal` */
+  /**
+   * Sends responses until `end` is called and the queue is empty, then closes our side of the stream.
+   *
+   * @throws StreamError, or the reason of `signal`
+   */
   async run(signal: AbortSignal): Promise<void> {
     this.#signal = signal
     try {
@@ -146,8 +156,8 @@ export class ResponseQueue {
       for (;;) {
         const ready = await ahead
         if (ready === undefined) {
-          if (this.#ended && this.#answers.length === 0) break
-          if (this.#answers.length === 0) await this.#untilWoken()
+          if (this.#ended && this.#responses.length === 0) break
+          if (this.#responses.length === 0) await this.#untilWoken()
           ahead = this.#prepareNext()
           continue
         }
@@ -156,7 +166,7 @@ export class ResponseQueue {
       }
       await this.#frames.close({ signal })
     } finally {
-      this.#due(-this.#dueBlocks)
+      this.#adjustDueBlocks(-this.#dueBlocks)
       for (const request of this.#unsent()) end(request, false)
     }
   }
@@ -165,8 +175,8 @@ export class ResponseQueue {
     return [...this.#requests.values(), ...this.#sending.map(({ request }) => request)]
   }
 
-  /** Counts blocks that are due; a peer to which none are has no need of its slot. */
-  #due(change: number): void {
+  /** Updates the count of unsent blocks. A peer with no unsent blocks does not need its upload slot. */
+  #adjustDueBlocks(change: number): void {
     const before = this.#dueBlocks
     this.#dueBlocks += change
     if (before === 0 && this.#dueBlocks > 0) this.#uploads.work(this.#peer, 'begins')
@@ -175,57 +185,58 @@ export class ResponseQueue {
 
   #forget(request: Request): void {
     if (this.isOpen(request)) this.#requests.delete(request.id)
-    this.#askedBytes -= request.cost
+    this.#requestedBytes -= request.cost
     request.cost = 0
   }
 
-  /** The next answer. Small blocks go out together: that costs both sides little more than one of them. */
+  /** Prepares the next batch of responses. Small blocks are batched, which costs both sides little more than a single block. */
   async #prepareNext(): Promise<Ready | undefined> {
-    if (this.#answers.length === 0) return undefined
+    if (this.#responses.length === 0) return undefined
     let bytes = 0
-    const end = this.#answers.findIndex(({ onSent, cost }, i) => {
+    const end = this.#responses.findIndex(({ onSent, cost }, i) => {
       bytes += cost
-      return onSent === undefined || bytes > BLOCK_BYTES || i === MAX_TOGETHER
+      return onSent === undefined || bytes > BLOCK_BYTES || i === MAX_BATCH_BLOCKS
     })
-    const answers = this.#answers.splice(0, end === -1 ? this.#answers.length : Math.max(1, end))
-    const parts = (await Promise.all(answers.map(answer => answer.prepare()))).flat()
-    const packed = this.#isSlow() ? await pack((answers[0] as QueuedResponse).request.id, parts) : undefined
-    return { answers, parts: packed ?? parts }
+    const responses = this.#responses.splice(0, end === -1 ? this.#responses.length : Math.max(1, end))
+    const parts = (await Promise.all(responses.map(response => response.prepare()))).flat()
+    const packed = this.#isSlow() ? await pack((responses[0] as QueuedResponse).request.id, parts) : undefined
+    return { answers: responses, parts: packed ?? parts }
   }
 
   #isSlow(): boolean {
-    const lineRate = pacedConnectionOf(this.#frames.stream)?.sendRate ?? Number.POSITIVE_INFINITY
-    return this.mayPack && Math.min(lineRate, this.#uploads.maxRate) < FAST_LINE_RATE
+    const linkRate = pacedConnectionOf(this.#frames.stream)?.sendRate ?? Number.POSITIVE_INFINITY
+    return this.mayPack && Math.min(linkRate, this.#uploads.maxRate) < FAST_LINK_RATE
   }
 
-  async #send({ answers, parts }: Ready): Promise<void> {
-    const isCancelled = answers.every(({ request }) => !this.isOpen(request))
-    if (isCancelled) return this.#due(-answers.filter(({ onSent }) => onSent !== undefined).length)
-    this.#sending = answers
-    for (const answer of answers) this.#settle(answer)
+  async #send({ answers: responses, parts }: Ready): Promise<void> {
+    const isCancelled = responses.every(({ request }) => !this.isOpen(request))
+    if (isCancelled)
+      return this.#adjustDueBlocks(-responses.filter(({ onSent }) => onSent !== undefined).length)
+    this.#sending = responses
+    for (const response of responses) this.#settle(response)
     const { partBytes } = this.#uploads
-    const onProgress = (bytes: number): void => answers[0]?.onProgress?.(bytes)
-    if (partBytes === undefined || answers.every(({ cost }) => cost === 0))
+    const onProgress = (bytes: number): void => responses[0]?.onProgress?.(bytes)
+    if (partBytes === undefined || responses.every(({ cost }) => cost === 0))
       await this.#write(parts, onProgress)
     else
-      for (const piece of cut(parts, partBytes)) {
-        await this.#pause(piece)
-        await this.#write(piece)
-        onProgress(piece[0]?.length ?? 0)
+      for (const chunk of splitIntoChunks(parts, partBytes)) {
+        await this.#throttle(chunk)
+        await this.#write(chunk)
+        onProgress(chunk[0]?.length ?? 0)
       }
     this.#sending = []
-    for (const answer of answers) this.#sent(answer)
+    for (const response of responses) this.#sent(response)
   }
 
   #sent({ request, onSent }: QueuedResponse): void {
     if (request.left === 0) end(request, true)
     if (onSent === undefined) return
-    this.#due(-1)
+    this.#adjustDueBlocks(-1)
     onSent()
   }
 
   async #write(parts: readonly Uint8Array[], onProgress?: (bytes: number) => void): Promise<void> {
-    // A block can take longer on a slow line than a slot may rest.
+    // On a slow link, one block can take longer than the idle timeout of an upload slot.
     const onMoved = (bytes = 0): void => {
       this.#uploads.touch(this.#peer)
       if (bytes > 0) onProgress?.(bytes)
@@ -234,20 +245,20 @@ export class ResponseQueue {
     if (this.#dueBlocks > 0) onMoved()
   }
 
-  async #pause(parts: readonly Uint8Array[]): Promise<void> {
+  async #throttle(parts: readonly Uint8Array[]): Promise<void> {
     const bytes = parts.reduce((sum, part) => sum + part.byteLength, 0)
     const waitMs = this.#uploads.sendWaitMs(this.#peer, bytes)
     if (waitMs > 0) await wait(waitMs, undefined, { signal: this.#signal })
   }
 
   /**
-   * Counted as answered when it goes to the stream, not when the stream has room again: the client may have it by
-   * then and ask for the next.
+   * Counts a response as sent when it is written to the stream, not when the stream drains, because by then the client may have
+   * received it and sent its next request.
    */
   #settle({ request, cost }: QueuedResponse): void {
     if (request.cost > 0) {
       request.cost -= cost
-      this.#askedBytes -= cost
+      this.#requestedBytes -= cost
     }
     if (--request.left === 0) this.#forget(request)
   }
@@ -265,8 +276,8 @@ function end(request: Request, isSent: boolean): void {
   request.onEnd = undefined
 }
 
-/** Pieces of at most `bytes`. */
-function cut(parts: readonly Uint8Array[], bytes: number): Uint8Array[][] {
+/** Splits buffers into chunks of at most `bytes`. */
+function splitIntoChunks(parts: readonly Uint8Array[], bytes: number): Uint8Array[][] {
   return parts.flatMap(part => {
     const count = Math.ceil(part.byteLength / bytes)
     return Array.from({ length: count }, (_, i) => [part.subarray(i * bytes, (i + 1) * bytes)])

@@ -1,11 +1,11 @@
 /**
- * Memory for the blocks of one stream, used again when the client must have received what was in it.
+ * Buffers for the blocks of one stream. A buffer is reused once the client must have received its content.
  *
- * The library never tells when it has let go of a buffer, and a fresh MiB for every block is more than half of what
- * serving costs: most of it goes into collecting garbage. But the protocol tells (../../wire/SPEC.md, 5): who asks for
- * more has received all that it asked for before but MAX_STREAM_BYTES. A block on its way when it was cancelled may be
- * skipped by the client, so its memory is not used again. A client that breaks the rule gets bytes of other blocks that
- * it was sent itself: nobody else's memory is ever in here.
+ * libp2p does not report when it has released a buffer, and allocating 1 MiB per block is more than half of the cost of serving,
+ * mostly in garbage collection. But the protocol (../../wire/SPEC.md, 5) guarantees that a client that requests more has received
+ * all its earlier blocks except the last MAX_STREAM_BYTES. The client may skip a block that was in flight when it was cancelled,
+ * so that buffer is not reused. A client that violates the rule receives only bytes of other blocks sent to itself, because the
+ * pool never holds another peer's data.
  */
 import {
   BLOCK_BYTES,
@@ -14,14 +14,14 @@ import {
   MAX_STREAM_BYTES
 } from '../../../wire/limits.ts'
 
-/** Smaller blocks are cheap to make, and with them many would be on their way at once. */
+/** Smaller blocks are not pooled: they are cheap to allocate, and many of them would be in flight at the same time. */
 const MIN_POOLED_BYTES = BLOCK_BYTES / 2
-/** Blocks that may not be received yet, whatever their length. */
+/** The maximum number of blocks that the client may not have received yet, whatever their length. */
 const MAX_OPEN_BLOCKS = MAX_REQUESTS_PER_STREAM * MAX_BLOCKS_PER_REQUEST
 
-/** A block that was asked for. */
+/** A block that the client has requested. */
 export interface RequestedBlock {
-  /** Of the request. */
+  /** The id of the request. */
   readonly id: number
   readonly bytes: number
   memory: Buffer | undefined
@@ -29,39 +29,41 @@ export interface RequestedBlock {
 }
 
 export class SendBufferPool {
-  readonly #roomBytes: number
-  #asked: RequestedBlock[] = []
+  readonly #headroomBytes: number
+  #requested: RequestedBlock[] = []
   #free: Buffer[] = []
-  /** Blocks of the list that have memory of ours. */
+  /** The number of requested blocks that hold a pooled buffer. */
   #lent = 0
 
-  /** @param roomBytes - room in front of each block */
-  constructor(roomBytes: number) {
-    this.#roomBytes = roomBytes
+  /** @param headroomBytes - space to reserve in front of each block */
+  constructor(headroomBytes: number) {
+    this.#headroomBytes = headroomBytes
   }
 
-  /** Request `id` asks for blocks of these lengths; answers go out in this order. */
+  /** Records that request `id` is for blocks of these lengths, which are sent in this order. */
   ask(id: number, lengths: readonly number[]): RequestedBlock[] {
     const blocks = lengths.map(
       (bytes): RequestedBlock => ({ id, bytes, memory: undefined, isCancelled: false })
     )
-    this.#asked.push(...blocks)
-    this.#takeBack()
+    this.#requested.push(...blocks)
+    this.#reclaim()
     return blocks
   }
 
-  /** Memory for a block: the room, then as many bytes as it has. */
+  /** Returns a buffer for a block: the headroom, followed by the block's length. */
   memoryFor(block: RequestedBlock): Buffer {
-    const length = this.#roomBytes + block.bytes
+    const length = this.#headroomBytes + block.bytes
     if (block.bytes < MIN_POOLED_BYTES || block.isCancelled) return Buffer.allocUnsafeSlow(length)
-    block.memory = this.#free.pop() ?? Buffer.allocUnsafeSlow(this.#roomBytes + BLOCK_BYTES)
+    block.memory = this.#free.pop() ?? Buffer.allocUnsafeSlow(this.#headroomBytes + BLOCK_BYTES)
     this.#lent++
     return block.memory.subarray(0, length)
   }
 
-  /** Also of a request that is answered already: its last block may still be on its way. */
+  /**
+   * Excludes a request's buffers from reuse. This also applies to a completed request, whose last block may still be in flight.
+   */
   cancel(id: number): void {
-    for (const block of this.#asked) {
+    for (const block of this.#requested) {
       if (block.id !== id) continue
       block.isCancelled = true
       if (block.memory !== undefined) this.#lent--
@@ -69,25 +71,25 @@ export class SendBufferPool {
     }
   }
 
-  /** Gives up what is not in use. */
+  /** Releases the unused buffers. */
   clear(): void {
     this.#free = []
   }
 
-  /** What is not received yet is among the last MAX_STREAM_BYTES that are not cancelled. */
-  #takeBack(): void {
-    let at = this.#asked.length
+  /** Reclaims the buffers of received blocks. Only the last MAX_STREAM_BYTES of uncancelled blocks can still be unreceived. */
+  #reclaim(): void {
+    let at = this.#requested.length
     for (let bytes = 0; this.#lent > 0 && at > 0 && bytes <= MAX_STREAM_BYTES; ) {
-      const block = this.#asked[--at] as RequestedBlock
+      const block = this.#requested[--at] as RequestedBlock
       if (!block.isCancelled) bytes += block.bytes
-      // The first one that does not fit any more is received, and all before it.
-      if (bytes > MAX_STREAM_BYTES) this.#receive(at + 1)
+      // The block that exceeds the limit has been received, and so have all earlier blocks.
+      if (bytes > MAX_STREAM_BYTES) this.#markReceived(at + 1)
     }
-    if (this.#asked.length > MAX_OPEN_BLOCKS) this.#receive(this.#asked.length - MAX_OPEN_BLOCKS)
+    if (this.#requested.length > MAX_OPEN_BLOCKS) this.#markReceived(this.#requested.length - MAX_OPEN_BLOCKS)
   }
 
-  #receive(count: number): void {
-    for (const { memory } of this.#asked.splice(0, count)) {
+  #markReceived(count: number): void {
+    for (const { memory } of this.#requested.splice(0, count)) {
       if (memory === undefined) continue
       this.#lent--
       this.#free.push(memory)

@@ -1,10 +1,10 @@
 /**
- * What goes wrong on a file stream, as the download that uses it is told.
+ * Converts errors of a file stream into the `SourceError`s that a download receives.
  */
 import { SourceError } from '../../../swarm/index.ts'
 import { StreamError } from '../streams.ts'
 
-/** The server sent what breaks the protocol. */
+/** Returns the error for a protocol violation by the server. */
 export function protocolFault(reason: string): SourceError {
   return new SourceError({ code: 'protocol', reason })
 }

@@ -5,19 +5,19 @@ import {
 } from '../../../wire/aggregate-message.ts'
 import { type FrameStream, isMalformed } from '../streams.ts'
 
-/** Messages that may wait for the stream. A neighbour that takes 50 questions at once gives as many answers. */
+/** Limit of the send queue. A neighbour that accepts 50 concurrent questions returns as many answers. */
 export const MAX_QUEUED_MESSAGES = 128
-/** Silence after which the opener ends a stream, ms. */
+/** Idle time after which the side that opened a stream closes it, in ms. */
 export const IDLE_MS = 60_000
 const WRITE_TIMEOUT_MS = 10_000
 
 export interface AggregateLinkOptions {
   /** Opens a stream to the peer. */
   open: () => Promise<FrameStream>
-  /** ms, monotonic. */
+  /** A monotonic clock, in ms. */
   now: () => number
   onMessage: (message: AggregateMessage) => void
-  /** What was sent may not have come; `malformed`: the peer's fault. */
+  /** Called when the link breaks, after which sent messages may have been lost. `malformed` means that the peer is at fault. */
   onBroken: (reason: 'broken' | 'malformed', error: unknown) => void
 }
 
@@ -40,7 +40,7 @@ export class AggregateLink {
     this.#usedAt = options.now()
   }
 
-  /** False: there is no room for it. */
+  /** Queues a message. Returns false if the queue is full or the link has ended. */
   send(message: AggregateMessage): boolean {
     if (this.#hasEnded || this.#queue.length >= MAX_QUEUED_MESSAGES) return false
     this.#queue.push({ message, at: this.#options.now() })
@@ -50,16 +50,16 @@ export class AggregateLink {
 
   /** Reads a stream that the peer opened, until it ends. */
   async accept(frames: FrameStream): Promise<void> {
-    // A peer needs one; that it opens another means that it has lost the old one.
+    // A peer needs only one stream, so opening another means that it has lost the old one.
     this.#theirs?.abort('replaced')
     this.#theirs = frames
     await this.#read(frames)
     if (this.#theirs === frames) this.#theirs = undefined
-    // The opener has nothing more to say; neither have we, on this stream.
+    // The peer has finished sending, so our side of this stream is closed too.
     await frames.close().catch(() => frames.abort('cannot be closed'))
   }
 
-  /** Ends our stream when nothing went over it for a while. */
+  /** Closes our stream after `IDLE_MS` without traffic. */
   tick(): void {
     const ours = this.#ours
     if (ours === undefined || this.#isWriting || this.#options.now() - this.#usedAt < IDLE_MS) return
@@ -80,7 +80,7 @@ export class AggregateLink {
         if (this.#hasEnded) return
         this.#queue.shift()
         this.#usedAt = this.#options.now()
-        await frames.write(encodeAggregateMessage(this.#timed(next)), { timeoutMs: WRITE_TIMEOUT_MS })
+        await frames.write(encodeAggregateMessage(this.#withTimeLeft(next)), { timeoutMs: WRITE_TIMEOUT_MS })
       }
     } catch (error) {
       this.#break('broken', error)
@@ -89,8 +89,10 @@ export class AggregateLink {
     }
   }
 
-  /** A question has waited for its stream; the other side must not take that time once more. */
-  #timed({ message, at }: Queued): AggregateMessage {
+  /**
+   * Subtracts the time that a question spent in the queue from its `timeLeftMs`, so that the peer does not use that time again.
+   */
+  #withTimeLeft({ message, at }: Queued): AggregateMessage {
     if (message.type !== 'question') return message
     const timeLeftMs = Math.max(1, Math.floor(message.timeLeftMs - (this.#options.now() - at)))
     return { ...message, timeLeftMs }
@@ -110,13 +112,13 @@ export class AggregateLink {
     }
     this.#ours = frames
     void this.#read(frames).then(() => {
-      // We end it, not the peer: what it still owed us on this stream will not come.
+      // Only this side may end this stream. If the peer does, the answers still due on it will not arrive.
       if (this.#ours === frames) this.#break('broken', new Error('the peer ended the stream'))
     })
     return frames
   }
 
-  /** Never rejects. */
+  /** Reads messages until the stream ends. Never rejects. */
   async #read(frames: FrameStream): Promise<void> {
     try {
       for (;;) {

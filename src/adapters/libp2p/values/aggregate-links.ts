@@ -1,6 +1,6 @@
 /**
- * Questions to neighbours, and their answers, over `/p2pnode/aggregate/1.0.0`. Who is a neighbour is said by the search
- * links; nobody else is asked or heard.
+ * Exchanges aggregate questions and answers with neighbours over `/p2pnode/aggregate/1.0.0`. The search links determine which
+ * peers are neighbours; messages are neither sent to nor accepted from other peers.
  */
 
 import type { Libp2p } from '@libp2p/interface'
@@ -19,9 +19,12 @@ import { AggregateLink } from './aggregate-link.ts'
 
 export const AGGREGATE_PROTOCOL = '/p2pnode/aggregate/1.0.0'
 
-/** Streams of one connection in each direction. One is needed; a peer may open another when it has lost that. */
+/** Limit on streams per connection and direction. One is needed, but a peer may open another after losing it. */
 const MAX_STREAMS = 4
-/** A stream may come before the search link of the same peer is ready on our side, ms. */
+/**
+ * How long an inbound stream waits for its peer to become a neighbour, in ms. It may arrive before the search link is ready on
+ * our side.
+ */
 const NEIGHBOUR_WITHIN_MS = 2_000
 const TICK_MS = 10_000
 
@@ -134,7 +137,7 @@ export class Libp2pAggregateLinks extends HostService<AggregateLinksInit> implem
     try {
       handle()
     } catch (error) {
-      // Our mistake, not the peer's: it must cost neither the stream nor a strike.
+      // A handler error is this node's fault, so it must neither end the stream nor count as a strike.
       this.counts.add('handler-failed')
       this.options.log?.(`questions with ${peer}: ${(error as Error).message}`)
     }

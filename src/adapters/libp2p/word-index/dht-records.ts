@@ -14,9 +14,9 @@ import type { Host } from '../host/host.ts'
 import { PROVIDER_RECORDS } from '../host/record-quota.ts'
 import { storeReportedAddresses } from '../host/reported-addresses.ts'
 
-/** Of one answer: providers whom anybody may have named. */
+/** Limit on the providers taken from one response, which any peer can fill. */
 const MAX_PROVIDERS = 20
-/** Of a peer that was looked for. */
+/** Limit on the addresses taken from a peer lookup. */
 const MAX_ADDRESSES = 8
 
 export class DhtRecords implements ContentRouting {
@@ -24,7 +24,7 @@ export class DhtRecords implements ContentRouting {
   readonly #dht: SingleKadDHT
   readonly #datastore: Datastore
 
-  /** @param datastore - that of the host */
+  /** @param datastore - the host's datastore */
   constructor(host: Host, dht: SingleKadDHT, datastore: Datastore) {
     this.#host = host
     this.#dht = dht
@@ -47,7 +47,10 @@ export class DhtRecords implements ContentRouting {
     await this.#dht.cancelReprovide(CID.parse(cid))
   }
 
-  /** The library says every record of its own again, and tells nobody which those are. */
+  /**
+   * Yields the cids of this node's provider records, from the datastore: kad-dht republishes them all, but has no API to list
+   * them.
+   */
   async *own(signal: AbortSignal): AsyncGenerator<string> {
     const self = this.#host.peerId.toString()
     for await (const key of this.#datastore.queryKeys({ prefix: PROVIDER_RECORDS }, { signal })) {
@@ -75,7 +78,7 @@ export class DhtRecords implements ContentRouting {
   }
 }
 
-/** Asks others in the DHT where a peer is. Undefined: nobody knows. `from`: who said so. */
+/** Looks up a peer's addresses in the DHT. `from` is the peer that reported them. Returns undefined if the peer is not found. */
 export async function locateInDht(
   dht: SingleKadDHT,
   peer: PeerKey,

@@ -1,5 +1,5 @@
 /**
- * What this node knows of the DHT, and what others answer, for people who look at how it works.
+ * A diagnostic view of the DHT: this node's routing table, and the results of lookups.
  */
 import { hash } from 'node:crypto'
 import type { PeerId } from '@libp2p/interface'
@@ -11,17 +11,17 @@ import { badInput, conflict } from '../../../node/api/errors.ts'
 import { refuseSecrets } from '../../../node/secrets.ts'
 import type { Host } from '../host/host.ts'
 
-/** Of one answer: others may name as many as they like. */
+/** Limit on the peers in one result, because remote nodes can report any number. */
 const MAX_PEERS = 20
 
-/** The class behind the library's interface, which has only the size. */
+/** The internals of kad-dht's routing table, whose public interface exposes only its size. */
 interface Buckets {
   kb: { toIterable(): Iterable<{ peerId: PeerId }> }
 }
 
 export class DhtView implements DhtApi {
   readonly #host: Host
-  /** The place in the key space of Kademlia. */
+  /** This node's position in the Kademlia key space. */
   readonly #id: Buffer
 
   constructor(host: Host) {
@@ -30,7 +30,7 @@ export class DhtView implements DhtApi {
   }
 
   table(): DhtTable {
-    const peers = this.#known().sort((a, b) => b.sharedBits - a.sharedBits)
+    const peers = this.#knownPeers().sort((a, b) => b.sharedBits - a.sharedBits)
     return { id: this.#id.toString('hex'), mode: this.#host.services.dht?.getMode() ?? 'off', peers }
   }
 
@@ -39,7 +39,7 @@ export class DhtView implements DhtApi {
     const peers = new Map<string, DhtPeer>()
     for await (const event of this.#dht().getClosestPeers(keyBytes(key), { signal }))
       if (event.name === 'FINAL_PEER' && peers.size < MAX_PEERS)
-        peers.set(event.peer.id.toString(), this.#shown(event.peer.id))
+        peers.set(event.peer.id.toString(), this.#toDhtPeer(event.peer.id))
     return [...peers.values()]
   }
 
@@ -48,28 +48,28 @@ export class DhtView implements DhtApi {
     for await (const event of this.#dht().findProviders(parsedCid(cid), { signal }))
       if (event.name === 'PROVIDER')
         for (const { id } of event.providers)
-          if (peers.size < MAX_PEERS) peers.set(id.toString(), this.#shown(id))
+          if (peers.size < MAX_PEERS) peers.set(id.toString(), this.#toDhtPeer(id))
     return [...peers.values()]
   }
 
   ring(): Ring {
     const id = this.#id.toString('hex')
-    const all = this.#known().sort((a, b) => (a.id < b.id ? -1 : 1))
+    const all = this.#knownPeers().sort((a, b) => (a.id < b.id ? -1 : 1))
     const peers = [...all.filter(peer => peer.id > id), ...all.filter(peer => peer.id < id)]
     return { id, peers, successor: peers[0] ?? null, predecessor: peers.at(-1) ?? null }
   }
 
-  /** In the routing table, or connected: without the DHT there is no table. */
-  #known(): DhtPeer[] {
+  /** Returns the peers that are in the routing table or connected. Without the DHT there is no table. */
+  #knownPeers(): DhtPeer[] {
     const { dht } = this.#host.services
     const inTable = dht ? [...(dht.routingTable as unknown as Buckets).kb.toIterable()] : []
     const all = [...inTable.map(({ peerId }) => peerId), ...this.#host.getPeers()]
     const byKey = new Map(all.map(peer => [peer.toString(), peer]))
     byKey.delete(this.#host.peerId.toString())
-    return [...byKey.values()].map(peer => this.#shown(peer))
+    return [...byKey.values()].map(peer => this.#toDhtPeer(peer))
   }
 
-  #shown(peer: PeerId): DhtPeer {
+  #toDhtPeer(peer: PeerId): DhtPeer {
     const id = hash('sha256', bytesOf(peer), 'buffer')
     return { peerId: peer.toString(), id: id.toString('hex'), sharedBits: sharedBits(id, this.#id) }
   }
@@ -85,7 +85,7 @@ function bytesOf(peer: PeerId): Uint8Array {
   return peer.toMultihash().bytes
 }
 
-/** A PeerId and a cid stand for the hash in them, as in the DHT; any other text for its bytes. */
+/** Converts a key to bytes: the multihash of a PeerId or cid, as in the DHT, and the UTF-8 bytes of any other text. */
 function keyBytes(key: string): Uint8Array {
   try {
     return bytesOf(peerIdFromString(key))

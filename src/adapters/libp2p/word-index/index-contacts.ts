@@ -1,5 +1,5 @@
 /**
- * Where servers of the index can be reached: what they said, what others said of them, and who may be told what of it.
+ * The addresses of index servers, as reported by the servers or by other peers, and which of them a requester may be given.
  */
 
 import type { Connection, Libp2p } from '@libp2p/interface'
@@ -13,33 +13,36 @@ import { MAX_CONTACT_ADDRESSES } from '../../../wire/limits.ts'
 import { ipOf, isDialable, scopeOf, subnetPrefixOf } from '../host/addresses.ts'
 import { acceptedAddresses, parsePeerAddress, scopesFor, withoutPeer } from '../host/reported-addresses.ts'
 
-/** Peers with addresses; the one named longest ago makes room. More than the table of servers and the records have room for. */
+/**
+ * Limit on peers with stored addresses; the least recently reported is evicted. It exceeds the capacity of the server table and
+ * the records.
+ */
 const MAX_PEERS = 8_192
-/** Addresses of one peer that are kept. */
-const MAX_KEPT = 4
+/** The maximum number of addresses stored per peer. */
+const MAX_ADDRESSES_PER_PEER = 4
 
-interface Known {
+interface ScopedAddress {
   address: Multiaddr
   reach: AddressScope
 }
 
 export class IndexContacts {
   readonly #host: Libp2p
-  readonly #peers = new Map<PeerKey, Known[]>()
+  readonly #peers = new Map<PeerKey, ScopedAddress[]>()
 
   constructor(host: Libp2p) {
     this.#host = host
   }
 
-  /** What is no address is left out; what is named last comes first. */
+  /** Adds addresses of a peer in front of its earlier ones, and skips invalid addresses. */
   add(peer: PeerKey, addresses: readonly string[]): void {
     this.#add(
       peer,
-      addresses.slice(0, MAX_KEPT).flatMap(text => parsePeerAddress(text, peer))
+      addresses.slice(0, MAX_ADDRESSES_PER_PEER).flatMap(text => parsePeerAddress(text, peer))
     )
   }
 
-  /** What `from` says of a peer, as far as it is believed. */
+  /** Adds the addresses that `from` reported for a peer, as far as the address policy accepts them. */
   learn(contact: AddressedPeer, from: PeerKey): void {
     const addresses = acceptedAddresses(this.#host, contact, from)
     if (addresses.length > 0) this.#add(contact.peer, addresses)
@@ -56,46 +59,51 @@ export class IndexContacts {
       .map(({ address }) => address.encapsulate(`/p2p/${peer}`))
   }
 
-  /** A /24 or a /48 of a public address. */
+  /** Returns the /24 or /48 prefix of the peer's address, or undefined if the address is not public. */
   groupOf(peer: PeerKey): string | undefined {
     const connected = this.#connection(peer)?.remoteAddr
     const address =
-      connected === undefined ? this.#known(peer).find(({ reach }) => reach === 'public')?.address : connected
+      connected === undefined
+        ? this.#known(peer).find(({ reach: scope }) => scope === 'public')?.address
+        : connected
     if (address === undefined || scopeOf(address) !== 'public') return undefined
     const ip = ipOf(address)
     return ip === undefined ? undefined : subnetPrefixOf(ip)
   }
 
-  addressesFor(peer: PeerKey, asker: PeerKey): string[] {
-    return this.#tell(this.#known(peer), asker)
+  addressesFor(peer: PeerKey, requester: PeerKey): string[] {
+    return this.#visibleTo(this.#known(peer), requester)
   }
 
-  ownAddressesFor(asker: PeerKey): string[] {
+  ownAddressesFor(requester: PeerKey): string[] {
     const own = this.#host.getMultiaddrs().map(address => withoutPeer(address))
-    return this.#tell(
+    return this.#visibleTo(
       own.map(address => ({ address, reach: scopeOf(address) })),
-      asker
+      requester
     )
   }
 
-  /** Private addresses are told only to who is on a LAN of ours, our own machine's only to who is on it; nearest first. */
-  #tell(known: readonly Known[], asker: PeerKey): string[] {
-    const nearness = scopesFor(this.#host, asker)
+  /**
+   * Returns the addresses that the requester may see, narrowest scope first: private ones only for a requester on a local
+   * network, and loopback ones only for a requester on this machine.
+   */
+  #visibleTo(known: readonly ScopedAddress[], requester: PeerKey): string[] {
+    const scopes = scopesFor(this.#host, requester)
     return known
-      .filter(({ reach }) => nearness.includes(reach))
-      .sort((a, b) => nearness.indexOf(a.reach) - nearness.indexOf(b.reach))
+      .filter(({ reach: scope }) => scopes.includes(scope))
+      .sort((a, b) => scopes.indexOf(a.reach) - scopes.indexOf(b.reach))
       .slice(0, MAX_CONTACT_ADDRESSES)
       .map(({ address }) => address.toString())
   }
 
   #add(peer: PeerKey, addresses: readonly Multiaddr[]): void {
-    const told = new Set(addresses.map(String))
-    const news = addresses.map(address => ({ address, reach: scopeOf(address) }))
-    const earlier = this.#known(peer).filter(({ address }) => !told.has(address.toString()))
-    setMostRecent(this.#peers, peer, [...news, ...earlier].slice(0, MAX_KEPT), MAX_PEERS)
+    const reported = new Set(addresses.map(String))
+    const added = addresses.map(address => ({ address, reach: scopeOf(address) }))
+    const earlier = this.#known(peer).filter(({ address }) => !reported.has(address.toString()))
+    setMostRecent(this.#peers, peer, [...added, ...earlier].slice(0, MAX_ADDRESSES_PER_PEER), MAX_PEERS)
   }
 
-  #known(peer: PeerKey): Known[] {
+  #known(peer: PeerKey): ScopedAddress[] {
     return this.#peers.get(peer) ?? []
   }
 

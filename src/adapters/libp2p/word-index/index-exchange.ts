@@ -1,5 +1,5 @@
 /**
- * The word index over libp2p: `/p2pnode/index/1.0.0`, one request and its answer for each stream.
+ * The word index over libp2p: `/p2pnode/index/1.0.0`, one request and its response per stream.
  */
 
 import type { Connection, IdentifyResult, Libp2p, Peer, PeerUpdate } from '@libp2p/interface'
@@ -23,9 +23,11 @@ import { IndexContacts } from './index-contacts.ts'
 
 export const INDEX_PROTOCOL = '/p2pnode/index/1.0.0'
 
-/** Streams of one connection in each direction: a walk asks a peer once, publishing brings several words. */
+/**
+ * Limit on streams per connection and direction. A lookup queries a peer once, but publishing sends several words concurrently.
+ */
 const MAX_STREAMS = 16
-/** The request of a stream that was opened to us, ms. */
+/** Timeout for reading the request of an inbound stream, and for each write, in ms. */
 const REQUEST_TIMEOUT_MS = 5_000
 /** A connection that was dialled for a request is closed after this time without another, ms. */
 const IDLE_MS = 30_000
@@ -40,9 +42,9 @@ const INDEX: Protocol = {
 
 export interface IndexExchangeInit {
   host: Libp2p
-  /** Peers that are not connected may be dialled. */
+  /** Whether peers that are not connected may be dialled. */
   dial: boolean
-  /** The connection to a peer is wanted for something else, too. */
+  /** Whether a connection is also needed for another purpose. */
   isInUse(connection: Connection): boolean
   protocols: Protocols
 }
@@ -64,7 +66,7 @@ export class IndexExchange extends HostService<IndexExchangeInit> implements Ind
 
   start(): void {
     this.listen(this.options.host, 'peer:update', this.#onUpdate)
-    this.listen(this.options.host, 'peer:identify', ({ detail }) => this.#tellServer(detail))
+    this.listen(this.options.host, 'peer:identify', ({ detail }) => this.#notifyServer(detail))
     this.every(TICK_MS, () => this.#closeIdle())
   }
 
@@ -112,7 +114,7 @@ export class IndexExchange extends HostService<IndexExchangeInit> implements Ind
     }
   }
 
-  /** Connects to a peer when it may be dialled; unless it becomes of other use, the connection ends after a while. */
+  /** Dials a peer unless it is connected. The connection is closed when idle, unless it is then needed for another purpose. */
   async reach(peer: PeerKey, signal: AbortSignal): Promise<void> {
     if (this.#open(peer) === undefined) await this.#dial(peer, signal)
   }
@@ -133,12 +135,12 @@ export class IndexExchange extends HostService<IndexExchangeInit> implements Ind
     return this.#contacts.groupOf(peer)
   }
 
-  contactOf(peer: PeerKey, asker: PeerKey): AddressedPeer {
-    return { peer, addresses: this.#contacts.addressesFor(peer, asker) }
+  contactOf(peer: PeerKey, requester: PeerKey): AddressedPeer {
+    return { peer, addresses: this.#contacts.addressesFor(peer, requester) }
   }
 
-  ownAddresses(asker: PeerKey): string[] {
-    return this.#contacts.ownAddressesFor(asker)
+  ownAddresses(requester: PeerKey): string[] {
+    return this.#contacts.ownAddressesFor(requester)
   }
 
   remember(contact: AddressedPeer, from: PeerKey): void {
@@ -155,15 +157,17 @@ export class IndexExchange extends HostService<IndexExchangeInit> implements Ind
     const peers = await this.options.host.peerStore.all({
       filters: [({ protocols }) => protocols.includes(INDEX_PROTOCOL)]
     })
-    for (const peer of peers) this.#learnOf(peer)
+    for (const peer of peers) this.#addAddressesOf(peer)
     return peers.map(({ id }) => id.toString())
   }
 
-  /** What the host knows of a peer, as a download would dial it. False: nothing. */
+  /**
+   * Loads a peer's addresses from the peer store, where a download would find them. Returns whether the peer can now be reached.
+   */
   async recall(peer: PeerKey): Promise<boolean> {
     const id = peerIdFromString(peer)
     if (!(await this.options.host.peerStore.has(id))) return false
-    this.#learnOf(await this.options.host.peerStore.get(id))
+    this.#addAddressesOf(await this.options.host.peerStore.get(id))
     return this.canReach(peer)
   }
 
@@ -171,7 +175,7 @@ export class IndexExchange extends HostService<IndexExchangeInit> implements Ind
     this.#onServer.add(handler)
   }
 
-  #learnOf({ id, addresses }: Peer): void {
+  #addAddressesOf({ id, addresses }: Peer): void {
     const texts = addresses.map(({ multiaddr }) => multiaddr.toString())
     this.#contacts.add(id.toString(), texts)
   }
@@ -197,8 +201,8 @@ export class IndexExchange extends HostService<IndexExchangeInit> implements Ind
       const bytes = await frames.read({ signal, timeoutMs: REQUEST_TIMEOUT_MS })
       if (bytes !== undefined) {
         this.counts.add('requests-in')
-        const answer = this.#server?.answer(from, this.#receive(bytes))
-        if (answer !== undefined) await this.#send(frames, answer, signal)
+        const response = this.#server?.answer(from, this.#receive(bytes))
+        if (response !== undefined) await this.#send(frames, response, signal)
       }
       await frames.close({ signal })
     } catch (error) {
@@ -207,7 +211,7 @@ export class IndexExchange extends HostService<IndexExchangeInit> implements Ind
     }
   }
 
-  /** Sends a message and ends our side. Gives its bytes. */
+  /** Sends a message and closes our side of the stream. Returns the number of bytes sent. */
   async #send(frames: FrameStream, message: IndexMessage, signal: AbortSignal): Promise<number> {
     const bytes = encodeIndexMessage(message)
     const { length } = frame(bytes)
@@ -223,23 +227,26 @@ export class IndexExchange extends HostService<IndexExchangeInit> implements Ind
   }
 
   readonly #onUpdate = ({ detail: { peer } }: CustomEvent<PeerUpdate>): void => {
-    if (peer.addresses.length > 0) this.#learnOf(peer)
+    if (peer.addresses.length > 0) this.#addAddressesOf(peer)
   }
 
-  /** Not the peer store: libp2p records a protocol there for every peer that uses it, including clients. */
+  /**
+   * Notifies the handlers whether a peer is an index server. Uses identify, because libp2p records a protocol in the peer store
+   * for every peer that uses it, including clients.
+   */
 
-  #tellServer({ peerId, protocols }: IdentifyResult): void {
-    // Before it has told anything it is neither.
+  #notifyServer({ peerId, protocols }: IdentifyResult): void {
+    // A peer that has reported no protocols yet is neither a server nor a client.
     if (protocols.length === 0) return
     for (const handler of this.#onServer) handler(String(peerId), protocols.includes(INDEX_PROTOCOL))
   }
 
   #closeIdle(): void {
     for (const [connection, usedAt] of this.#dialled) {
-      const isGone = connection.status !== 'open'
-      if (!isGone && performance.now() - usedAt < IDLE_MS) continue
+      const isClosed = connection.status !== 'open'
+      if (!isClosed && performance.now() - usedAt < IDLE_MS) continue
       this.#dialled.delete(connection)
-      if (isGone || this.options.isInUse(connection)) continue
+      if (isClosed || this.options.isInUse(connection)) continue
       connection
         .close({ signal: AbortSignal.timeout(CLOSE_TIMEOUT_MS) })
         .catch(err => connection.abort(err as Error))
