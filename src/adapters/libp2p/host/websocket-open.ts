@@ -15,28 +15,31 @@ import { DialObstacle, dialFailure } from './dial-failure.ts'
 import { authorityOf, proxyFor, type TunnelEndpoint, tunnel } from './proxy-tunnel.ts'
 import { LIMITS } from './websocket-connection.ts'
 
-/** Below libp2p's timeout for one address, whose error would not say which step is stuck. */
-const OPEN_MS = 5_500
+/**
+ * The timeout for opening a WebSocket, in ms. It is below libp2p's per-address timeout, whose error does not identify the stalled
+ * step.
+ */
+const OPEN_TIMEOUT_MS = 5_500
 const FAMILIES: Readonly<Record<string, number>> = { dns4: 4, dns6: 6 }
 
 /**
- * @param isNamed - the user has chosen its host, which may therefore resolve to a private address
+ * @param isExplicit - whether the user specified the host, which may then resolve to a private address
  * @returns a paused WebSocket
  */
 export async function openWebSocket(
   address: Multiaddr,
-  isNamed: boolean,
+  isExplicit: boolean,
   signal: AbortSignal
 ): Promise<WebSocket> {
-  using limit = timeLimit(systemClock, OPEN_MS, signal)
+  using limit = timeLimit(systemClock, OPEN_TIMEOUT_MS, signal)
   const [host, port] = address.getComponents()
   const to = { host: host?.value ?? '', port: Number(port?.value) }
   const proxy = proxyFor(to, process.env)
   let socket = proxy
     ? await tunnel(proxy, to, limit.signal)
-    : connect({ ...to, family: FAMILIES[host?.name ?? ''], ...(!isNamed && { lookup: publicLookup }) })
+    : connect({ ...to, family: FAMILIES[host?.name ?? ''], ...(!isExplicit && { lookup: publicLookup }) })
   try {
-    if (socket.connecting) await connected(socket, to, limit.signal)
+    if (socket.connecting) await waitForConnect(socket, to, limit.signal)
     if (isSecureWebSocket(address)) socket = await secure(socket, to, limit.signal)
     return await upgrade(
       socket,
@@ -49,7 +52,7 @@ export async function openWebSocket(
   }
 }
 
-async function connected(socket: Socket, to: TunnelEndpoint, signal: AbortSignal): Promise<void> {
+async function waitForConnect(socket: Socket, to: TunnelEndpoint, signal: AbortSignal): Promise<void> {
   await once(socket, 'connect', { signal }).catch(cause => {
     throw new DialObstacle(
       `${authorityOf(to)} cannot be reached directly (${dialFailure(cause).message})`,
@@ -59,7 +62,7 @@ async function connected(socket: Socket, to: TunnelEndpoint, signal: AbortSignal
   })
 }
 
-/** A name from a peer must not lead to a machine on this network. */
+/** A DNS lookup that rejects private addresses, so that a host name received from a peer cannot lead to a local machine. */
 const publicLookup: LookupFunction = (name, options, done) =>
   lookup(name, options, (error, found, family) => {
     const ips = Array.isArray(found) ? found.map(({ address }) => address) : [found]

@@ -1,5 +1,5 @@
 /**
- * `@libp2p/websockets`, with proxies on both sides, and with bounded memory for each connection.
+ * Extends `@libp2p/websockets` with support for forward and reverse proxies, and with bounded memory per connection.
  */
 import type { IncomingMessage } from 'node:http'
 import { isIP, type Server, type Socket } from 'node:net'
@@ -13,14 +13,14 @@ import { isSecureWebSocket } from './addresses.ts'
 import { LIMITS, WebSocketConnection } from './websocket-connection.ts'
 import { openWebSocket } from './websocket-open.ts'
 
-/** For the HTTP request. The library waits for it forever, also when it closes. */
-const REQUEST_MS = 10_000
+/** The timeout for the HTTP upgrade request, in ms. The library would wait for it indefinitely, even while closing. */
+const REQUEST_TIMEOUT_MS = 10_000
 const MAX_SOCKETS = 1_000
 
 export interface WebSocketOptions {
-  /** Subnets of the reverse proxies whose `X-Forwarded-For` is believed. */
+  /** Subnets of the reverse proxies whose `X-Forwarded-For` header is trusted. */
   trustedProxies?: readonly string[] | undefined
-  /** Whether the user has chosen the host of an address. */
+  /** Whether the user specified the host of an address. */
   isNamed(address: Multiaddr): boolean
 }
 
@@ -41,11 +41,11 @@ export function webSocketTransport({
     const transport: typeof library = Object.create(library)
     const log = components.logger.forComponent('p2pnode:websocket')
     transport.dialFilter = addresses => library.dialFilter(addresses)
-    // The reverse proxy has the certificate.
+    // Does not listen on secure addresses, because the reverse proxy terminates TLS.
     transport.listenFilter = addresses =>
       library.listenFilter(addresses).filter(each => !isSecureWebSocket(each))
     transport.createListener = options =>
-      bounded(
+      withLimits(
         library.createListener(options) as ListenerInternals,
         options.upgrader,
         inSubnets(trustedProxies),
@@ -63,7 +63,7 @@ export function webSocketTransport({
   }
 }
 
-function bounded(
+function withLimits(
   listener: ListenerInternals,
   upgrader: Upgrader,
   isProxy: (ip: string) => boolean,
@@ -79,7 +79,7 @@ function bounded(
   server.maxConnections = MAX_SOCKETS
   server.on('connection', socket => {
     const destroy = (): void => void socket.destroy()
-    timeouts.set(socket, setTimeout(destroy, REQUEST_MS).unref())
+    timeouts.set(socket, setTimeout(destroy, REQUEST_TIMEOUT_MS).unref())
     signal.addEventListener('abort', destroy)
     socket.once('close', () => signal.removeEventListener('abort', destroy))
   })
@@ -92,7 +92,10 @@ function bounded(
   return listener
 }
 
-/** Each proxy appends the address that it has seen, so anything before the last untrusted one may be forged. */
+/**
+ * Returns the client's address. Each proxy appends the address that it saw, so entries before the last untrusted one may be
+ * forged.
+ */
 function clientAddress({ socket, headers }: IncomingMessage, isProxy: (ip: string) => boolean): Multiaddr {
   const forwarded = String(headers['x-forwarded-for']).split(',')
   let ip = socket.remoteAddress?.split('%')[0] ?? '0.0.0.0'

@@ -1,5 +1,5 @@
 /**
- * Tries a ticket before the data folder moves into its group, from a host that has no protocols and does not listen.
+ * Tests a ticket before the data folder is switched to its group, using a host that serves no protocols and does not listen.
  */
 
 import type { PrivateKey } from '@libp2p/interface'
@@ -16,15 +16,15 @@ import { type BareHost, createBareHost } from '../host/host.ts'
 import { webSocketTransport } from '../host/websocket-transport.ts'
 import { Rendezvous } from '../rendezvous/rendezvous.ts'
 
-const PROBE_MS = 5_000
-const DHT_PROBE_MS = 15_000
+const PROBE_TIMEOUT_MS = 5_000
+const DHT_PROBE_TIMEOUT_MS = 15_000
 const MAX_DHT_DIALS = 8
 
 export interface ProbeOptions {
   privateKey: PrivateKey
   membership: Membership
   addresses: readonly Multiaddr[]
-  /** Also looks for members there. */
+  /** The DHT in which to look up more group members. */
   dht?: { nodes: readonly string[]; topic: Uint8Array } | undefined
   onFailure(error: unknown): void
 }
@@ -39,10 +39,10 @@ export async function probeGroup(options: ProbeOptions): Promise<boolean> {
   })
   const settled = new AbortController()
   membership.onChange(() => membership.view().isRemoved && settled.abort())
-  using limit = timeLimit(systemClock, PROBE_MS, settled.signal)
+  using limit = timeLimit(systemClock, PROBE_TIMEOUT_MS, settled.signal)
   const throughDht = probeDht(host, options, settled.signal)
   try {
-    // Not `host.dial`, which tries the addresses of one peer in turn.
+    // Avoids `host.dial`, which tries the addresses of one peer sequentially.
     const { transportManager } = host.services.upgrading
     const direct = addresses.map(address => transportManager.dial(address, { signal: limit.signal }))
     await Promise.any([...direct, throughDht])
@@ -65,7 +65,7 @@ async function probeDht(
 ): Promise<void> {
   if (dht === undefined) throw new Error('the invitation does not specify a DHT')
   const admitted = new AbortController()
-  using limit = timeLimit(systemClock, DHT_PROBE_MS, signal, admitted.signal)
+  using limit = timeLimit(systemClock, DHT_PROBE_TIMEOUT_MS, signal, admitted.signal)
   await using rendezvous = new Rendezvous({
     nodes: dht.nodes,
     upgrading: host.services.upgrading,
@@ -74,7 +74,7 @@ async function probeDht(
   const dials: Promise<void>[] = []
   const dial = async (key: string): Promise<void> => {
     const connection = await rendezvous.dial(key, { maxPauseMs: 0 })
-    // The member has admitted this node only when it has received the last message.
+    // Closes gracefully, because the member admits this node only after it has received the last admission message.
     await connection.close({ signal: limit.signal })
     admitted.abort()
   }

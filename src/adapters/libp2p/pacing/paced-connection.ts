@@ -7,10 +7,16 @@ import type { Uint8ArrayList } from 'uint8arraylist'
 import type { ConnectionActivity } from '../../../node/pacing/liveness.ts'
 import { SendWindow } from '../../../node/pacing/send-window.ts'
 
-/** Yamux grows a stream's receive window only when frames are less than four round trips apart, which a LAN would never meet. */
+/**
+ * The minimum RTT reported to yamux, in ms. Yamux grows a stream's receive window only when frames are less than four round trips
+ * apart, which would never happen on a LAN.
+ */
 const MIN_YAMUX_RTT_MS = 25
 
-/** Received bytes that a stream does not yet report in a window update. Yamux would answer every request with a packet of its own. */
+/**
+ * The number of bytes that a stream may receive before it sends a window update. Yamux would otherwise send an extra packet for
+ * every request.
+ */
 const UNREPORTED_BYTES = 4 * 1024
 
 /** Private yamux APIs that we depend on. */
@@ -27,17 +33,17 @@ interface YamuxStream extends AbstractStream {
   sendWindowUpdate(): void
 }
 
-/** By muxer, and by each of its streams. */
-const lines = new WeakMap<object, PacedConnection>()
+/** Maps each muxer, and each of its streams, to the paced connection. */
+const pacedConnections = new WeakMap<object, PacedConnection>()
 
-/** @param yamux - without its own keep-alive: the line owns the pings */
+/** @param yamux - must have keep-alive disabled, because the paced connection sends all pings */
 export function withPacing(yamux: () => StreamMuxerFactory): () => StreamMuxerFactory {
   return () => {
     const factory = yamux()
     const create = factory.createStreamMuxer.bind(factory)
     factory.createStreamMuxer = transport => {
       const muxer = create(transport)
-      lines.set(
+      pacedConnections.set(
         muxer,
         new PacedConnection(muxer as unknown as YamuxInternals, transport as AbstractMessageStream)
       )
@@ -47,9 +53,9 @@ export function withPacing(yamux: () => StreamMuxerFactory): () => StreamMuxerFa
   }
 }
 
-/** Undefined on a host whose muxer is not `withPacing`. */
-export function pacedConnectionOf(of: Connection | Stream): PacedConnection | undefined {
-  return lines.get((of as { muxer?: object }).muxer ?? of)
+/** Returns the paced connection of a connection or stream. Undefined if the host's muxer is not wrapped by `withPacing`. */
+export function pacedConnectionOf(source: Connection | Stream): PacedConnection | undefined {
+  return pacedConnections.get((source as { muxer?: object }).muxer ?? source)
 }
 
 export class PacedConnection implements ConnectionActivity {
@@ -62,7 +68,7 @@ export class PacedConnection implements ConnectionActivity {
   /** Streams that wait for the window. */
   readonly #waiting = new Set<AbstractStream>()
   #pings = 0
-  #answers = 0
+  #pongs = 0
 
   constructor(muxer: YamuxInternals, transport: AbstractMessageStream) {
     this.#muxer = muxer
@@ -70,12 +76,12 @@ export class PacedConnection implements ConnectionActivity {
     transport.addEventListener('message', ({ data }) => {
       this.bytesRead += data.byteLength
     })
-    const refuse = muxer.handlePingResponse.bind(muxer)
+    const defaultHandler = muxer.handlePingResponse.bind(muxer)
     muxer.handlePingResponse = id =>
-      id === this.#answers && id < this.#pings ? this.#onAnswer() : refuse(id)
+      id === this.#pongs && id < this.#pings ? this.#onPong() : defaultHandler(id)
     const newStream = muxer._newStream.bind(muxer)
     muxer._newStream = (...args) => this.#pace(this.#withFewerUpdates(newStream(...args)))
-    // The upgrade of the connection is not complete before the next turn.
+    // The connection upgrade does not complete until the next event-loop tick.
     setImmediate(() => this.ping())
   }
 
@@ -87,12 +93,12 @@ export class PacedConnection implements ConnectionActivity {
     return this.#window.rttMs
   }
 
-  /** Bytes/s that the peer recently acknowledged; near 0 after a pause. */
+  /** The rate at which the peer has recently acknowledged data, in bytes/s. Near 0 after an idle period. */
   get sendRate(): number {
     return this.#window.rate(performance.now())
   }
 
-  /** Does nothing on a connection that is closing. */
+  /** Sends a ping, unless the connection is closing. */
   ping(): void {
     this.#sendControlFrame(() => {
       this.#window.onProbe(performance.now())
@@ -123,7 +129,7 @@ export class PacedConnection implements ConnectionActivity {
   }
 
   #pace(stream: YamuxStream): YamuxStream {
-    lines.set(stream, this)
+    pacedConnections.set(stream, this)
     const send = stream.sendData.bind(stream)
     stream.sendData = (data: Uint8ArrayList): SendResult => {
       const allowed = this.#window.allow(data.byteLength)
@@ -145,14 +151,14 @@ export class PacedConnection implements ConnectionActivity {
     if (this.#window.isProbeDue) this.ping()
   }
 
-  #onAnswer(): void {
-    this.#answers++
+  #onPong(): void {
+    this.#pongs++
     this.#window.onAnswer(performance.now())
     this.#muxer.rtt = Math.max(MIN_YAMUX_RTT_MS, this.#window.rttMs ?? 0)
     this.#probeIfDue()
     const waiting = [...this.#waiting]
     this.#waiting.clear()
-    // The first one to wake may take all the room, so they take turns at being first.
+    // The first stream to wake may fill the entire window, so the wake order rotates.
     for (const i of waiting.keys()) waiting[(i + 1) % waiting.length]?.onMuxerDrain()
   }
 }

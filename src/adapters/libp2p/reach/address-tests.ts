@@ -1,5 +1,6 @@
 /**
- * Tests each public address of this node, one for IPv4 and one for IPv6, with peers that are connected over the same family.
+ * Tests the reachability of this node's public IPv4 and IPv6 addresses, each through peers that are connected over the same
+ * family.
  */
 
 import { isIPv4 } from 'node:net'
@@ -29,14 +30,14 @@ export interface AddressTestsOptions {
 export class AddressTests {
   readonly #options: AddressTestsOptions
   /** Connections of peers that support dial-backs. */
-  readonly #willing = new WeakSet<Connection>()
+  readonly #supportsDialBack = new WeakSet<Connection>()
   #known = new Map<string, Reachability>()
 
   constructor(options: AddressTestsOptions) {
     this.#options = options
   }
 
-  /** IPv4 first. An address that has changed is untested. */
+  /** Returns this node's public addresses, IPv4 first. An address that has changed starts as untested. */
   own(): OwnAddress[] {
     const own = dialableAddressGroups(this.#options.host.getMultiaddrs()).map(addresses => ({
       addresses,
@@ -48,13 +49,13 @@ export class AddressTests {
   }
 
   onIdentify({ connection, protocols, observedAddr }: IdentifyResult): void {
-    // Such a peer may be unable to dial any TCP port.
+    // A WebSocket peer may be unable to dial any TCP port.
     if (isWebSocket(connection.remoteAddr)) return
-    if (protocols.includes(DIAL_BACK_PROTOCOL)) this.#willing.add(connection)
+    if (protocols.includes(DIAL_BACK_PROTOCOL)) this.#supportsDialBack.add(connection)
     if (observedAddr !== undefined) this.#onDialled(connection, observedAddr)
   }
 
-  /** @param dialled - the address that the peer used: behind NAT, a mistyped announced address is another one */
+  /** @param dialled - the address that the peer dialled. Behind NAT, it differs from a mistyped announced address */
   #onDialled({ direction, remoteAddr, remotePeer }: Connection, dialled: Multiaddr): void {
     if (
       direction !== 'inbound' ||
@@ -66,7 +67,7 @@ export class AddressTests {
     const own = this.own().find(({ isIPv4 }) => isIPv4 === hasIPv4(remoteAddr))
     if (own === undefined) return
     const ip = ipOf(own.addresses[0] as Multiaddr)
-    // From our own address, it has merely turned around at the router.
+    // A connection from this node's own IP address is only hairpinned by the router, and proves nothing.
     if (ip === ipOf(dialled) && ip !== ipOf(remoteAddr))
       own.reachability.onDialled(remotePeer.toString(), this.#options.clock.now())
   }
@@ -76,14 +77,14 @@ export class AddressTests {
     const { calls, clock, onDebug } = this.#options
     for (const own of this.own()) {
       const testers = this.#testers(own)
-      const askedAt = clock.now()
-      const tester = own.reachability.nextTester(testers, askedAt)
+      const requestedAt = clock.now()
+      const tester = own.reachability.nextTester(testers, requestedAt)
       if (tester === undefined) continue
-      const answer = await calls
+      const result = await calls
         .ask(tester.connection, own.addresses, signal)
         .catch(error => onDebug(error, `dial-back by ${tester.peer}`))
-      if (answer === 'called') own.reachability.onDialled(tester.peer, clock.now())
-      else if (answer === 'unreachable') own.reachability.onFailed(tester.peer, askedAt)
+      if (result === 'called') own.reachability.onDialled(tester.peer, clock.now())
+      else if (result === 'unreachable') own.reachability.onFailed(tester.peer, requestedAt)
     }
   }
 
@@ -93,9 +94,9 @@ export class AddressTests {
     for (const connection of host.getConnections()) {
       const { remoteAddr, remotePeer } = connection
       if (!isPublicDirectAddress(remoteAddr) || hasIPv4(remoteAddr) !== own.isIPv4) continue
-      // Machines of one home have public IPv6 addresses too, and no firewall between them.
+      // Skips peers on the same LAN: they have public IPv6 addresses too, but no firewall separates them from this node.
       if (!own.isIPv4 && isNear(remoteAddr)) continue
-      if (!this.#willing.has(connection)) continue
+      if (!this.#supportsDialBack.has(connection)) continue
       testers.push({
         peer: remotePeer.toString(),
         network: networkOf(host, remotePeer.toString()),

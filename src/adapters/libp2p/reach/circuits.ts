@@ -1,5 +1,5 @@
 /**
- * Connections over a relay, and their addresses: `<address of the relay>/p2p/<relay>/p2p-circuit/p2p/<peer>`.
+ * Helpers for relayed connections and their addresses: `<address of the relay>/p2p/<relay>/p2p-circuit/p2p/<peer>`.
  */
 import type { Connection, Libp2p } from '@libp2p/interface'
 import { peerIdFromString } from '@libp2p/peer-id'
@@ -9,15 +9,15 @@ import { isCircuit, isPublicDirectAddress } from '../host/addresses.ts'
 import { networkOfAddress } from '../host/networks.ts'
 import { tcpEndpointOf } from './direct/tcp-socket.ts'
 
-/** What a relay serves. */
+/** The protocol that a circuit relay serves. */
 export const HOP_PROTOCOL = '/libp2p/circuit/relay/0.2.0/hop'
 
-/** Somebody on the Internet is connected: else it is ourselves who reach nobody. */
+/** Whether any peer on the Internet is directly connected. If none is, the fault is probably this node's own connectivity. */
 export function hasInternetPeer(host: Pick<Libp2p, 'getConnections'>): boolean {
   return host.getConnections().some(({ remoteAddr }) => isPublicDirectAddress(remoteAddr))
 }
 
-/** The open connection to a peer that goes over no relay. */
+/** Returns an open connection to `peer` that is not relayed. */
 export function directConnectionTo(
   host: Pick<Libp2p, 'getConnections'>,
   peer: PeerKey
@@ -31,7 +31,10 @@ export interface RelayEndpoint extends IpEndpoint {
   peer: PeerKey
 }
 
-/** The public IPv4 address of the relay under a relayed connection: the one that we dialled, or else one that it advertises. */
+/**
+ * Returns the public IPv4 endpoint of a relayed connection's relay: the address that this node dialled, or else one that the
+ * relay advertises.
+ */
 export async function relayEndpointOf(
   host: Pick<Libp2p, 'getConnections' | 'peerStore'>,
   { remoteAddr }: Connection
@@ -46,7 +49,9 @@ export async function relayEndpointOf(
   return known && { ...known, peer }
 }
 
-/** Where somebody is, as far as it cannot be had for nothing: an IPv4 address, or an IPv6 /48. */
+/**
+ * Returns a peer's network, which it cannot cheaply vary: its IPv4 address or its IPv6 /48. Empty without a direct connection.
+ */
 export function networkOf(host: Pick<Libp2p, 'getConnections'>, peer: PeerKey): string {
   const address = directConnectionTo(host, peer)?.remoteAddr
   return address === undefined ? '' : networkOfAddress(address)

@@ -1,6 +1,6 @@
 /**
- * `/p2pnode/call/1.0.0`: who cannot call us asks to be called. Nobody passes such a request on for others, so it is the one
- * whose PeerId the connection has proven that is called.
+ * `/p2pnode/call/1.0.0`: a peer that cannot dial this node requests a dial-back. Requests are never forwarded, so the dial always
+ * goes to the PeerId that the connection has authenticated.
  */
 
 import { isIPv4 } from 'node:net'
@@ -25,16 +25,16 @@ import { directConnectionTo } from './circuits.ts'
 
 export const DIAL_BACK_PROTOCOL = '/p2pnode/call/1.0.0'
 
-/** For all addresses of the one who is called. */
-const DIAL_MS = 5_000
-/** For the question, the call and the answer. */
-const ANSWER_MS = 8_000
+/** The total timeout for dialling the requester's addresses, in ms. */
+const DIAL_TIMEOUT_MS = 5_000
+/** The total timeout for the request, the dial-back and the response, in ms. */
+const RESPONSE_TIMEOUT_MS = 8_000
 
-const CALL: RequestProtocol<DialBackMessage> = {
+const DIAL_BACK: RequestProtocol<DialBackMessage> = {
   id: DIAL_BACK_PROTOCOL,
   maxStreams: 2,
   maxFrameBytes: MAX_DIAL_BACK_FRAME_BYTES,
-  timeoutMs: ANSWER_MS,
+  timeoutMs: RESPONSE_TIMEOUT_MS,
   encode: encodeCallMessage,
   decode: decodeCallMessage
 }
@@ -42,7 +42,7 @@ const CALL: RequestProtocol<DialBackMessage> = {
 export interface DialBacksOptions {
   host: Pick<Libp2p, 'dial' | 'getConnections'>
   clock: Pick<Clock, 'now'>
-  /** False: this node calls nobody who was not named by its user. */
+  /** If false, this node dials only peers that its user specified, and so declines dial-backs. */
   dial: boolean
   protocols: Protocols
 }
@@ -51,57 +51,61 @@ export class DialBacks extends HostService<DialBacksOptions> {
   readonly #limits = new DialBackLimits()
 
   async start(): Promise<void> {
-    await this.respond(this.options.protocols, CALL, async (message, { peer }): Promise<DialBackMessage> => {
-      const verdict = message.type === 'call' ? await this.#call(peer, message.addresses) : 'unwilling'
-      return verdict === 'called' ? { type: 'called' } : { type: 'declined', reason: verdict }
-    })
+    await this.respond(
+      this.options.protocols,
+      DIAL_BACK,
+      async (message, { peer }): Promise<DialBackMessage> => {
+        const verdict = message.type === 'call' ? await this.#dialBack(peer, message.addresses) : 'unwilling'
+        return verdict === 'called' ? { type: 'called' } : { type: 'declined', reason: verdict }
+      }
+    )
   }
 
   /**
-   * Asks the peer at the other end to call us.
+   * Requests a dial-back from the remote peer of `connection`.
    *
-   * @param own - our addresses, with one IP
-   * @throws when it does not answer, or does not know the protocol
+   * @param own - this node's addresses, all with the same IP
+   * @throws if the peer does not respond, or does not support the protocol
    */
   async ask(
     connection: Connection,
     own: readonly Multiaddr[],
     signal: AbortSignal
   ): Promise<'called' | DialBackRefusal> {
-    using limit = timeLimit(systemClock, ANSWER_MS, signal)
+    using limit = timeLimit(systemClock, RESPONSE_TIMEOUT_MS, signal)
     const addresses = own.slice(0, MAX_DIAL_BACK_ADDRESSES).map(String)
-    const answer = await this.options.protocols.request(
+    const response = await this.options.protocols.request(
       connection,
-      CALL,
+      DIAL_BACK,
       { type: 'call', addresses },
       limit.signal
     )
-    return answer.type === 'declined' ? answer.reason : 'called'
+    return response.type === 'declined' ? response.reason : 'called'
   }
 
-  async #call(peer: PeerKey, told: readonly string[]): Promise<'called' | DialBackRefusal> {
+  async #dialBack(peer: PeerKey, reported: readonly string[]): Promise<'called' | DialBackRefusal> {
     const { host, clock, dial } = this.options
-    const addresses = told.flatMap(text => parsePeerAddress(text, peer))
-    const places = addresses.map(address => ({ ip: publicIpOf(address) ?? '', port: portOf(address) }))
-    if (!dial || places.some(({ ip }) => ip === '')) return 'unwilling'
-    const verdict = this.#limits.take(places, clock.now())
+    const addresses = reported.flatMap(text => parsePeerAddress(text, peer))
+    const endpoints = addresses.map(address => ({ ip: publicIpOf(address) ?? '', port: portOf(address) }))
+    if (!dial || endpoints.some(({ ip }) => ip === '')) return 'unwilling'
+    const verdict = this.#limits.take(endpoints, clock.now())
     if (verdict !== 'call') return verdict
     const hadDirect = directConnectionTo(host, peer) !== undefined
     try {
-      using limit = timeLimit(systemClock, DIAL_MS)
+      using limit = timeLimit(systemClock, DIAL_TIMEOUT_MS)
       const targets = addresses.map(address => address.encapsulate(`/p2p/${peer}`))
       const connection = await host.dial(targets, { signal: limit.signal, force: true })
-      // It only wanted to know whether it can be called.
+      // A peer that already had a direct connection was only testing its reachability.
       if (hadDirect) await connection.close({ signal: limit.signal })
       return 'called'
     } catch (error) {
-      this.options.protocols.report(CALL, peer, error)
+      this.options.protocols.report(DIAL_BACK, peer, error)
       return 'unreachable'
     }
   }
 }
 
-/** Our public TCP addresses, in one group for an IPv4 address and one for an IPv6 address. */
+/** Returns this node's public TCP addresses in up to two groups: one for an IPv4 address and one for an IPv6 address. */
 export function dialableAddressGroups(own: readonly Multiaddr[]): Multiaddr[][] {
   const ips = own.map(publicIpOf).filter(ip => ip !== undefined)
   return [ips.find(isIPv4), ips.find(ip => !isIPv4(ip))]

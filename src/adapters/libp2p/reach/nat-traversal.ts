@@ -1,5 +1,5 @@
 /**
- * How peers reach this node: at a public address, or through relays. A node with a public address is a relay for others.
+ * Makes this node reachable, either at a public address or through relays. A node with a public address also acts as a relay.
  */
 
 import type { IdentifyResult } from '@libp2p/interface'
@@ -25,24 +25,24 @@ import { PortMapping } from './port-mapping.ts'
 import { RelayReservations } from './relay-reservations.ts'
 import { RelayServer } from './relay-server.ts'
 
-const LOOK_MS = 5_000
-const FINDS_PATHS = canFindPaths()
+const CHECK_INTERVAL_MS = 5_000
+const CAN_FIND_PATHS = canFindPaths()
 
 export interface NatTraversalOptions {
   clock: Clock
   dial: boolean
-  /** The protocol of files. */
+  /** The protocol id of file transfers. */
   bulk: string
-  /** Ask the router for a port. */
+  /** Whether to request a port mapping from the router. */
   mapPorts: boolean
-  /** Bytes a day that this node passes on for others. */
+  /** The number of bytes per day that this node relays for other peers. */
   relayBytes: number
-  /** Every peer is a member, and is limited only by the total. */
+  /** Whether this node is in a group. All peers are then members, and only the total relay quota applies. */
   isGroup?: boolean
   meet?: PeerDialerOptions['meet']
   isOurs(peer: PeerKey): boolean
   isNeighbour(peer: PeerKey): boolean
-  /** An expected failure, such as a path that the routers do not allow. */
+  /** Reports an expected failure, such as a direct path that the routers do not allow. */
   onDebug(error: unknown, what: string): void
   onError(error: unknown): void
 }
@@ -55,28 +55,28 @@ export class NatTraversal extends HostService<NatTraversalOptions> {
   readonly #stun: StunServer
   #host: Host | undefined
   #components: ReachComponents | undefined
-  #calls: DialBacks | undefined
+  #dialBacks: DialBacks | undefined
   #punches: TcpPunches | undefined
   #paths: DirectPaths | undefined
   #dialer: PeerDialer | undefined
   #tests: AddressTests | undefined
   #testing: Promise<void> | undefined
-  #looking = false
+  #isChecking = false
 
   constructor(options: NatTraversalOptions) {
     super(options)
-    const { clock, relayBytes, isOurs, isNeighbour, onError, onDebug } = options
-    const isKnown = (peer: PeerKey): boolean => isNeighbour(peer) || isOurs(peer)
-    const onPlace = (): void => void this.#dialer?.renewPaths()
-    this.#reservations = new RelayReservations({ clock, isKnown, onPlace, onError, onDebug })
+    const { clock, relayBytes, isOurs: mayRelay, isNeighbour, onError, onDebug } = options
+    const isKnown = (peer: PeerKey): boolean => isNeighbour(peer) || mayRelay(peer)
+    const onReservation = (): void => void this.#dialer?.renewPaths()
+    this.#reservations = new RelayReservations({ clock, isKnown, onPlace: onReservation, onError, onDebug })
     const quota = relayBytes > 0 ? new RelayQuota(relayBytes, clock.now(), options.isGroup) : undefined
     this.#quota = quota
-    this.#server = new RelayServer({ quota, clock, isOurs, onDebug })
+    this.#server = new RelayServer({ quota, clock, isOurs: mayRelay, onDebug })
     this.#mapping = new PortMapping(onDebug)
     this.#stun = new StunServer(clock)
   }
 
-  /** For the host, which is made before all else. */
+  /** Returns the relay components for `createHost`, which runs before `attach`. */
   parts(): RelayParts {
     const [reservations, server] = [this.#reservations, this.#server]
     return {
@@ -90,48 +90,48 @@ export class NatTraversal extends HostService<NatTraversalOptions> {
     }
   }
 
-  /** What dials for those who move files. */
+  /** Attaches to the host, and returns the dialer for file transfers. */
   attach(host: Host, policy: DialPolicy, protocols: Protocols): PeerDialer {
-    const { clock, dial, bulk, meet, onDebug } = this.options
+    const { clock, dial, bulk, meet: dialViaDht, onDebug } = this.options
     this.#host = host
-    this.#calls = new DialBacks({ host, clock, dial, protocols })
+    this.#dialBacks = new DialBacks({ host, clock, dial, protocols })
     const components = this.#components as ReachComponents
     this.#paths = new DirectPaths({ host, components, clock, dial, protocols })
     const punches = new TcpPunches({ host, components, policy, clock, dial, protocols })
     this.#punches = punches
-    const [calls, paths, relays] = [this.#calls, this.#paths, () => this.#reservations.relays()]
-    this.#tests = new AddressTests({ host, calls, clock, onDebug })
-    const callable = (): Multiaddr[][] =>
-      this.#own().flatMap(({ addresses, reachability }) =>
+    const [dialBacks, paths, relays] = [this.#dialBacks, this.#paths, () => this.#reservations.relays()]
+    this.#tests = new AddressTests({ host, calls: dialBacks, clock, onDebug })
+    const dialableAddresses = (): Multiaddr[][] =>
+      this.#ownAddresses().flatMap(({ addresses, reachability }) =>
         reachability.verdict === 'unreachable' ? [] : [addresses]
       )
     this.#dialer = new PeerDialer({
       host,
       policy,
-      callable,
-      calls,
+      callable: dialableAddresses,
+      calls: dialBacks,
       punches,
       paths,
       relays,
       clock,
       bulk,
-      meet,
+      meet: dialViaDht,
       onDebug
     })
     return this.#dialer
   }
 
-  /** Before the host starts. */
+  /** Must be called before the host starts. */
   async start(): Promise<void> {
     const host = this.#host as Host
-    await this.#calls?.start()
+    await this.#dialBacks?.start()
     await this.#punches?.start()
     await this.#paths?.start()
     this.#reservations.start(host)
     this.listen(host, 'connection:open', ({ detail }) => this.#dialer?.onConnection(detail))
     this.listen(host, 'peer:disconnect', ({ detail }) => this.#server.onGone(detail))
     this.listen(host, 'peer:identify', this.#onIdentify)
-    this.every(LOOK_MS, this.#onNews)
+    this.every(CHECK_INTERVAL_MS, this.#triggerCheck)
   }
 
   override async stop(): Promise<void> {
@@ -143,14 +143,14 @@ export class NatTraversal extends HostService<NatTraversalOptions> {
     await this.#server.turn('off')
     await this.#paths?.stop()
     await this.#punches?.stop()
-    await this.#calls?.stop()
+    await this.#dialBacks?.stop()
   }
 
   facts(): ReachStatus {
     const host = this.#host as Host
     const tcp = listenAddresses(host)[0]?.getComponents()[1]
-    const places = this.#publicPlaces()
-    const outward = host
+    const addresses = this.#publicAddresses()
+    const publicRemotes = host
       .getConnections()
       .map(({ remoteAddr }) => remoteAddr)
       .filter(isPublicDirectAddress)
@@ -163,12 +163,14 @@ export class NatTraversal extends HostService<NatTraversalOptions> {
           ({ direction, remoteAddr }) =>
             direction === 'inbound' && isPublicDirectAddress(remoteAddr) && !isWebSocket(remoteAddr)
         ),
-      hasAddress: places.length > 0,
+      hasAddress: addresses.length > 0,
       isWebSocketOnly:
-        places.length > 0 ? places.every(isWebSocket) : outward.length > 0 && outward.every(isWebSocket),
-      test: this.#test(),
+        addresses.length > 0
+          ? addresses.every(isWebSocket)
+          : publicRemotes.length > 0 && publicRemotes.every(isWebSocket),
+      test: this.#testResult(),
       relays: this.#reservations.places(),
-      findsPaths: FINDS_PATHS,
+      findsPaths: CAN_FIND_PATHS,
       randomPorts: this.#punches?.obstacle(),
       mappedPort: this.#mapping.mapped(),
       isMappingOff: !this.options.mapPorts,
@@ -183,29 +185,35 @@ export class NatTraversal extends HostService<NatTraversalOptions> {
 
   /** Whether peers can dial this node, as far as it knows. Announced names and WebSockets are not tested. */
   isPublic(): boolean {
-    const places = this.#publicPlaces()
-    return places.some(isWebSocket) || (places.length > 0 && this.#test()?.succeeded !== false)
+    const addresses = this.#publicAddresses()
+    return addresses.some(isWebSocket) || (addresses.length > 0 && this.#testResult()?.succeeded !== false)
   }
 
-  /** A machine on a campus may have a public address behind the firewall that has made it dial a WebSocket. */
-  #publicPlaces(): Multiaddr[] {
-    const places = this.#host?.getMultiaddrs().filter(isPublicDirectAddress) ?? []
+  /**
+   * Returns this node's public addresses. Only the WebSocket ones count if it seems firewalled: on a campus, for example, a
+   * machine may have a public address and still reach relays only by WebSocket.
+   */
+  #publicAddresses(): Multiaddr[] {
+    const addresses = this.#host?.getMultiaddrs().filter(isPublicDirectAddress) ?? []
     const relays = this.#reservations.relays()
-    const isFirewalled = relays.length > 0 && relays.every(isWebSocket) && this.#test()?.succeeded !== true
-    return isFirewalled ? places.filter(isWebSocket) : places
+    const isFirewalled =
+      relays.length > 0 && relays.every(isWebSocket) && this.#testResult()?.succeeded !== true
+    return isFirewalled ? addresses.filter(isWebSocket) : addresses
   }
 
-  /** The latest success; or a failure, when every address is known to be unreachable. */
-  #test(): Observation | undefined {
-    const all = this.#own().map(({ reachability }) => reachability)
+  /**
+   * Returns the reachability test result: a success if any address is reachable, or a failure if all are known to be unreachable.
+   */
+  #testResult(): Observation | undefined {
+    const all = this.#ownAddresses().map(({ reachability }) => reachability)
     const proven = all.find(({ verdict }) => verdict === 'reachable')
     return (proven ?? (all.every(({ verdict }) => verdict === 'unreachable') ? all[0] : undefined))?.last
   }
 
   /** Many peers have no IPv6, so only an IPv4 address or a name makes reservations unnecessary. */
   #needsRelay(): boolean {
-    if (this.#publicPlaces().length === 0) return true
-    const verdict = this.#own().find(({ isIPv4 }) => isIPv4)?.reachability.verdict
+    if (this.#publicAddresses().length === 0) return true
+    const verdict = this.#ownAddresses().find(({ isIPv4 }) => isIPv4)?.reachability.verdict
     if (verdict !== undefined) return verdict === 'doubtful' || verdict === 'unreachable'
     return (
       this.#host?.getMultiaddrs().some(each => isPublicDirectAddress(each) && ipOf(each) === undefined) !==
@@ -213,30 +221,30 @@ export class NatTraversal extends HostService<NatTraversalOptions> {
     )
   }
 
-  #own(): OwnAddress[] {
+  #ownAddresses(): OwnAddress[] {
     return this.#tests?.own() ?? []
   }
 
   readonly #onIdentify = ({ detail }: CustomEvent<IdentifyResult>): void => {
     this.#tests?.onIdentify(detail)
-    this.#onNews()
+    this.#triggerCheck()
   }
 
-  readonly #onNews = (): void => {
-    if (this.#looking) return
-    this.#looking = true
-    this.#look()
+  readonly #triggerCheck = (): void => {
+    if (this.#isChecking) return
+    this.#isChecking = true
+    this.#check()
       .catch(this.options.onError)
       .finally(() => {
-        this.#looking = false
+        this.#isChecking = false
       })
   }
 
-  async #look(): Promise<void> {
+  async #check(): Promise<void> {
     if (this.#host?.status !== 'started') return
     this.#dialer?.retryRelayed()
     if (this.options.mapPorts) this.#mapping.follow(this.#host, this.options.clock.now())
-    // Not awaited: a test takes seconds, and guests must be served meanwhile.
+    // Not awaited, because a test takes seconds and relay clients must be served in the meantime.
     this.#testing ??= this.#tests
       ?.run(this.stopped)
       .catch(this.options.onError)
@@ -245,15 +253,15 @@ export class NatTraversal extends HostService<NatTraversalOptions> {
       })
     const isPublic = this.isPublic()
     await this.#server.turn(isPublic ? 'on' : 'off')
-    await this.#answerStun(isPublic && this.options.relayBytes > 0)
+    await this.#updateStunServer(isPublic && this.options.relayBytes > 0)
     await this.#reservations.follow(!this.#needsRelay())
   }
 
-  /** Those whom we connect find a path of their own with it. */
-  async #answerStun(isWanted: boolean): Promise<void> {
+  /** Starts or stops the STUN server, which this relay's clients use to find a direct path. */
+  async #updateStunServer(isWanted: boolean): Promise<void> {
     const [, tcp] = listenAddresses(this.#host as Host)[0]?.getComponents() ?? []
     if (!isWanted || tcp?.name !== 'tcp') this.#stun.stop()
-    // Where another program has the port, they go on over us.
+    // If another program holds the port, the clients continue to use the relay.
     else await this.#stun.start(Number(tcp.value)).catch(error => this.options.onDebug(error, 'STUN server'))
   }
 }

@@ -1,10 +1,10 @@
 /**
- * Why a peer cannot be used though others hear of it.
+ * Thrown when a known peer cannot be reached. `code` gives the reason:
  *
- * - `behind-router`: nobody can call it, and no relay leads to it
+ * - `behind-router`: the peer cannot be dialled, and no relay leads to it
  * - `not-at-relay`: this node has a relay, but the peer has no reservation there
- * - `relay-used-up`: the relay between us passes on no more files today
- * - `random-ports`: it was found through the DHT, but both routers use random ports
+ * - `relay-used-up`: the relay's daily quota for file transfers is exhausted
+ * - `random-ports`: the peer was found through the DHT, but both routers use random ports
  */
 export class NoRouteError extends Error {
   override readonly name = 'NoRouteError'

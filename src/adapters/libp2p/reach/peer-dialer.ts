@@ -1,6 +1,6 @@
 /**
- * Connects with a peer by the best way there is: directly; else it is asked, over a relay, to call us, or to meet us between the
- * routers, with TCP and then with WebRTC; else over the relay.
+ * Connects to a peer by the best available route. It tries a direct dial first. Failing that, it connects through a relay and
+ * tries a dial-back, TCP hole punching and WebRTC, in that order. The relayed connection is the last resort.
  */
 
 import { setTimeout as wait } from 'node:timers/promises'
@@ -29,20 +29,31 @@ import type { DirectPaths } from './direct/direct-paths.ts'
 import type { TcpPunches } from './direct/tcp-punches.ts'
 import { NoRouteError } from './no-route.ts'
 
-/** What a relay leaves to those without quota is less than a block. */
-const LEAST_BYTES = 1024 * 1024
-const CONNECT_MS = 15_000
-/** Routers that allow a direct path do so within a second. After this time the relay is used, while the attempt goes on. */
-const DIRECT_MS = 1_500
-/** For all ways to a direct connection, each of which has a shorter limit of its own. */
-const UPGRADE_MS = 45_000
-/** Time for a file stream on a replaced circuit to get its first answer: a download is slow to retry a source that gave none. */
+/**
+ * The minimum remaining circuit limit for a file transfer, in bytes. A relay grants less than one block to peers without quota.
+ */
+const MIN_TRANSFER_BYTES = 1024 * 1024
+const CONNECT_TIMEOUT_MS = 15_000
+/**
+ * How long to wait for a direct path, in ms. Routers that allow one do so within a second. After that the relay is used while the
+ * attempt continues.
+ */
+const DIRECT_WAIT_MS = 1_500
+/** The total timeout for all methods of upgrading to a direct connection, in ms. Each method has its own shorter timeout. */
+const UPGRADE_TIMEOUT_MS = 45_000
+/**
+ * The time that a file stream on a replaced circuit has to receive its first response, in ms. A download is slow to retry a
+ * source that never responded.
+ */
 const HANDOVER_MS = 1_500
-/** Pause after a relay has refused. */
+/** The delay before a retry after a relay has refused, in ms. */
 const RETRY_MS = 1_000
-/** A peer that has just lost its relay is back there within this time. */
+/** The time that a peer needs to renew a lost relay reservation, in ms. */
 const RESERVE_MS = 3_000
-/** A popular file has dozens of providers. A class that dialled them all at once would crowd out its own circuits. */
+/**
+ * The maximum number of concurrent relayed dials. A popular file has dozens of providers, and a classroom of nodes that dialled
+ * them all concurrently would exhaust the relay's circuits.
+ */
 const MAX_RELAYED_DIALS = 2
 
 export interface PeerDialerOptions {
@@ -52,11 +63,11 @@ export interface PeerDialerOptions {
   punches: Pick<TcpPunches, 'open'>
   paths: Pick<DirectPaths, 'open'>
   clock: Clock
-  /** Addresses of relays that we are connected with, up to `/p2p-circuit`. */
+  /** Returns the addresses of the connected relays, ending in `/p2p-circuit`. */
   relays(): readonly Multiaddr[]
-  /** Our addresses that may be reachable, grouped by IP. */
+  /** Returns this node's addresses that may be reachable, grouped by IP. */
   callable(): Multiaddr[][]
-  /** The protocol that needs more than a relay gives to those without quota. */
+  /** The file transfer protocol, which needs more bytes than a relay grants to peers without quota. */
   bulk: string
   /** Dials through a DHT. Undefined for a peer that cannot be found there. */
   meet?: ((peer: PeerKey) => Promise<Connection> | undefined) | undefined
@@ -65,23 +76,23 @@ export interface PeerDialerOptions {
 
 export class PeerDialer {
   readonly #options: PeerDialerOptions
-  /** Attempts at a direct connection that are under way. */
+  /** The upgrades to a direct connection that are in progress. */
   readonly #upgrades = new Map<PeerKey, { relayed: Connection; direct: Promise<Connection | undefined> }>()
   readonly #relayedDials = new TaskLanes<'all'>(MAX_RELAYED_DIALS)
-  /** For each relayed connection that we use: the wait for the first attempt, and when the next one is due. */
+  /** For each relayed connection in use: a promise for the first upgrade attempt, and the retry schedule. */
   readonly #attempts = new WeakMap<Connection, { first: Promise<unknown>; retries: PathRetries }>()
 
   constructor(options: PeerDialerOptions) {
     this.#options = options
   }
 
-  /** As `dialProtocol` of the host does it. */
+  /** Opens a stream like the host's `dialProtocol`, over the best available route. */
   readonly dialProtocol: Libp2p['dialProtocol'] = async (id, protocols, options = {}): Promise<Stream> => {
-    const signal = options.signal ?? AbortSignal.timeout(CONNECT_MS)
+    const signal = options.signal ?? AbortSignal.timeout(CONNECT_TIMEOUT_MS)
     const peer = String(id)
     let connection: Connection | undefined = await this.#connect(peer, signal)
     const left = connection.limits?.bytes
-    if (protocols === this.#options.bulk && left !== undefined && left < LEAST_BYTES)
+    if (protocols === this.#options.bulk && left !== undefined && left < MIN_TRANSFER_BYTES)
       connection = await abortable(Promise.resolve(this.#upgrades.get(peer)?.direct), signal)
     if (connection === undefined) throw new NoRouteError('relay-used-up')
     try {
@@ -92,17 +103,20 @@ export class PeerDialer {
         ? isLost || directConnectionTo(this.#options.host, peer) !== undefined
         : isLost && isPunchedPath(connection.remoteAddr)
       if (!isReplaced) throw error
-      // A dead path was found out meanwhile, or a circuit has given way to a direct connection.
+      // A dead path was detected in the meantime, or a direct connection has replaced the circuit.
       const next = await this.#connect(peer, signal)
       return await next.newStream(protocols, { ...options, runOnLimitedConnection: true })
     }
   }
 
-  /** For one short question: peers grant few direct paths a minute, and those are for files. */
+  /**
+   * Opens a stream for one short request, without upgrading a relayed connection. Peers allow few upgrades per minute, and file
+   * transfers need them.
+   */
   readonly dialBriefly: Libp2p['dialProtocol'] = async (id, protocols, options = {}): Promise<Stream> => {
     const connection = await this.connectBriefly(
       String(id),
-      options.signal ?? AbortSignal.timeout(CONNECT_MS)
+      options.signal ?? AbortSignal.timeout(CONNECT_TIMEOUT_MS)
     )
     return await connection.newStream(protocols, { ...options, runOnLimitedConnection: true })
   }
@@ -111,10 +125,10 @@ export class PeerDialer {
     return directConnection(this.#options.host, peer) ?? (await this.#dial(peer, signal))
   }
 
-  /** Our public address may have changed: replaces the direct paths that have died of it. Never rejects. */
+  /** Replaces the hole-punched paths that have died, e.g. because this node's public address changed. Never rejects. */
   async renewPaths(): Promise<void> {
     const paths = this.#options.host.getConnections().filter(({ remoteAddr }) => isPunchedPath(remoteAddr))
-    using limit = timeLimit(systemClock, CONNECT_MS)
+    using limit = timeLimit(systemClock, CONNECT_TIMEOUT_MS)
     await Promise.allSettled(
       paths.map(
         async path =>
@@ -123,7 +137,7 @@ export class PeerDialer {
     )
   }
 
-  /** Tries again for direct paths to the peers from which we download through a relay. Call it every few seconds. */
+  /** Retries the upgrade to a direct path for peers that this node downloads from through a relay. Call it every few seconds. */
   retryRelayed(): void {
     const { host, bulk } = this.#options
     for (const connection of host.getConnections())
@@ -134,7 +148,7 @@ export class PeerDialer {
         void this.#upgradeOnce(connection)
   }
 
-  /** A stalled punched connection gives way to a relayed one, whose first use starts a new attempt. */
+  /** Arranges for a stalled punched connection to be replaced by a relayed one, whose first use starts a new upgrade attempt. */
   onConnection(connection: Connection): void {
     if (isPunched(connection))
       setRedial(connection, signal => this.#dialCircuit(connection.remotePeer, signal))
@@ -143,12 +157,12 @@ export class PeerDialer {
   async #connect(peer: PeerKey, signal: AbortSignal): Promise<Connection> {
     const { host } = this.#options
     const open = directConnection(host, peer)
-    // Nothing ends a path when the peer's address changes, or a path over UDP when the peer is killed.
+    // Probes an idle path, because it is not closed when the peer's address changes or, over UDP, when the peer is killed.
     if (open !== undefined && this.#isIdle(open)) await abortable(closeIfSilent(open), signal)
-    const found = directConnection(host, peer) ?? (await this.#dialPatiently(peer, signal))
+    const found = directConnection(host, peer) ?? (await this.#dialWithRetries(peer, signal))
     if (!isCircuit(found.remoteAddr)) return found
     const attempt = this.#attempts.get(found) ?? {
-      first: Promise.race([this.#upgradeOnce(found), wait(DIRECT_MS, undefined, { ref: false })]),
+      first: Promise.race([this.#upgradeOnce(found), wait(DIRECT_WAIT_MS, undefined, { ref: false })]),
       retries: new PathRetries()
     }
     this.#attempts.set(found, attempt)
@@ -157,7 +171,7 @@ export class PeerDialer {
     return directConnectionTo(host, peer) ?? found
   }
 
-  /** Whether it is a path that carries no file, so that an answer on it would come at once. */
+  /** Whether the connection is a hole-punched path with no file transfer, so that a probe would get an immediate response. */
   #isIdle(connection: Connection): boolean {
     if (!isPunched(connection)) return isIdlePath(connection)
     return !connection.streams.some(({ protocol }) => protocol === this.#options.bulk)
@@ -167,7 +181,10 @@ export class PeerDialer {
     return this.#attempts.get(relayed)?.retries.isDue(this.#options.clock.timers.uptime()) === true
   }
 
-  /** Joins an attempt that is under way, or follows it if its circuit has closed, as when a quota runs out. Never rejects. */
+  /**
+   * Joins an upgrade in progress, or starts a new one after it if its circuit has closed, e.g. because a quota ran out. Never
+   * rejects.
+   */
   #upgradeOnce(relayed: Connection): Promise<Connection | undefined> {
     const { host, clock } = this.#options
     const peer = relayed.remotePeer.toString()
@@ -187,16 +204,16 @@ export class PeerDialer {
 
   async #upgrade(peer: PeerKey, relayed: Connection): Promise<Connection | undefined> {
     const { host, punches, paths, onDebug } = this.#options
-    using limit = timeLimit(systemClock, UPGRADE_MS)
-    const ways = [
-      () => this.#called(peer, relayed, limit.signal),
+    using limit = timeLimit(systemClock, UPGRADE_TIMEOUT_MS)
+    const methods = [
+      () => this.#requestDialBack(peer, relayed, limit.signal),
       () => punches.open(relayed, limit.signal),
       () => paths.open(relayed, limit.signal)
     ]
     // The peer may be making the same attempts, and closes the circuit if it succeeds first.
-    for (const way of ways)
+    for (const method of methods)
       if (relayed.status === 'open' && directConnectionTo(host, peer) === undefined)
-        await way().catch(error => onDebug(error, `direct path to ${peer}`))
+        await method().catch(error => onDebug(error, `direct path to ${peer}`))
     const direct = directConnectionTo(host, peer)
     if (direct !== undefined)
       for (const each of host.getConnections(relayed.remotePeer))
@@ -204,7 +221,10 @@ export class PeerDialer {
     return direct
   }
 
-  /** Streams start again on the direct connection. That of a `send` cannot, so the circuit stays for it, without the files. */
+  /**
+   * Closes a replaced circuit, so that its streams restart on the direct connection. A `send` stream cannot restart, so its
+   * circuit stays open and only the file streams are aborted.
+   */
   async #retire(relayed: Connection): Promise<void> {
     const { bulk, onDebug } = this.#options
     const carries = (id: string): boolean => relayed.streams.some(({ protocol }) => protocol === id)
@@ -215,57 +235,61 @@ export class PeerDialer {
       stream.abort(new Error('moved to a direct connection'))
   }
 
-  /** A new relayed connection, although a direct one exists. */
+  /** Opens a new relayed connection, even if a direct one exists. */
   async #dialCircuit(id: PeerId, signal: AbortSignal): Promise<Connection> {
     const { host, policy, relays } = this.#options
     using _permit = policy.allowRelay(id.toString())
     const { addresses } = await host.peerStore.get(id, { signal })
-    const places = [...relays(), ...addresses.map(({ multiaddr }) => multiaddr).filter(isCircuit)]
+    const circuitAddresses = [...relays(), ...addresses.map(({ multiaddr }) => multiaddr).filter(isCircuit)]
     return await host.dial(
-      places.map(place => place.encapsulate(`/p2p/${id}`)),
+      circuitAddresses.map(relayAddress => relayAddress.encapsulate(`/p2p/${id}`)),
       { force: true, signal }
     )
   }
 
-  /** The connection with which it has called us back. */
-  async #called(peer: PeerKey, relayed: Connection, signal: AbortSignal): Promise<Connection | undefined> {
-    const { host, calls, callable, onDebug } = this.#options
+  /** Requests a dial-back, and returns the resulting direct connection, if any. */
+  async #requestDialBack(
+    peer: PeerKey,
+    relayed: Connection,
+    signal: AbortSignal
+  ): Promise<Connection | undefined> {
+    const { host, calls: dialBacks, callable: dialableAddresses, onDebug } = this.#options
     // The circuit does not show which address family the peer has.
-    for (const own of callable()) {
-      const answer = await calls
+    for (const own of dialableAddresses()) {
+      const result = await dialBacks
         .ask(relayed, own, signal)
         .catch(error => onDebug(error, `dial-back by ${peer}`))
-      const direct = answer === 'called' ? directConnection(host, peer) : undefined
+      const direct = result === 'called' ? directConnection(host, peer) : undefined
       if (direct !== undefined && !isCircuit(direct.remoteAddr)) return direct
     }
     return undefined
   }
 
-  /** A relay that is full, or a peer that takes no more calls this minute, may agree a moment later. */
-  async #dialPatiently(peer: PeerKey, signal: AbortSignal): Promise<Connection> {
+  /** Dials with retries, because a full relay or a rate-limited peer may accept a moment later. */
+  async #dialWithRetries(peer: PeerKey, signal: AbortSignal): Promise<Connection> {
     for (let waitedMs = 0; ; waitedMs += RETRY_MS) {
       try {
         return await this.#dial(peer, signal)
       } catch (error) {
         this.#options.onDebug(error, `dialing ${peer}`)
         const mayReserve = error instanceof NoRouteError && this.#options.relays().length > 0
-        if (waitedMs >= (isBusy(error) ? CONNECT_MS : mayReserve ? RESERVE_MS : 0)) throw error
+        if (waitedMs >= (isBusy(error) ? CONNECT_TIMEOUT_MS : mayReserve ? RESERVE_MS : 0)) throw error
       }
       await wait(RETRY_MS, undefined, { signal })
     }
   }
 
-  /** A dial that has begun outlasts an impatient caller: the next attempt joins it, instead of repeating its handshake. */
-  async #dialToTheEnd(target: PeerId | Multiaddr[]): Promise<Connection> {
-    using limit = timeLimit(systemClock, CONNECT_MS)
+  /** Dials without the caller's abort signal, so that the next attempt joins the dial instead of repeating its handshake. */
+  async #dialDetached(target: PeerId | Multiaddr[]): Promise<Connection> {
+    using limit = timeLimit(systemClock, CONNECT_TIMEOUT_MS)
     return await this.#options.host.dial(target, { signal: limit.signal })
   }
 
   async #dial(peer: PeerKey, signal: AbortSignal): Promise<Connection> {
-    const meeting = this.#options.meet?.(peer)
-    if (meeting === undefined) return await this.#dialAddresses(peer, signal)
+    const dhtDial = this.#options.meet?.(peer)
+    if (dhtDial === undefined) return await this.#dialAddresses(peer, signal)
     try {
-      return await abortable(Promise.any([this.#dialAddresses(peer, signal), meeting]), signal)
+      return await abortable(Promise.any([this.#dialAddresses(peer, signal), dhtDial]), signal)
     } catch (error) {
       signal.throwIfAborted()
       const [, cause] = (error as AggregateError).errors
@@ -277,42 +301,43 @@ export class PeerDialer {
     const { host, policy, relays } = this.#options
     using _permit = policy.allowRelay(peer)
     const id = peerIdFromString(peer)
-    const ownPlaces = async (): Promise<Multiaddr[]> => {
+    const directAddresses = async (): Promise<Multiaddr[]> => {
       const known = await host.peerStore.get(id).catch(() => undefined)
       const all =
         known?.addresses.map(({ multiaddr }) => withoutPeer(multiaddr).encapsulate(`/p2p/${peer}`)) ?? []
       return all.filter(address => isDialable(address) && !isCircuit(address))
     }
-    const places = relays().map(place => place.encapsulate(`/p2p/${peer}`))
-    const direct = await ownPlaces()
+    const circuitAddresses = relays().map(relayAddress => relayAddress.encapsulate(`/p2p/${peer}`))
+    const direct = await directAddresses()
     const isDirectFirst = direct.length > 0
-    const relayed = isDirectFirst ? undefined : await this.#dialRelayed(peer, places, signal)
+    const relayed = isDirectFirst ? undefined : await this.#dialRelayed(peer, circuitAddresses, signal)
     if (relayed !== undefined) return relayed
     try {
-      // Our TCP may be blocked. In one dial with a WebSocket, it gets only a head start.
-      const target = isDirectFirst && places.some(isWebSocket) ? [...direct, ...places] : id
-      return await abortable(this.#dialToTheEnd(target), signal)
+      // Outbound TCP may be blocked. When dialled together with a WebSocket address, TCP gets only a head start.
+      const target =
+        isDirectFirst && circuitAddresses.some(isWebSocket) ? [...direct, ...circuitAddresses] : id
+      return await abortable(this.#dialDetached(target), signal)
     } catch (cause) {
       signal.throwIfAborted()
       if ((cause as Error).name === 'DialDeniedError' || isBusy(cause)) throw cause
       // Most homes use the same private range, so an address on "our" LAN may belong to another home.
-      const fallback = isDirectFirst ? await this.#dialRelayed(peer, places, signal) : undefined
+      const fallback = isDirectFirst ? await this.#dialRelayed(peer, circuitAddresses, signal) : undefined
       if (fallback !== undefined) return fallback
-      if ((await ownPlaces()).length > 0 || !hasInternetPeer(host)) throw cause
-      throw new NoRouteError(places.length > 0 ? 'not-at-relay' : 'behind-router', { cause })
+      if ((await directAddresses()).length > 0 || !hasInternetPeer(host)) throw cause
+      throw new NoRouteError(circuitAddresses.length > 0 ? 'not-at-relay' : 'behind-router', { cause })
     }
   }
 
-  /** Undefined when none of our relays has the peer. */
+  /** Dials the peer through this node's relays. Returns undefined if none of them can reach it. */
   async #dialRelayed(
     peer: PeerKey,
-    places: Multiaddr[],
+    circuitAddresses: Multiaddr[],
     signal: AbortSignal
   ): Promise<Connection | undefined> {
-    if (places.length === 0) return undefined
+    if (circuitAddresses.length === 0) return undefined
     const dialing = this.#relayedDials.run('all', async () => {
       signal.throwIfAborted()
-      return await this.#dialToTheEnd(places)
+      return await this.#dialDetached(circuitAddresses)
     })
     try {
       return await abortable(dialing, signal)
@@ -329,7 +354,10 @@ function isPunched(connection: Connection): boolean {
   return isPunchedPath(connection.remoteAddr) && socketOf(connection) !== undefined
 }
 
-/** A relay knows the peer and could not connect us now. The library gives the relay's status only in its message. */
+/**
+ * Whether a relay knows the peer but could not connect to it right now. libp2p exposes the relay's status only in the error
+ * message.
+ */
 function isBusy(error: unknown): boolean {
   if (error instanceof AggregateError) return error.errors.some(isBusy)
   return (

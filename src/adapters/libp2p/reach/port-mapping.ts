@@ -19,7 +19,9 @@ import { type Host, listenAddresses } from '../host/host.ts'
 import { type Gateway, isHomeRouter } from './router/gateway.ts'
 import { MappingKeeper } from './router/mapping-keeper.ts'
 
-/** The library takes back an address that nobody has confirmed for so long. */
+/**
+ * The TTL of the confirmed address, in ms. It is very long, because libp2p withdraws an address whose confirmation has expired.
+ */
 const FOREVER_MS = 365 * 24 * 60 * 60_000
 
 interface Mapped {
@@ -31,8 +33,8 @@ interface Mapped {
 export class PortMapping {
   readonly #stopped = new AbortController()
   readonly #keeper: MappingKeeper
-  #asked = { at: Number.NEGATIVE_INFINITY, own: '' }
-  #asking: Promise<void> | undefined
+  #lastRequest = { at: Number.NEGATIVE_INFINITY, own: '' }
+  #pendingRequest: Promise<void> | undefined
   #mapped: Mapped | undefined
   #addresses: AddressManager | undefined
   readonly #onDebug: (error: unknown, what: string) => void
@@ -46,76 +48,76 @@ export class PortMapping {
   follow(host: Host, now: number): void {
     const own = listenAddresses(host)
     const key = own.join()
-    const isDue = now >= this.#keeper.dueAt || now < this.#asked.at || key !== this.#asked.own
-    if (this.#asking !== undefined || !isDue || this.#stopped.signal.aborted) return
-    this.#asked = { at: now, own: key }
+    const isDue = now >= this.#keeper.dueAt || now < this.#lastRequest.at || key !== this.#lastRequest.own
+    if (this.#pendingRequest !== undefined || !isDue || this.#stopped.signal.aborted) return
+    this.#lastRequest = { at: now, own: key }
     this.#addresses = host.services.addressManager
-    this.#asking = this.#ask(own, now)
+    this.#pendingRequest = this.#request(own, now)
       .catch(error => this.#onDebug(error, 'port mapping'))
       .finally(() => {
-        this.#asking = undefined
+        this.#pendingRequest = undefined
       })
   }
 
-  /** The public end of the mapping. */
+  /** Returns the public endpoint of the mapping. */
   mapped(): { ip: string; port: number } | undefined {
     return this.#mapped && { ip: this.#mapped.ip, port: this.#mapped.port }
   }
 
-  /** Why a router that answers provides no complete mapping. */
+  /** Returns the reason why a responding router provides no complete mapping. */
   obstacle(): RouterObstacle | undefined {
     return this.#keeper.obstacle
   }
 
   async stop(): Promise<void> {
     this.#stopped.abort()
-    await this.#asking
+    await this.#pendingRequest
     await this.#keeper.release()
     this.#mapped = undefined
   }
 
-  async #ask(own: readonly Multiaddr[], now: number): Promise<void> {
+  async #request(own: readonly Multiaddr[], now: number): Promise<void> {
     const { signal } = this.#stopped
-    // An IPv6 address of our own does not help those who have none.
+    // Only a public IPv4 address makes a mapping unnecessary, because some peers have no IPv6.
     const isPublic = own.some(address => isPublicDirectAddress(address) && isIPv4(ipOf(address) ?? ''))
     const home = isPublic
       ? undefined
-      : await homeOf(own, signal).catch((error: unknown) => {
+      : await findHomeGateway(own, signal).catch((error: unknown) => {
           this.#onDebug(error, 'default gateway')
           return this.#keeper.held?.home
         })
     await this.#keeper.refresh(home, now, signal)
     const { held } = this.#keeper
-    this.#tell(held && { home: held.home, ip: held.router.ip, port: held.port })
+    this.#advertise(held && { home: held.home, ip: held.router.ip, port: held.port })
   }
 
-  #tell(mapped: Mapped | undefined): void {
+  #advertise(mapped: Mapped | undefined): void {
     const before = this.#mapped
     this.#mapped = mapped
-    if (placesOf(before) === placesOf(mapped)) return
+    if (keyOf(before) === keyOf(mapped)) return
     const addresses = this.#addresses
     if (before !== undefined)
       addresses?.removePublicAddressMapping(before.home.own, before.home.port, before.ip, before.port)
     if (mapped === undefined) return
     addresses?.addPublicAddressMapping(mapped.home.own, mapped.home.port, mapped.ip, mapped.port)
-    // Whether it leads here is found out by somebody who tries.
+    // Confirms the address untested. A dial-back later shows whether it is reachable.
     addresses?.confirmObservedAddr(multiaddr(`/ip4/${mapped.ip}/tcp/${mapped.port}`), { ttl: FOREVER_MS })
   }
 }
 
-function placesOf(mapped: Mapped | undefined): string {
+function keyOf(mapped: Mapped | undefined): string {
   return mapped === undefined ? '' : [mapped.home.own, mapped.home.port, mapped.ip, mapped.port].join()
 }
 
-/** Where this node listens on the LAN of its router; undefined when there is none. */
-async function homeOf(own: readonly Multiaddr[], signal: AbortSignal): Promise<Gateway | undefined> {
+/** Returns the home router and this node's listen address on its LAN, or undefined if there is none. */
+async function findHomeGateway(own: readonly Multiaddr[], signal: AbortSignal): Promise<Gateway | undefined> {
   const gateway = await defaultGateway(signal)
   if (gateway === undefined || !isHomeRouter(gateway)) return undefined
-  const near = interfaces().filter(it => isLan(it) && isInNetworkOf(gateway, [it]))
+  const lanInterfaces = interfaces().filter(it => isLan(it) && isInNetworkOf(gateway, [it]))
   for (const address of own) {
     const ip = ipOf(address)
     const [, { name, value } = { name: '' }] = address.getComponents()
-    if (name === 'tcp' && !isWebSocket(address) && near.some(it => it.address === ip))
+    if (name === 'tcp' && !isWebSocket(address) && lanInterfaces.some(it => it.address === ip))
       return { gateway, own: ip as string, port: Number(value) }
   }
   return undefined

@@ -1,8 +1,8 @@
 /**
- * Makes a node that nobody can call reachable over relays: keeps a place on up to three of the peers that offer one.
+ * Makes a node that cannot be dialled reachable through relays, by holding reservations on up to three of them.
  *
- * Reservations are requested and renewed here, not by the library (see reserve.ts). The library would also advertise whatever
- * addresses a relay reports; ours are built from the address at which we reached the relay, and one for its other transport.
+ * Reservations are requested and renewed here, not by libp2p (see reserve.ts). libp2p would also advertise any address that a
+ * relay reports. This node advertises only the address at which it reached the relay, and one for the relay's other transport.
  */
 
 import { circuitRelayTransport } from '@libp2p/circuit-relay-v2'
@@ -33,15 +33,17 @@ const RENEW_MS = 10 * 60_000
 const RESERVE_TIMEOUT_MS = 5_000
 /** At its connection limit, the library closes connections to untagged peers first. */
 const RELAY_TAG = { 'relay-reservation': { value: 1, ttl: 2 * RENEW_MS } }
-/** Pause before a relay that refused is asked again, ms. */
-const REFUSED_MS = 10_000
-/** The first refusal mostly means that it has not heard yet what we speak. */
-const FIRST_REFUSED_MS = 500
-/** A router that gets another public address tells nobody: only a packet that we send finds it out. */
+/** The delay before retrying a relay that refused, in ms. */
+const RETRY_MS = 10_000
+/** The delay after the first refusal, in ms. It is short because the relay has usually just not identified this node yet. */
+const FIRST_RETRY_MS = 500
+/**
+ * The TCP keep-alive delay, in ms. When a router's public address changes, only an outgoing packet reveals the broken connection.
+ */
 const KEEP_ALIVE_MS = 4_000
 
-/** The library looks for relays itself, and would get in the way: to it none is new. */
-const KNOWS_ALL: TopologyFilter = { has: () => true, add: () => {}, remove: () => {} }
+/** A filter that reports every peer as seen. It disables libp2p's own relay discovery, which would interfere. */
+const NO_DISCOVERY: TopologyFilter = { has: () => true, add: () => {}, remove: () => {} }
 
 type RelayTransport = ReturnType<typeof circuitRelayTransport>
 
@@ -61,38 +63,41 @@ interface RelayReservationsOptions {
 }
 
 export class RelayReservations extends HostService<RelayReservationsOptions> {
-  readonly #callers: TokenBucket
-  /** Connected peers that offer places, and when they may be asked. */
-  readonly #offers = new Map<PeerKey, number>()
-  readonly #places = new Map<PeerKey, Reservation>()
+  readonly #unknownPeerBudget: TokenBucket
+  /** The connected relays, each with the earliest time at which a reservation may be requested. */
+  readonly #candidates = new Map<PeerKey, number>()
+  readonly #reservations = new Map<PeerKey, Reservation>()
   /** A public address of each relay for the transport that we do not use: TCP, or WebSockets. */
   readonly #alternatives = new WeakMap<Connection, Multiaddr>()
   #host: Host | undefined
   #isNeeded = false
-  #asking = false
+  #isReserving = false
 
-  /** @param options.isKnown - no stranger: it may call as often as it likes */
+  /** @param options.isKnown - whether a peer is exempt from the rate limit on inbound relayed connections */
   constructor(options: RelayReservationsOptions) {
     super(options)
-    this.#callers = new TokenBucket(UNKNOWN_RELAYED_PEER_RATE, options.clock.now())
+    this.#unknownPeerBudget = new TokenBucket(UNKNOWN_RELAYED_PEER_RATE, options.clock.now())
   }
 
   readonly transport: RelayTransport = components => {
-    const transport = circuitRelayTransport({ discoveryFilter: KNOWS_ALL })(components) as Transport & {
+    const transport = circuitRelayTransport({ discoveryFilter: NO_DISCOVERY })(components) as Transport & {
       reservationStore: { hasReservation(relay: PeerId): boolean }
     }
     // The transport checks this for each inbound circuit.
-    transport.reservationStore.hasReservation = relay => this.#places.has(relay.toString())
-    // Whoever passes a call on without a place of ours would become our relay.
+    transport.reservationStore.hasReservation = relay => this.#reservations.has(relay.toString())
+    // Otherwise any peer that relays a connection to this node without a reservation would become its relay.
     transport.listenFilter = () => []
     return transport
   }
 
   gater(): ConnectionGater {
     return {
-      denyInboundRelayedConnection: (relay, caller) => {
-        if (!this.#places.has(relay.toString())) return true
-        return !this.options.isKnown(caller.toString()) && !this.#callers.take(1, this.options.clock.now())
+      denyInboundRelayedConnection: (relay, source) => {
+        if (!this.#reservations.has(relay.toString())) return true
+        return (
+          !this.options.isKnown(source.toString()) &&
+          !this.#unknownPeerBudget.take(1, this.options.clock.now())
+        )
       }
     }
   }
@@ -100,7 +105,7 @@ export class RelayReservations extends HostService<RelayReservationsOptions> {
   start(host: Host): void {
     this.#host = host
     this.listen(host, 'peer:identify', this.#onIdentify)
-    this.listen(host, 'connection:close', this.#onNews)
+    this.listen(host, 'connection:close', this.#onChange)
     this.listen(host, 'peer:disconnect', this.#onDisconnect)
   }
 
@@ -109,62 +114,68 @@ export class RelayReservations extends HostService<RelayReservationsOptions> {
     await super.stop()
   }
 
-  /** Our addresses over relays, with PeerId. */
+  /** Returns this node's relayed addresses, including its PeerId. */
   addresses(): Multiaddr[] {
     const own = this.#host?.peerId
     if (own === undefined) return []
-    return [...this.#places.values()]
+    return [...this.#reservations.values()]
       .flatMap(({ address, connection }) => [address, this.#alternatives.get(connection) ?? []].flat())
       .filter(address => this.#isNeeded || isWebSocket(address))
       .map(address => address.encapsulate(`/p2p/${own}`))
   }
 
-  /** The relays over which we are reached. */
+  /** Returns the relays through which this node is reached. Empty if it needs none. */
   places(): PeerKey[] {
-    return this.#isNeeded ? [...this.#places.keys()] : []
+    return this.#isNeeded ? [...this.#reservations.keys()] : []
   }
 
-  /** Connected peers that pass connections on, with their addresses. */
+  /** Returns the circuit addresses of the connected relays. */
   relays(): Multiaddr[] {
     const host = this.#host
-    return [...this.#offers.keys()].flatMap(peer => {
+    return [...this.#candidates.keys()].flatMap(peer => {
       const connection = host && directConnectionTo(host, peer)
-      return connection === undefined ? [] : placeOn(connection)
+      return connection === undefined ? [] : circuitAddressOf(connection)
     })
   }
 
-  /** Whether others can call this node without; to be told again now and then. */
+  /**
+   * Updates the reservations. Call it periodically.
+   *
+   * @param isPublic - whether peers can dial this node without a relay
+   */
   async follow(isPublic: boolean): Promise<void> {
     this.#isNeeded = !isPublic
-    await this.#look()
+    await this.#reconcile()
   }
 
-  async #look(): Promise<void> {
+  async #reconcile(): Promise<void> {
     const before = this.addresses().join()
-    for (const [peer, { connection }] of this.#places)
-      if (connection.status !== 'open') this.#places.delete(peer)
-    if (!this.#asking) {
-      this.#asking = true
+    for (const [peer, { connection }] of this.#reservations)
+      if (connection.status !== 'open') this.#reservations.delete(peer)
+    if (!this.#isReserving) {
+      this.#isReserving = true
       await this.#reserve().finally(() => {
-        this.#asking = false
+        this.#isReserving = false
       })
     }
     if (this.#host !== undefined && this.addresses().join() !== before) await announceAddresses(this.#host)
   }
 
   async #reserve(): Promise<void> {
-    for (const [peer, { address, connection, renewedAt }] of this.#places) {
+    for (const [peer, { address, connection, renewedAt }] of this.#reservations) {
       // The local clock may have been set back.
       if (Math.abs(this.options.clock.now() - renewedAt) >= RENEW_MS)
         await this.#request(peer, address, connection)
     }
-    for (const [peer, at] of this.#offers) {
+    for (const [peer, at] of this.#candidates) {
       const host = this.#host
-      if (host === undefined || this.#places.size >= RESERVATIONS_PER_CLIENT) return
+      if (host === undefined || this.#reservations.size >= RESERVATIONS_PER_CLIENT) return
       const connection = directConnectionTo(host, peer)
-      const [address] = connection === undefined ? [] : placeOn(connection)
-      if (address === undefined || this.#places.has(peer) || at > this.options.clock.steadyNow()) continue
-      // Its WebSocket peers may be unable to dial even a public node.
+      const [address] = connection === undefined ? [] : circuitAddressOf(connection)
+      if (address === undefined || this.#reservations.has(peer) || at > this.options.clock.steadyNow())
+        continue
+      // A public node still reserves on a relay with a WebSocket, because that relay's WebSocket clients may be unable to dial
+      // it.
       const hasWebSocket = isWebSocket(address) || this.#alternatives.has(connection as Connection)
       if (!this.#isNeeded && !hasWebSocket) continue
       if (await this.#request(peer, address, connection as Connection)) this.options.onPlace()
@@ -176,17 +187,17 @@ export class RelayReservations extends HostService<RelayReservationsOptions> {
     using limit = timeLimit(systemClock, RESERVE_TIMEOUT_MS, this.stopped)
     try {
       await reserve(connection, limit.signal)
-      this.#places.set(peer, { address, connection, renewedAt: this.options.clock.now() })
+      this.#reservations.set(peer, { address, connection, renewedAt: this.options.clock.now() })
       socketOf(connection)?.setKeepAlive(true, KEEP_ALIVE_MS)
       await this.#host?.peerStore.merge(connection.remotePeer, { tags: RELAY_TAG }, { signal: limit.signal })
       return true
     } catch (error) {
       this.options.onDebug(error, `reservation at ${peer}`)
-      this.#places.delete(peer)
-      const at = this.#offers.get(peer)
+      this.#reservations.delete(peer)
+      const at = this.#candidates.get(peer)
       if (at !== undefined)
-        this.#offers.set(peer, this.options.clock.steadyNow() + (at === 0 ? FIRST_REFUSED_MS : REFUSED_MS))
-      if (at === 0) setTimeout(this.#onNews, 2 * FIRST_REFUSED_MS).unref()
+        this.#candidates.set(peer, this.options.clock.steadyNow() + (at === 0 ? FIRST_RETRY_MS : RETRY_MS))
+      if (at === 0) setTimeout(this.#onChange, 2 * FIRST_RETRY_MS).unref()
       return false
     }
   }
@@ -197,25 +208,29 @@ export class RelayReservations extends HostService<RelayReservationsOptions> {
     const other = listenAddrs.find(
       each => isPublicDirectAddress(each) && isWebSocket(each) !== isWebSocket(connection.remoteAddr)
     )
-    const [place] = other === undefined ? [] : parsePeerAddress(String(other), peer)
-    if (place !== undefined) this.#alternatives.set(connection, multiaddr(`${place}/p2p/${peer}/p2p-circuit`))
-    if (!detail.protocols.includes(HOP_PROTOCOL)) this.#offers.delete(peer)
-    else if (!this.#offers.has(peer)) this.#offers.set(peer, 0)
-    this.#onNews()
+    const [alternative] = other === undefined ? [] : parsePeerAddress(String(other), peer)
+    if (alternative !== undefined)
+      this.#alternatives.set(connection, multiaddr(`${alternative}/p2p/${peer}/p2p-circuit`))
+    if (!detail.protocols.includes(HOP_PROTOCOL)) this.#candidates.delete(peer)
+    else if (!this.#candidates.has(peer)) this.#candidates.set(peer, 0)
+    this.#onChange()
   }
 
   readonly #onDisconnect = ({ detail }: CustomEvent<PeerId>): void => {
-    this.#offers.delete(detail.toString())
-    this.#onNews()
+    this.#candidates.delete(detail.toString())
+    this.#onChange()
   }
 
-  readonly #onNews = (): void => {
-    this.#look().catch(this.options.onError)
+  readonly #onChange = (): void => {
+    this.#reconcile().catch(this.options.onError)
   }
 }
 
-/** Where others reach us over that peer; nothing when they may not reach it there themselves. */
-function placeOn({ direction, remoteAddr, remotePeer }: Connection): Multiaddr[] {
+/**
+ * Returns the circuit address through the remote peer of a connection. Empty if other peers may be unable to reach that peer at
+ * the same address.
+ */
+function circuitAddressOf({ direction, remoteAddr, remotePeer }: Connection): Multiaddr[] {
   if (direction !== 'outbound' || scopeOf(remoteAddr) !== 'public' || isPunchedPath(remoteAddr)) return []
   return [multiaddr(`${withoutPeer(remoteAddr)}/p2p/${remotePeer}/p2p-circuit`)]
 }

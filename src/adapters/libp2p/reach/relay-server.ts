@@ -1,7 +1,7 @@
 /**
- * Passes on connections between others who cannot call one another: circuit relay v2, with the quotas of `RelayQuota`.
+ * Relays connections between peers that cannot dial each other: circuit relay v2, with the quotas of `RelayQuota`.
  *
- * The library limits each circuit, but counts neither the circuits of a peer nor what a network takes in a day.
+ * libp2p limits each circuit, but counts neither the circuits per peer nor the daily traffic per network.
  */
 import {
   type CircuitRelayServerComponents,
@@ -20,17 +20,17 @@ import { watchBytes } from '../host/traffic.ts'
 import { networkOf } from './circuits.ts'
 
 interface OpenCircuit extends Circuit {
-  /** To the called peer, once that has accepted. */
+  /** The stream to the destination peer, once that peer has accepted the circuit. */
   stream?: Stream
 }
 
-/** Asks the called peer for a stream; the library joins it with that of the caller. */
+/** Opens a stream to the destination peer. libp2p then pipes it to the source's stream. */
 type StopHop = (
   options: { connection: Connection; request: { peer: { id: Uint8Array } } },
   ...rest: unknown[]
 ) => Promise<Stream | undefined>
 
-/** As much of it as the library does not say of itself. */
+/** The relay service, with the members that its public type omits. */
 interface RunningRelay extends CircuitRelayService {
   start(): Promise<void>
   stop(): Promise<void>
@@ -39,10 +39,10 @@ interface RunningRelay extends CircuitRelayService {
 }
 
 export interface RelayServerOptions {
-  /** Undefined: passes nothing on. */
+  /** The relay quota. Undefined if relaying is disabled. */
   quota: RelayQuota | undefined
   clock: Pick<Clock, 'now'>
-  /** It told us that it speaks our protocols. */
+  /** Whether the peer may use this relay: it is admitted, not blocked, and runs p2pnode. */
   isOurs(peer: PeerKey): boolean
   onDebug?(error: unknown, what: string): void
 }
@@ -52,20 +52,20 @@ export class RelayServer {
   readonly #circuits = new Set<OpenCircuit>()
   #components: CircuitRelayServerComponents | undefined
   #service: RunningRelay | undefined
-  /** Of the circuit that is being asked for. */
+  /** The reservation for the circuit that is currently being requested. */
   #reservation: RelayReservation | undefined
 
   constructor(options: RelayServerOptions) {
     this.#options = options
   }
 
-  /** As a service of the host, which begins only with `turn`. */
+  /** The host service factory. It only captures the components; `setState` starts the relay. */
   readonly service = (components: CircuitRelayServerComponents): object => {
     this.#components = components
     return {}
   }
 
-  /** Safe to call again and again. */
+  /** Starts or stops the relay. Idempotent. */
   async turn(state: 'on' | 'off'): Promise<void> {
     const components = this.#components
     if (state === 'on' && this.#service === undefined && components !== undefined) {
@@ -83,7 +83,7 @@ export class RelayServer {
     }
   }
 
-  /** A peer that has gone cannot be called. */
+  /** Removes a peer's reservation, e.g. because the peer has disconnected and can no longer be reached. */
   onGone(peer: PeerId): void {
     const { reservations } = this.#service ?? {}
     const reservation = reservations?.get(peer)
@@ -95,7 +95,7 @@ export class RelayServer {
   gater(): ConnectionGater {
     return {
       denyInboundRelayReservation: source => !this.#mayReserve(source),
-      denyOutboundRelayedConnection: (source, destination) => !this.#mayPass(source, destination)
+      denyOutboundRelayedConnection: (source, destination) => !this.#mayRelay(source, destination)
     }
   }
 
@@ -107,19 +107,22 @@ export class RelayServer {
     const evicted = fairEvictions(others, MAX_RESERVATIONS, network, network(source))
     for (const peer of evicted ?? []) {
       this.onGone(peer)
-      // The protocol cannot withdraw a reservation, but a guest knows that it ends with the connection.
+      // The protocol cannot withdraw a reservation, but a client knows that its reservation ends with the connection.
       for (const connection of connectionManager.getConnections(peer))
         connection.abort(new Error('its reservation was reassigned to a network with fewer reservations'))
     }
     return evicted !== undefined
   }
 
-  /** The library asks this right after it has looked up the reservation, from which it then takes the limits of the circuit. */
-  #mayPass(source: PeerId, destination: PeerId): boolean {
-    const { quota, clock, isOurs } = this.#options
+  /**
+   * Decides whether to relay a connection, and sets its limits. libp2p calls this right after looking up the reservation, and
+   * then reads the circuit's limits from that reservation.
+   */
+  #mayRelay(source: PeerId, destination: PeerId): boolean {
+    const { quota, clock, isOurs: mayRelay } = this.#options
     const ends = [source.toString(), destination.toString()] as const
     const reservation = this.#reservation
-    if (quota === undefined || reservation === undefined || !isOurs(ends[0])) return false
+    if (quota === undefined || reservation === undefined || !mayRelay(ends[0])) return false
     const { bytes, ms } = quota.grant(this.#networks(ends), clock.now())
     reservation.limit = { data: BigInt(bytes), ...(ms === undefined ? {} : { duration: ms }) }
     return true
@@ -133,7 +136,8 @@ export class RelayServer {
   #meter(service: RunningRelay): void {
     const { reservationStore } = service
     const get = reservationStore.get.bind(reservationStore)
-    // A copy for each circuit: two that begin at the same moment would have the limits of the second.
+    // Clones the reservation for each circuit. Otherwise two circuits that start concurrently would both get the limits of the
+    // second.
     reservationStore.get = peer => {
       const found = get(peer)
       this.#reservation = found && { ...found }
@@ -142,7 +146,7 @@ export class RelayServer {
     const stopHop = service.stopHop.bind(service)
     service.stopHop = async (options, ...rest) => {
       const ends = [peerFromBytes(options.request.peer.id), options.connection.remotePeer.toString()] as const
-      // Here, since several may have been let through at the same moment.
+      // The circuit limits are enforced here, because several requests may have passed the gater concurrently.
       const [network = ''] = this.#networks(ends)
       const idle = circuitsToEvict({ ends, network }, this.#circuits, this.#options.clock.now())
       if (idle === undefined) return undefined
@@ -166,12 +170,12 @@ export class RelayServer {
     circuit.stream = stream
     circuit.usedAt = clock.now()
     const networks = this.#networks(circuit.ends)
-    // One that was let through without quota has its own end.
+    // A circuit that was admitted without quota is ended by its own limits.
     const hadQuota = quota?.grant(networks, clock.now()).ms === undefined
     const onBytes = (bytes: number): void => {
       circuit.usedAt = clock.now()
-      const isLeft = quota?.spend(networks, bytes, clock.now()) === true
-      if (hadQuota && !isLeft) stream.abort(new Error('the quota of this relay is used up'))
+      const hasQuotaLeft = quota?.spend(networks, bytes, clock.now()) === true
+      if (hadQuota && !hasQuotaLeft) stream.abort(new Error('the quota of this relay is used up'))
     }
     watchBytes(stream, onBytes, onBytes)
     stream.addEventListener('close', () => this.#circuits.delete(circuit))

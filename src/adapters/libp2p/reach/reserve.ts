@@ -16,7 +16,11 @@ const STATUS_TAG = 5 << 3
 const STATUS_OK = 100
 const MAX_RESPONSE_BYTES = 4_096
 
-/** Makes or renews a reservation. @throws when the relay refuses it */
+/**
+ * Makes or renews a reservation.
+ *
+ * @throws if the relay refuses the reservation
+ */
 export async function reserve(connection: Connection, signal: AbortSignal): Promise<void> {
   const stream = await connection.newStream(HOP_PROTOCOL, { signal })
   try {
