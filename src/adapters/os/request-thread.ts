@@ -17,10 +17,10 @@ interface PendingRequest<Reply> {
 }
 
 /** Requests, replies and notices must be structured-cloneable. */
-export class RequestThread<Request, Answer, Notice = never> {
+export class RequestThread<Request, Result, Notice = never> {
   readonly #script: URL
   readonly #idleMs: number
-  readonly #pending = new Map<number, PendingRequest<Answer>>()
+  readonly #pending = new Map<number, PendingRequest<Result>>()
   readonly #onNotice: ((notice: Notice) => void) | undefined
   #worker: Worker | undefined
   #idleTimer: NodeJS.Timeout | undefined
@@ -48,7 +48,7 @@ export class RequestThread<Request, Answer, Notice = never> {
     if (this.#worker !== undefined || this.#isStopped) return
     const worker = startWorker(this.#script)
     this.#worker = worker
-    worker.on('message', ([id, body]: [number, Answer] | [null, Notice]) =>
+    worker.on('message', ([id, body]: [number, Result] | [null, Notice]) =>
       id === null ? this.#onNotice?.(body) : this.#onResponse(id, body)
     )
     worker.on('error', error => this.#end(worker, error instanceof Error ? error : new Error(String(error))))
@@ -60,8 +60,8 @@ export class RequestThread<Request, Answer, Notice = never> {
    * @param gate - the gate of the network disk that the request uses
    * @throws Error when the thread ends before it has responded, or the disk stops responding
    */
-  ask(request: Request, transfer: readonly ArrayBuffer[] = [], gate?: DiskGate): Promise<Answer> {
-    const send = (): Promise<Answer> => this.#send(request, transfer, gate)
+  ask(request: Request, transfer: readonly ArrayBuffer[] = [], gate?: DiskGate): Promise<Result> {
+    const send = (): Promise<Result> => this.#send(request, transfer, gate)
     return gate === undefined ? send() : gate.supervise(send)
   }
 
@@ -69,12 +69,12 @@ export class RequestThread<Request, Answer, Notice = never> {
     request: Request,
     transfer: readonly ArrayBuffer[],
     gate: DiskGate | undefined
-  ): Promise<Answer> {
+  ): Promise<Result> {
     if (this.#isStopped) throw STOPPING_ERROR
     this.start()
     clearTimeout(this.#idleTimer)
     const id = ++this.#lastId
-    const { promise, resolve, reject } = Promise.withResolvers<Answer>()
+    const { promise, resolve, reject } = Promise.withResolvers<Result>()
     this.#pending.set(id, { resolve, reject, gate })
     this.#worker?.ref()
     this.#worker?.postMessage([id, request], transfer)
@@ -96,7 +96,7 @@ export class RequestThread<Request, Answer, Notice = never> {
     await worker.terminate()
   }
 
-  #onResponse(id: number, reply: Answer): void {
+  #onResponse(id: number, reply: Result): void {
     this.#pending.get(id)?.resolve(reply)
     this.#pending.delete(id)
     if (this.#pending.size === 0 && this.#worker !== undefined) this.#onIdle(this.#worker)
