@@ -1,5 +1,5 @@
 /**
- * The settings of `start` in a file: YAML, JSON, or `NAME = VALUE` lines.
+ * Reads the settings of `start` from a config file: YAML, JSON, or `NAME = VALUE` lines.
  */
 import { isIP } from 'node:net'
 import { basename, dirname } from 'node:path'
@@ -30,20 +30,24 @@ const KINDS = new Map<string, Kind>([
 ])
 const SWITCHES = new Set(SETTING_ROWS.filter(row => row.default === true).map(({ name }) => name))
 
-/** @returns the settings by their variable. @throws CliError with the file and the line that is wrong */
-export async function readConfig(file: string, world: ProcessContext): Promise<Map<string, Setting>> {
-  const path = typedPath('--config', file, world)
+/**
+ * Returns the file's settings, keyed by environment variable name.
+ *
+ * @throws CliError that names the file and the invalid line
+ */
+export async function readConfig(file: string, proc: ProcessContext): Promise<Map<string, Setting>> {
+  const path = typedPath('--config', file, proc)
   const text = await readText(path, MAX_BYTES).catch(cause => {
     throw new CliError('usage', `${path} cannot be read: ${(cause as Error).message}`, {
       field: 'config',
       cause
     })
   })
-  const place: LineLabeler = line => `${basename(path)}, line ${line}`
-  const typist = { cwd: dirname(path), home: world.home, platform: world.platform }
+  const labelLine: LineLabeler = line => `${basename(path)}, line ${line}`
+  const typist = { cwd: dirname(path), home: proc.home, platform: proc.platform }
   const settings = new Map<string, Setting>()
   const isNested = isYaml(path, text)
-  const entries = isNested ? yamlEntries(text, place) : iniEntries(text, place)
+  const entries = isNested ? yamlEntries(text, labelLine) : iniEntries(text, labelLine)
   for (const { section, name, line } of entries)
     if (
       (isNested || !NAMES.includes(name)) &&
@@ -51,46 +55,50 @@ export async function readConfig(file: string, world: ProcessContext): Promise<M
       !isForThisNode(section, canonicalName(section, name))
     )
       throw configError(
-        `${place(line)}: ${name} is ambiguous under "${section}"; remove it, or move it to the top level or under "peer"`
+        `${labelLine(line)}: ${name} is ambiguous under "${section}"; remove it, or move it to the top level or under "peer"`
       )
-  // Several lines for shares are a list, whose items may contain commas.
+  // Several `share` lines form a list, whose items may contain commas.
   const isShareList =
     entries.filter(({ section, name }) => canonicalName(section, name) === 'share').length > 1
   for (const entry of entries) {
-    const reader = { field: `${place(entry.line)}: ${entry.name}`, env: world.env, typist }
-    const [name, values] = interpreted({ ...entry, isList: entry.isList || isShareList }, reader, place)
-    add(settings, name, reader.field, values)
+    const valueContext = { field: `${labelLine(entry.line)}: ${entry.name}`, env: proc.env, typist }
+    const [name, values] = interpretEntry(
+      { ...entry, isList: entry.isList || isShareList },
+      valueContext,
+      labelLine
+    )
+    add(settings, name, valueContext.field, values)
   }
-  joinAddresses(settings, world)
+  joinAddresses(settings, proc)
   return new Map([...settings].map(([name, setting]) => [variableOf(name), setting]))
 }
 
-/** Without a telling extension, a file is YAML when it starts like JSON or has lists or maps of several lines. */
+/** Whether a file is YAML: it has a YAML or JSON extension, starts like JSON, or contains `---` or a multi-line list or map. */
 function isYaml(path: string, text: string): boolean {
   return /\.(ya?ml|json)$/i.test(path) || /^\s*\{/.test(text) || /^(?:---|[\w-]+:[ \t]*\n[ \t-])/m.test(text)
 }
 
-function interpreted(
+function interpretEntry(
   entry: ConfigEntry,
-  reader: ValueContext,
-  place: LineLabeler
+  valueContext: ValueContext,
+  labelLine: LineLabeler
 ): [name: string, values: string[]] {
-  const { field } = reader
+  const { field } = valueContext
   const name = canonicalName(entry.section, entry.name)
   if (name.startsWith('no-') && SWITCHES.has(name.slice(3)))
-    return [name.slice(3), textsOf(entry, reader).map(text => (parseYesNo(field, text) ? 'off' : 'on'))]
+    return [name.slice(3), textsOf(entry, valueContext).map(text => (parseYesNo(field, text) ? 'off' : 'on'))]
   const kind = KINDS.get(name)
   if (kind === undefined)
     throw configError(
-      `${place(entry.line)}: unknown setting ${JSON.stringify(entry.name.slice(0, 80))}; valid settings: ${NAMES.join(', ')}, ip, port, api_port, directory, seed, superpeer`
+      `${labelLine(entry.line)}: unknown setting ${JSON.stringify(entry.name.slice(0, 80))}; valid settings: ${NAMES.join(', ')}, ip, port, api_port, directory, seed, superpeer`
     )
-  if (kind.isPath) return [name, pathsOf(entry, reader, kind.isList === true)]
-  const texts = textsOf(entry, reader)
-  return [name, kind.isList ? texts.flatMap(items) : texts]
+  if (kind.isPath) return [name, pathsOf(entry, valueContext, kind.isList === true)]
+  const texts = textsOf(entry, valueContext)
+  return [name, kind.isList ? texts.flatMap(splitItems) : texts]
 }
 
-/** Of `a, b` and of `[a, b]`. The brackets of an IPv6 address stay. */
-function items(text: string): string[] {
+/** Splits a list written as `a, b` or `[a, b]`. An IPv6 address keeps its brackets. */
+function splitItems(text: string): string[] {
   const isBracketed = /^\[.*\]$/s.test(text) && isIP(text.slice(1, -1)) === 0
   return (isBracketed ? text.slice(1, -1) : text).split(',').flatMap(part => part.trim() || [])
 }
@@ -110,11 +118,11 @@ function add(settings: Map<string, Setting>, name: string, field: string, values
   settings.set(name, { field, value: first })
 }
 
-function joinAddresses(settings: Map<string, Setting>, world: ProcessContext): void {
-  for (const { name, anyHost, ...halves } of SPLIT_ADDRESSES) {
-    const [host, port] = [settings.get(halves.host), settings.get(halves.port)]
-    settings.delete(halves.host)
-    settings.delete(halves.port)
+function joinAddresses(settings: Map<string, Setting>, proc: ProcessContext): void {
+  for (const { name, anyHost, ...parts } of SPLIT_ADDRESSES) {
+    const [host, port] = [settings.get(parts.host), settings.get(parts.port)]
+    settings.delete(parts.host)
+    settings.delete(parts.port)
     if (port !== undefined && !(/^\d+$/.test(String(port.value)) && Number(port.value) <= 65_535))
       throw badValue(port.field, String(port.value), 'a port number', '5001')
     if (name === 'api' && host !== undefined && port === undefined)
@@ -122,22 +130,23 @@ function joinAddresses(settings: Map<string, Setting>, world: ProcessContext): v
     const field = (host ?? port)?.field
     if (field === undefined) continue
     add(settings, name, field, [joinedAddress(String(host?.value ?? anyHost), port?.value.toString())])
-    if (name === 'listen') addCourseDefaults(settings, host, port, world)
+    if (name === 'listen') addCourseDefaults(settings, host, port, proc)
   }
 }
 
-/** Several nodes on one machine need nothing but their `ip` and `port`, and those on loopback stay off the LAN. */
+/** Adds defaults so that several nodes on one machine need only `ip` and `port`, and nodes on loopback stay off the LAN. */
 function addCourseDefaults(
   settings: Map<string, Setting>,
   host: Setting | undefined,
   port: Setting | undefined,
-  world: ProcessContext
+  proc: ProcessContext
 ): void {
-  const byDefault = (name: string, { field }: Setting, value: string): void => {
+  const setDefault = (name: string, { field }: Setting, value: string): void => {
     if (!settings.has(name)) settings.set(name, { field, value })
   }
-  if (host !== undefined && /^(127\.|localhost|::1$)/i.test(String(host.value))) byDefault('lan', host, 'off')
-  if (port === undefined || world.home === '') return
-  byDefault('data', port, `${defaultDataFolder(world)}-${Number(port.value)}`)
-  byDefault('downloads', port, `${defaultDownloadsFolder(world)}-${Number(port.value)}`)
+  if (host !== undefined && /^(127\.|localhost|::1$)/i.test(String(host.value)))
+    setDefault('lan', host, 'off')
+  if (port === undefined || proc.home === '') return
+  setDefault('data', port, `${defaultDataFolder(proc)}-${Number(port.value)}`)
+  setDefault('downloads', port, `${defaultDownloadsFolder(proc)}-${Number(port.value)}`)
 }

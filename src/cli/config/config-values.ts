@@ -1,5 +1,5 @@
 /**
- * What a value in a config file means: comments, "none", environment variables and paths.
+ * Interprets config file values: comments, "none", environment variables and paths.
  */
 import { existsSync } from 'node:fs'
 import { splitPaths } from '../input/path-list.ts'
@@ -12,32 +12,37 @@ const VARIABLE = /\$\{(\w+)(?::-([^{}]*))?\}|\$env:(\w+)|\$([A-Z_][A-Z0-9_]*)\b|
 const NONE = /^(?:null|nil|none)$/i
 
 export interface ValueContext {
-  /** The file, the line and the name, for errors. */
+  /** The file, line and setting name, for error messages. */
   field: string
   env: ProcessContext['env']
-  /** Relative paths start at the folder of the file, because a service may be started anywhere. */
+  /**
+   * The base for resolving paths. Relative paths start at the config file's folder, because a service may be started anywhere.
+   */
   typist: PathContext
 }
 
-export function textsOf({ values }: ConfigEntry, reader: ValueContext): string[] {
+export function textsOf({ values }: ConfigEntry, context: ValueContext): string[] {
   return values.flatMap(value => {
-    const text = isUnset(value) ? '' : expanded(value, reader)
+    const text = isUnset(value) ? '' : expandVariables(value, context)
     return text === '' ? [] : text
   })
 }
 
-/** Absolute paths. A file that has exactly the written name wins over every other reading. */
-export function pathsOf({ values, isList }: ConfigEntry, reader: ValueContext, maySplit: boolean): string[] {
-  const { field, typist } = reader
+/**
+ * Resolves an entry's values to absolute paths. An existing file with exactly the written name overrides any other
+ * interpretation.
+ */
+export function pathsOf({ values, isList }: ConfigEntry, context: ValueContext, maySplit: boolean): string[] {
+  const { field, typist } = context
   const exists = (path: string): boolean => path.trim() !== '' && existsSync(typedPath(field, path, typist))
   return values.flatMap(value => {
-    // With only one reading, the disk is not asked: it may not be responding.
+    // An unambiguous path is not checked on disk, because the disk may be unresponsive.
     const isPlain = value.withComment === undefined && /^[^$%,]*[/\\][^$%,]*$/.test(value.text)
     const literal = isPlain
       ? undefined
       : [value.withComment, value.text].find(path => path !== undefined && exists(path))
     if (literal === undefined && (value.text === '' || isUnset(value))) return []
-    const text = literal ?? expanded(value, reader)
+    const text = literal ?? expandVariables(value, context)
     if (literal === undefined && /\p{Cc}/u.test(text))
       throw configError(
         `${field}: ${JSON.stringify(text)} contains a control character; put Windows paths in single quotes`
@@ -51,7 +56,7 @@ function isUnset({ text, quote }: ConfigValue): boolean {
   return quote === undefined && NONE.test(text)
 }
 
-function expanded({ text, quote }: ConfigValue, { field, env }: ValueContext): string {
+function expandVariables({ text, quote }: ConfigValue, { field, env }: ValueContext): string {
   if (quote === "'") return text
   return text.replace(VARIABLE, (all, braced, fallback, powerShell, bare, windows) => {
     const value = env[braced ?? powerShell ?? bare ?? windows] || fallback

@@ -1,5 +1,5 @@
 /**
- * Translates the names that course projects use: `ip` and `port`, `directory`, and a superpeer or seed.
+ * Translates the setting names that course projects use: `ip` and `port`, `directory`, and a superpeer or seed.
  */
 import { isIP } from 'node:net'
 import { DEFAULT_PORT } from '../../node/api/typed-values.ts'
@@ -13,14 +13,14 @@ const DIRECTORY = /^(?:(?:shared?|files?)-)?(?:directory|dir|folder)$/
 const OWN_SECTION =
   /^(|(this-|my-)?(peer|node)-?\d*|p2p(node)?|network|config|settings|default|general|main|local|self|client|files?|shared?s?)$/
 
-/** An address that is written as two settings. */
+/** Addresses that can be written as separate host and port settings. */
 export const SPLIT_ADDRESSES = [
   { name: 'listen', host: 'ip', port: 'port', anyHost: '0.0.0.0' },
   { name: 'bootstrap', host: 'seed-ip', port: 'seed-port', anyHost: '127.0.0.1' },
   { name: 'api', host: 'api-ip', port: 'api-port', anyHost: '127.0.0.1' }
 ] as const
 
-/** The setting, or the half of an address, that a name in a section means. Other names are returned unchanged. */
+/** Maps a name in a section to its setting, or to the host or port part of an address. Other names are returned unchanged. */
 export function canonicalName(section: string, name: string): string {
   const isPart = /^(ip|host|port|address|addr|url)$/.test(name)
   const isPeerSection = PEER_SECTION.test(section)
@@ -35,7 +35,10 @@ export function canonicalName(section: string, name: string): string {
     .replace(/^api-host$/, 'api-ip')
 }
 
-/** Whether a name that `canonicalName` translates, or any name of a YAML map, is meant for this node in its section. */
+/**
+ * Whether a setting applies to this node, given its section. Used for names that `canonicalName` translates and for all YAML
+ * keys.
+ */
 export function isForThisNode(section: string, canonical: string): boolean {
   if (PEER_SECTION.test(section)) return /^(bootstrap|seed-ip|seed-port)$/.test(canonical)
   return OWN_SECTION.test(section) || (section === 'api' && canonical.startsWith('api'))

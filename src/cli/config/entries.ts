@@ -1,34 +1,34 @@
 /**
- * What a config file says, before its names and values are interpreted.
+ * The raw entries of a config file, before their names and values are interpreted.
  */
 import { CliError } from '../../client/errors.ts'
 
 export interface ConfigValue {
-  /** Without quotes, and without the comment. */
+  /** The value without its quotes and trailing comment. */
   text: string
   quote?: '"' | "'" | undefined
-  /** The same with what looked like a comment after it; a path may really contain ` #`. */
+  /** The value including what looked like a trailing comment, because a path may contain ` #`. */
   withComment?: string | undefined
 }
 
 export interface ConfigEntry {
-  /** The INI section or YAML map that contains it; empty at the top level. */
+  /** The INI section or YAML map that contains the entry; empty at the top level. */
   section: string
   name: string
   values: ConfigValue[]
-  /** Written as a list, so a comma in a value separates nothing. */
+  /** Whether the entry is written as a list, in which case commas inside a value are not separators. */
   isList: boolean
   line: number
 }
 
-/** Names a line of the file, for errors. */
+/** Formats a line's location in the file, for error messages. */
 export type LineLabeler = (line: number) => string
 
 export function configError(message: string): CliError {
   return new CliError('usage', message, { field: 'config' })
 }
 
-/** `uploadRate`, `upload_rate` and `P2PNODE_UPLOAD_RATE` are all `upload-rate`. */
+/** Normalises a setting name: `uploadRate`, `upload_rate` and `P2PNODE_UPLOAD_RATE` all become `upload-rate`. */
 export function normalName(name: string): string {
   return name
     .trim()

@@ -5,7 +5,7 @@ import { type ConfigEntry, type ConfigValue, configError, type LineLabeler, norm
 
 const QUOTED = /\s*(?:"([^"]*)"|'([^']*)')\s*(?:,|$|(?=[#;\]]))/y
 
-export function iniEntries(text: string, place: LineLabeler): ConfigEntry[] {
+export function iniEntries(text: string, labelLine: LineLabeler): ConfigEntry[] {
   let section = ''
   return text.split('\n').flatMap((raw, i) => {
     const line = raw.trim()
@@ -18,23 +18,23 @@ export function iniEntries(text: string, place: LineLabeler): ConfigEntry[] {
     const [, name, value] = /^(?:export\s+)?([\w.-]+)\s*[=:](.*)$/s.exec(line) ?? []
     if (name === undefined || value === undefined)
       throw configError(
-        `${place(i + 1)}: expected NAME = VALUE or [SECTION], got ${JSON.stringify(line.slice(0, 80))}`
+        `${labelLine(i + 1)}: expected NAME = VALUE or [SECTION], got ${JSON.stringify(line.slice(0, 80))}`
       )
-    return { section, name: normalName(name), line: i + 1, ...valuesOf(value, place(i + 1)) }
+    return { section, name: normalName(name), line: i + 1, ...valuesOf(value, labelLine(i + 1)) }
   })
 }
 
-function valuesOf(raw: string, place: string): Pick<ConfigEntry, 'values' | 'isList'> {
+function valuesOf(raw: string, location: string): Pick<ConfigEntry, 'values' | 'isList'> {
   const text = raw.trim()
   const isBracketed = /^\[\s*(["']|\]|$)/.test(text)
   if (isBracketed || /^["']/.test(text)) {
     const { values, rest } = quotedValues(isBracketed ? text.slice(1) : text)
     const isComplete = isBracketed ? /^\]\s*([#;]|$)/.test(rest) : /^([#;]|$)/.test(rest)
     if (isComplete) return { values, isList: isBracketed || values.length > 1 }
-    if (isBracketed) throw configError(`${place}: expected a list on one line, such as ["a", "b"]`)
-    if (!text.includes(text[0] as string, 1)) throw configError(`${place}: the closing quote is missing`)
+    if (isBracketed) throw configError(`${location}: expected a list on one line, such as ["a", "b"]`)
+    if (!text.includes(text[0] as string, 1)) throw configError(`${location}: the closing quote is missing`)
   }
-  // `team #1` and `C#` are no comments, and neither is the `#` of `name=#ana`.
+  // The `#` in `team #1`, `C#` or `name=#ana` does not start a comment.
   const comment = raw.search(/\s(#(?!\d)|;|\/\/(\s|$))|;$/)
   const value = comment < 0 ? { text } : { text: raw.slice(0, comment).trim(), withComment: text }
   return { values: [value], isList: false }

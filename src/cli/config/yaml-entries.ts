@@ -14,38 +14,38 @@ import {
 } from 'yaml'
 import { type ConfigEntry, type ConfigValue, configError, type LineLabeler, normalName } from './entries.ts'
 
-/** A list may contain aliases of lists, and no more. */
+/** Allows a list to contain aliases of lists, but no deeper nesting. */
 const MAX_LIST_DEPTH = 2
 const MAX_ALIASES = 100
-/** Of brackets; the parser is recursive. */
+/** The maximum bracket depth, limited because the parser is recursive. */
 const MAX_NESTING = 64
 const QUOTES: Partial<Record<Scalar.Type, ConfigValue['quote']>> = { QUOTE_DOUBLE: '"', QUOTE_SINGLE: "'" }
-/** YAML 1.2, section 10.3.2. So `~` without quotes is not the home folder. */
+/** Null values as in YAML 1.2, section 10.3.2. An unquoted `~` is therefore not the home folder. */
 const NULL = /^(?:~|null|Null|NULL|)$/
 
-export function yamlEntries(text: string, place: LineLabeler): ConfigEntry[] {
-  checkNesting(text, place)
+export function yamlEntries(text: string, labelLine: LineLabeler): ConfigEntry[] {
+  checkNesting(text, labelLine)
   const counter = new LineCounter()
   const lineOf = (node: Node | null): number => counter.linePos(node?.range?.[0] ?? 0).line
   const options = { schema: 'failsafe', lineCounter: counter, prettyErrors: false, uniqueKeys: false }
   const document = parseDocument(text, options)
   const [error] = document.errors
   if (error !== undefined)
-    throw configError(`${place(counter.linePos(error.pos[0]).line)}: ${explained(error)}`)
+    throw configError(`${labelLine(counter.linePos(error.pos[0]).line)}: ${explainError(error)}`)
   const { contents } = document
   if (contents === null || (isScalar(contents) && contents.value === '')) return []
   if (!isMap<Node, Node | null>(contents))
-    throw configError(`${place(1)}: expected lines such as "name: ana"`)
+    throw configError(`${labelLine(1)}: expected lines such as "name: ana"`)
 
   let aliases = 0
-  const resolved = (node: Node | null): Node | null => {
+  const resolveAlias = (node: Node | null): Node | null => {
     if (!isAlias(node)) return node
     if (++aliases > MAX_ALIASES)
-      throw configError(`${place(lineOf(node))}: the file has more than ${MAX_ALIASES} aliases`)
+      throw configError(`${labelLine(lineOf(node))}: the file has more than ${MAX_ALIASES} aliases`)
     const found = node.resolve(document)
     if (found === undefined)
       throw configError(
-        `${place(lineOf(node))}: the YAML alias *${node.source} is not defined; if you meant literal text, put it in quotes`
+        `${labelLine(lineOf(node))}: the YAML alias *${node.source} is not defined; if you meant literal text, put it in quotes`
       )
     return found
   }
@@ -53,18 +53,18 @@ export function yamlEntries(text: string, place: LineLabeler): ConfigEntry[] {
     if (node === null) return []
     if (isScalar(node)) return scalarValues(node)
     if (!isSeq<Node>(node))
-      throw configError(`${place(lineOf(node))}: expected a string or a list of strings`)
+      throw configError(`${labelLine(lineOf(node))}: expected a string or a list of strings`)
     if (depth >= MAX_LIST_DEPTH)
-      throw configError(`${place(lineOf(node))}: lists are nested too deeply, or contain themselves`)
-    return node.items.flatMap(item => valuesOf(resolved(item), depth + 1))
+      throw configError(`${labelLine(lineOf(node))}: lists are nested too deeply, or contain themselves`)
+    return node.items.flatMap(item => valuesOf(resolveAlias(item), depth + 1))
   }
   const entriesOf = (map: YAMLMap<Node, Node | null>, section: string): ConfigEntry[] =>
     map.items.flatMap(({ key, value }) => {
-      if (!isScalar(key)) throw configError(`${place(lineOf(key))}: expected the name of a setting`)
+      if (!isScalar(key)) throw configError(`${labelLine(lineOf(key))}: expected the name of a setting`)
       if (String(key.value).startsWith('//'))
-        throw configError(`${place(lineOf(key))}: JSON does not allow // comments`)
+        throw configError(`${labelLine(lineOf(key))}: JSON does not allow // comments`)
       const name = normalName(String(key.value))
-      const node = resolved(value)
+      const node = resolveAlias(value)
       if (section === '' && name !== '' && isMap<Node, Node | null>(node)) return entriesOf(node, name)
       return { section, name, values: valuesOf(node, 0), isList: isSeq(node), line: lineOf(key) }
     })
@@ -78,7 +78,7 @@ function scalarValues({ value, type, comment }: Scalar): ConfigValue[] {
   return NULL.test(text) ? [] : [{ text, withComment: comment == null ? undefined : `${text} #${comment}` }]
 }
 
-function explained({ code, message }: { code: string; message: string }): string {
+function explainError({ code, message }: { code: string; message: string }): string {
   if (code === 'BAD_DQ_ESCAPE') return `${message}; put Windows paths in single quotes`
   if (code === 'MULTILINE_IMPLICIT_KEY') return 'expected NAME: VALUE, with an ordinary space after the colon'
   if (code === 'MULTIPLE_DOCS') return 'a second YAML document starts here; a config file describes one node'
@@ -86,11 +86,13 @@ function explained({ code, message }: { code: string; message: string }): string
   return message
 }
 
-function checkNesting(text: string, place: LineLabeler): void {
+function checkNesting(text: string, labelLine: LineLabeler): void {
   let depth = 0
   for (const { 0: bracket, index } of text.matchAll(/[[\]{}]/g)) {
     depth = '[{'.includes(bracket) ? depth + 1 : Math.max(0, depth - 1)
     if (depth > MAX_NESTING)
-      throw configError(`${place(text.slice(0, index).split('\n').length)}: the file is nested too deeply`)
+      throw configError(
+        `${labelLine(text.slice(0, index).split('\n').length)}: the file is nested too deeply`
+      )
   }
 }

@@ -1,5 +1,5 @@
 /**
- * console: a menu and a prompt over the commands of the shell.
+ * The `console` command: an interactive menu and prompt for the CLI commands.
  */
 import type { Command } from 'commander'
 import { CliError } from '../../client/errors.ts'
@@ -11,7 +11,7 @@ interface ConsoleFlags extends StartFlags {
 }
 
 export function addConsoleCommand(program: Command, run: Runner): void {
-  const converse = async (context: Context, flags: ConsoleFlags) => {
+  const openConsole = async (context: Context, flags: ConsoleFlags) => {
     if (context.out.json) {
       throw new CliError(
         'usage',
@@ -21,14 +21,14 @@ export function addConsoleCommand(program: Command, run: Runner): void {
         }
       )
     }
-    // Only here: the other commands need none of it.
+    // Imported lazily, because no other command needs this module.
     const { runConsole } = await import('./console.ts')
-    const shell = program.commands.flatMap(command => [command.name(), ...command.aliases()])
-    return await runConsole(context, flags, [...shell, '--help'])
+    const cliCommands = program.commands.flatMap(command => [command.name(), ...command.aliases()])
+    return await runConsole(context, flags, [...cliCommands, '--help'])
   }
   const command = program
     .command('console')
     .description('open an interactive console; starts a node if none is running')
     .option('--lang <language>', 'language: en or es (default: from the locale)')
-  addStartOptions(command).action(run(converse))
+  addStartOptions(command).action(run(openConsole))
 }

@@ -1,5 +1,5 @@
 /**
- * The loop of the console: hears a line, hands it to the program as the shell would, until the end.
+ * The console's main loop: reads each line and runs it as a CLI command, until the user quits.
  */
 import { Readable } from 'node:stream'
 import { aborted } from '../../base/abort.ts'
@@ -20,25 +20,25 @@ import { completionsFor } from './complete.ts'
 import { LineInput } from './line-input.ts'
 import { type ArgumentKind, argumentKindOf, type Choice, menuText, parseLine, shellArgs } from './menu.ts'
 
-/** Columns of a word of the user's in an answer. */
+/** The maximum width of user input quoted in a message, in columns. */
 const WORD_COLUMNS = 40
 
-interface Talk {
+interface Session {
   context: Context
   language: Language
-  /** Commands that the shell knows. */
+  /** The names of all CLI commands. */
   shell: readonly string[]
   input: LineInput
-  /** Aborts with the console. */
+  /** Aborts when the console is interrupted. */
   signal: AbortSignal
-  /** Rows of the last search. */
+  /** The row numbers of the last search. */
   rows: number[]
 }
 
 /**
- * Talks until the user has enough. Gives the exit code.
+ * Runs the console until the user quits. Returns the exit code.
  *
- * @throws CliError when no node can be started, or there is no such language
+ * @throws CliError if no node can be started, or the language is unknown
  */
 export async function runConsole(
   context: Context,
@@ -56,16 +56,16 @@ export async function runConsole(
     }
     using input = new LineInput(context.world)
     const signal = AbortSignal.any([context.world.signal, input.interrupted])
-    const talk: Talk = { context, language, shell, input, signal, rows: [] }
-    welcome(talk, status)
-    const ended = await Promise.race([talkOn(talk), aborted(signal)])
-    if (ended !== undefined) return ended
+    const session: Session = { context, language, shell, input, signal, rows: [] }
+    welcome(session, status)
+    const exitCode = await Promise.race([runLoop(session), aborted(signal)])
+    if (exitCode !== undefined) return exitCode
     context.world.stderr.write('\n')
     return EXIT.interrupted
   })
 }
 
-function welcome({ context: { out }, language, input }: Talk, status: Status): void {
+function welcome({ context: { out }, language, input }: Session, status: Status): void {
   out.note(safe(t`Connected to ${peerName(status)}, which has ${count(status.peers, 'peer')}.`))
   if (input.isTyped) out.note(menuText(language))
   const tab = input.tabIsTyped
@@ -75,63 +75,63 @@ function welcome({ context: { out }, language, input }: Talk, status: Status): v
   out.note(input.isTyped ? `${howTo} ${tab}` : howTo)
 }
 
-async function talkOn(talk: Talk): Promise<number> {
+async function runLoop(session: Session): Promise<number> {
   for (;;) {
-    const line = await hear(talk, undefined)
+    const line = await readLine(session, undefined)
     if (line === undefined) return EXIT.done
-    const choice = parseLine(line, talk.language, talk.shell)
+    const choice = parseLine(line, session.language, session.shell)
     if (choice.kind === 'command' && choice.command === 'quit') return EXIT.done
-    await answer(talk, choice)
+    await handleChoice(session, choice)
   }
 }
 
-async function answer(talk: Talk, choice: Choice): Promise<void> {
-  const { out } = talk.context
+async function handleChoice(session: Session, choice: Choice): Promise<void> {
+  const { out } = session.context
   switch (choice.kind) {
     case 'nothing':
       return
     case 'unknown':
-      return out.note(t`Unknown command "${shown(choice.word)}". Type "help" for the menu.`)
+      return out.note(t`Unknown command "${displayWord(choice.word)}". Type "help" for the menu.`)
     case 'ambiguous':
-      return out.note(t`"${shown(choice.word)}" could be: ${choice.words.join(', ')}.`)
+      return out.note(t`"${displayWord(choice.word)}" could be: ${choice.words.join(', ')}.`)
     case 'shell':
-      return await enter(talk, choice.args)
+      return await runCommand(session, choice.args)
     case 'command': {
       const { command, rest } = choice
-      if (command === 'help' && rest === '') return out.note(menuText(talk.language))
+      if (command === 'help' && rest === '') return out.note(menuText(session.language))
       const needed = argumentKindOf(command)
       if (rest !== '' || needed === undefined || needed === 'names')
-        return await enter(talk, shellArgs(command, rest))
-      const given = (await hear(talk, needed))?.trim() ?? ''
+        return await runCommand(session, shellArgs(command, rest))
+      const given = (await readLine(session, needed))?.trim() ?? ''
       if (given === '') return out.note(t`Cancelled.`)
-      return await enter(talk, shellArgs(command, given))
+      return await runCommand(session, shellArgs(command, given))
     }
   }
 }
 
-/** Does what the shell would do, and prints what it would print. */
-async function enter(talk: Talk, args: readonly string[]): Promise<void> {
-  const { out, dataFolder } = talk.context
+/** Runs a CLI command, with the same effect and output as from a shell. */
+async function runCommand(session: Session, args: readonly string[]): Promise<void> {
+  const { out, dataFolder } = session.context
   const common = [
     '--data',
     dataFolder,
     ...(out.quiet ? ['--quiet'] : []),
     ...(out.verbose ? ['--verbose'] : [])
   ]
-  const offer = () => out.note(t`Press Enter to return to the prompt.`)
-  await talk.input.untilEmptyLine(offer, async left => {
-    const signal = AbortSignal.any([talk.signal, left])
+  const showHint = () => out.note(t`Press Enter to return to the prompt.`)
+  await session.input.untilEmptyLine(showHint, async cancelled => {
+    const signal = AbortSignal.any([session.signal, cancelled])
     try {
-      await perform([...common, ...args], worldOf(talk, signal))
+      await perform([...common, ...args], commandProcessContext(session, signal))
     } catch (error) {
       if (!signal.aborted) out.error(errorReport(error), error)
     }
   })
 }
 
-/** Of one command: it prints below what somebody types, and cannot read that. */
-function worldOf(talk: Talk, signal: AbortSignal): ProcessContext {
-  const { env, platform, home, terminal, stdout, stderr } = talk.context.world
+/** Creates the process context for one command, which appends its output below the prompt and cannot read the user's input. */
+function commandProcessContext(session: Session, signal: AbortSignal): ProcessContext {
+  const { env, platform, home, terminal, stdout, stderr } = session.context.world
   const { isTTY = false, columns = 0, rows = 0 } = stdout
   return {
     env,
@@ -139,33 +139,33 @@ function worldOf(talk: Talk, signal: AbortSignal): ProcessContext {
     home,
     terminal,
     get cwd() {
-      return talk.context.world.cwd
+      return session.context.world.cwd
     },
     stdin: Readable.from([]),
     stdout: { write: stdout.write.bind(stdout), isTTY, columns, rows, keepsLines: true },
     stderr: { write: stderr.write.bind(stderr) },
     signal,
     onHit: row => {
-      talk.rows = row === 1 ? [row] : [...talk.rows, row]
+      session.rows = row === 1 ? [row] : [...session.rows, row]
     }
   }
 }
 
-/** The next line for a command, or for what one needs. Where Tab is typed, a line that ends in it asks what can follow. */
-async function hear(talk: Talk, needed: ArgumentKind | undefined): Promise<string | undefined> {
-  const { context, input, language } = talk
+/** Reads the next command, or a command's missing argument. On a dumb terminal, a line that ends in Tab lists the completions. */
+async function readLine(session: Session, needed: ArgumentKind | undefined): Promise<string | undefined> {
+  const { context, input, language } = session
   const prompts = { numbers: t`numbers> `, path: t`path> `, words: t`words> `, row: t`row> ` }
   const prompt = needed === undefined ? 'p2pnode> ' : prompts[needed]
-  const complete = (line: string) => completionsFor(line, needed, language, knownOf(talk))
+  const complete = (line: string) => completionsFor(line, needed, language, completionSources(session))
   for (;;) {
     const line = await input.next(prompt, complete)
     if (line === undefined || !input.tabIsTyped || !line.endsWith('\t')) return line
-    const [offers] = await complete(line.replace(/\t+$/, ''))
-    context.out.note(offers.map(offer => offer.trim()).join('  '))
+    const [candidates] = await complete(line.replace(/\t+$/, ''))
+    context.out.note(candidates.map(candidate => candidate.trim()).join('  '))
   }
 }
 
-function knownOf({ context, rows }: Talk) {
+function completionSources({ context, rows }: Session) {
   return {
     typist: context.world,
     rows,
@@ -176,6 +176,6 @@ function knownOf({ context, rows }: Talk) {
   }
 }
 
-function shown(word: string): string {
+function displayWord(word: string): string {
   return shorten(safe(word), WORD_COLUMNS)
 }

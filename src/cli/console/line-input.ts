@@ -1,90 +1,89 @@
 /**
- * Lines that somebody types, one after the other: with editing and completion on a terminal that can move its cursor, as
- * they come from a dumb one or from a pipe.
+ * Reads the user's input line by line: with editing and completion on a terminal that can move its cursor, and unprocessed from a
+ * dumb terminal or a pipe.
  */
 import { createInterface, type Interface } from 'node:readline'
 import type { ProcessContext } from '../process-context.ts'
 import { safe } from '../render/safe-text.ts'
 import type { Completions } from './complete.ts'
 
-/** Lines that Up brings back. */
+/** The number of history lines that the Up key can recall. */
 const HISTORY_LINES = 200
-/** What takes longer can be left, ms. Before that an empty line is rather one that was typed ahead. */
-const LEAVE_AFTER_MS = 1_000
+/** The time after which Enter cancels a running command, in ms. An earlier empty line is treated as type-ahead. */
+const CANCELLABLE_AFTER_MS = 1_000
 
 export type Completer = (line: string) => Promise<Completions>
 
 export class LineInput implements Disposable {
-  readonly #world: ProcessContext
-  /** Somebody sits at a keyboard. */
+  readonly #proc: ProcessContext
+  /** Whether stdin is a terminal. */
   readonly isTyped: boolean
-  readonly #isScreen: boolean
+  readonly #canEdit: boolean
   readonly #reader: Interface
   readonly #interrupt = new AbortController()
-  readonly #early: string[] = []
+  readonly #typeAhead: string[] = []
   #waiting: ((line: string | undefined) => void) | undefined
   #complete: Completer = async () => [[], '']
   #onEmpty: (() => void) | undefined
-  #isOver = false
+  #isClosed = false
 
-  constructor(world: ProcessContext) {
-    const { stdin, stdout, platform } = world
-    this.#world = world
+  constructor(proc: ProcessContext) {
+    const { stdin, stdout, platform } = proc
+    this.#proc = proc
     this.isTyped = stdin.isTTY === true
-    this.#isScreen =
-      this.isTyped && stdout.isTTY === true && !(isDumb(world.env.TERM) && platform !== 'win32')
-    // On a dumb terminal readline would take even Backspace away: there the terminal's own line editing serves.
+    this.#canEdit = this.isTyped && stdout.isTTY === true && !(isDumb(proc.env.TERM) && platform !== 'win32')
+    // On a dumb terminal readline would disable even Backspace, so the terminal's own line editing is used instead.
     this.#reader = createInterface({
       input: stdin,
-      terminal: this.#isScreen,
+      terminal: this.#canEdit,
       crlfDelay: Number.POSITIVE_INFINITY,
       historySize: HISTORY_LINES,
-      ...(this.#isScreen ? { output: stdout as NodeJS.WriteStream, completer: this.#completer } : {})
+      ...(this.#canEdit ? { output: stdout as NodeJS.WriteStream, completer: this.#completer } : {})
     })
     this.#reader
-      .on('line', line => this.#take(line))
+      .on('line', line => this.#onLine(line))
       .on('SIGINT', () => this.#interrupt.abort())
       .on('error', () => this.#reader.close())
-      .on('close', () => this.#end())
+      .on('close', () => this.#onClose())
   }
 
-  /** Aborts on Ctrl-C, where that is a key like others; elsewhere it is a signal to the process. */
+  /** Aborts on Ctrl-C when readline receives it as a keypress. Otherwise Ctrl-C sends SIGINT to the process. */
   get interrupted(): AbortSignal {
     return this.#interrupt.signal
   }
 
-  /** Tab is a character of the line here, which completes nothing until Enter comes. */
+  /** Whether Tab is an ordinary character (on a dumb terminal), so that completion happens only after Enter. */
   get tabIsTyped(): boolean {
-    return this.isTyped && !this.#isScreen
+    return this.isTyped && !this.#canEdit
   }
 
-  /** The next line; undefined when there will be none. */
+  /** Returns the next line, or undefined at the end of input. */
   async next(prompt: string, complete: Completer): Promise<string | undefined> {
-    const early = this.#early.shift()
-    if (early !== undefined) {
-      if (this.isTyped) this.#world.stderr.write(`${prompt}${safe(early)}\n`)
-      return early
+    const buffered = this.#typeAhead.shift()
+    if (buffered !== undefined) {
+      if (this.isTyped) this.#proc.stderr.write(`${prompt}${safe(buffered)}\n`)
+      return buffered
     }
-    if (this.#isOver) return undefined
+    if (this.#isClosed) return undefined
     this.#complete = complete
-    this.#show(prompt)
+    this.#showPrompt(prompt)
     return await new Promise(resolve => {
       this.#waiting = resolve
     })
   }
 
-  /** Does something that an empty line ends once it has lasted, which `offer` tells somebody at a keyboard. */
-  async untilEmptyLine(offer: () => void, work: (left: AbortSignal) => Promise<void>): Promise<void> {
-    const left = new AbortController()
-    const lasting = setTimeout(() => {
+  /** Runs `work`. If it takes long and the input is interactive, calls `showHint` and lets an empty line abort it. */
+  async untilEmptyLine(showHint: () => void, work: (cancel: AbortSignal) => Promise<void>): Promise<void> {
+    const cancel = new AbortController()
+    const timer = setTimeout(() => {
       if (!this.isTyped) return
-      this.#onEmpty = () => left.abort()
-      offer()
-    }, LEAVE_AFTER_MS)
+      this.#onEmpty = () => cancel.abort()
+      showHint()
+    }, CANCELLABLE_AFTER_MS)
     try {
-      await work(left.signal)
+      await work(cancel.signal)
     } finally {
-      clearTimeout(lasting)
+      clearTimeout(timer)
       this.#onEmpty = undefined
     }
   }
@@ -94,32 +93,35 @@ export class LineInput implements Disposable {
     this.#reader.close()
   }
 
-  #show(prompt: string): void {
-    if (!this.#isScreen) return void this.#world.stderr.write(prompt)
+  #showPrompt(prompt: string): void {
+    if (!this.#canEdit) return void this.#proc.stderr.write(prompt)
     this.#reader.setPrompt(prompt)
-    // True: what was typed while nobody asked stays in the line.
+    // Passing true preserves text that was typed before the prompt appeared.
     this.#reader.prompt(true)
   }
 
-  #take(line: string): void {
+  #onLine(line: string): void {
     const waiting = this.#waiting
     this.#waiting = undefined
     if (waiting !== undefined) waiting(line)
     else if (line.trim() === '' && this.#onEmpty !== undefined) this.#onEmpty()
-    else this.#early.push(line)
+    else this.#typeAhead.push(line)
   }
 
-  #end(): void {
-    this.#isOver = true
+  #onClose(): void {
+    this.#isClosed = true
     if (this.#waiting === undefined) return
-    this.#world.stderr.write('\n')
+    this.#proc.stderr.write('\n')
     this.#waiting(undefined)
   }
 
-  readonly #completer = (line: string, done: (error: Error | null, offers: Completions) => void): void => {
+  readonly #completer = (
+    line: string,
+    done: (error: Error | null, completions: Completions) => void
+  ): void => {
     this.#complete(line).then(
-      offers => done(null, offers),
-      // Tab is a help, not a question: without an answer there is nothing to complete.
+      completions => done(null, completions),
+      // Completion is best effort: on failure there are no candidates.
       () => done(null, [[], line])
     )
   }

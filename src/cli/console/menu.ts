@@ -1,31 +1,31 @@
 /**
- * The menu of the console, and how a typed line is understood: a number of the menu, a word of either language, a command
- * of the shell, or the beginning of a word of the user's own language.
+ * The console's menu and line parser. A line starts with a menu number, a menu word in either language, a CLI command, or a
+ * prefix of a menu word in the user's language.
  */
 import { parseText } from '../../typed/parse-target.ts'
 import type { Language } from '../language/language.ts'
 import { pad } from '../render/table.ts'
 
-/** What stands behind a command: asked for when it is left out. */
+/** The kind of argument that a command requires. The console prompts for it if it is omitted. */
 export type ArgumentKind = 'numbers' | 'path' | 'words' | 'row'
 
 /** A command in one language. */
 interface Words {
-  /** The one that the menu shows comes first. */
+  /** The words that invoke the command. The menu shows the first. */
   words: readonly [string, ...string[]]
-  /** What stands behind it, as the menu shows it. */
+  /** The argument placeholder shown in the menu. */
   takes?: string
   about: string
 }
 
 interface Item extends Readonly<Record<Language, Words>> {
-  /** `names` may be left out; a command without any stands alone. */
+  /** The kind of argument; `names` is optional. Undefined if the command takes no argument. */
   takes?: ArgumentKind | 'names'
-  /** What the shell calls it; its name here, where that is the same. */
+  /** The equivalent CLI command. Defaults to the item's key. */
   shell?: readonly string[]
 }
 
-/** In the order of the menu. Numbers count from 1; the last one, `quit`, is 0. */
+/** The commands in menu order. They are numbered from 1, except that the last, `quit`, is 0. */
 export const MENU = {
   add: {
     takes: 'numbers',
@@ -121,26 +121,28 @@ export type Choice =
   | { kind: 'unknown'; word: string }
 
 /**
- * @param language - the user's own; of the other one only whole words count
- * @param shell - other commands that the shell knows
+ * Parses a line typed at the console.
+ *
+ * @param language - the user's language; words of the other language match only in full
+ * @param shell - the names of other CLI commands
  */
 export function parseLine(line: string, language: Language, shell: readonly string[] = []): Choice {
-  // Advice for the shell may be typed here as it stands.
+  // Strips a leading `p2pnode`, so that suggested shell commands can be entered verbatim.
   const typed = line.trim().replace(/^p2pnode\s+/, '')
   const [, word = '', rest = ''] = /^(\S*)\s*([\s\S]*)$/.exec(typed) ?? []
   if (word === '') return { kind: 'nothing' }
-  const whole = byNumber(word) ?? byWord(word)
-  if (whole !== undefined) return { kind: 'command', command: whole, rest }
+  const exact = byNumber(word) ?? byWord(word)
+  if (exact !== undefined) return { kind: 'command', command: exact, rest }
   if (shell.includes(word)) return { kind: 'shell', args: partsOf(typed) }
-  const begun = commandsStartingWith(word, language)
-  if (begun.length === 0) return pasted(line) ?? { kind: 'unknown', word }
-  const [{ command }] = begun as [Begun]
-  if (begun.length === 1) return { kind: 'command', command, rest }
-  return { kind: 'ambiguous', word, words: begun.map(({ word }) => word) }
+  const matches = commandsStartingWith(word, language)
+  if (matches.length === 0) return parsePasted(line) ?? { kind: 'unknown', word }
+  const [{ command }] = matches as [PrefixMatch]
+  if (matches.length === 1) return { kind: 'command', command, rest }
+  return { kind: 'ambiguous', word, words: matches.map(({ word }) => word) }
 }
 
-/** A code, link or invitation that was pasted without a command. */
-function pasted(line: string): Choice | undefined {
+/** Recognises a code, link or invitation that was pasted without a command. */
+function parsePasted(line: string): Choice | undefined {
   const { kind } = parseText(line)
   if (kind === 'invitation') return { kind: 'shell', args: ['group', 'join', '--', line] }
   return ['code', 'link', 'encrypted'].includes(kind)
@@ -148,7 +150,7 @@ function pasted(line: string): Choice | undefined {
     : undefined
 }
 
-/** A command of the menu as the shell takes it. `rest`: all that was typed behind it. */
+/** Converts a menu command to CLI arguments. `rest` is all the text typed after the command. */
 export function shellArgs(command: CommandId, rest: string): string[] {
   const { shell = [command], takes } = ITEMS[command]
   if (rest === '') return [...shell]
@@ -156,10 +158,11 @@ export function shellArgs(command: CommandId, rest: string): string[] {
     const { values, name } = numbersOf(rest)
     return [...shell, ...values, ...(name === undefined ? [] : ['--as', name])]
   }
-  // A path, a query or a link needs no quotes here, unless there are flags beside it.
-  const isOne = takes !== undefined && takes !== 'names' && !/(^|\s)--\w/.test(rest)
-  if (!isOne || (takes === 'row' && /^["'“].*["'”]\s+-\w/.test(rest))) return [...shell, ...partsOf(rest)]
-  // In a query, quotes mark a phrase. A path loses them later, unless a file has them in its name.
+  // A path, query or link needs no quotes in the console, unless the line also has flags.
+  const isSingleArgument = takes !== undefined && takes !== 'names' && !/(^|\s)--\w/.test(rest)
+  if (!isSingleArgument || (takes === 'row' && /^["'“].*["'”]\s+-\w/.test(rest)))
+    return [...shell, ...partsOf(rest)]
+  // In a query, quotes mark a phrase. A path's quotes are stripped later, unless they are part of a file's name.
   const [only, another] = partsOf(rest)
   return [...shell, '--', takes === 'row' && another === undefined ? (only ?? rest) : rest]
 }
@@ -168,7 +171,7 @@ export function argumentKindOf(command: CommandId): Item['takes'] {
   return ITEMS[command].takes
 }
 
-/** The menu, a line for each command. */
+/** Renders the menu, one line per command. */
 export function menuText(language: Language): string {
   const rows = COMMANDS.map(id => {
     const { words, takes = '', about } = ITEMS[id][language]
@@ -180,14 +183,14 @@ export function menuText(language: Language): string {
     .join('\n')
 }
 
-interface Begun {
+interface PrefixMatch {
   command: CommandId
-  /** The one that begins so. */
+  /** The command's word that matches the prefix. */
   word: string
 }
 
-/** Commands of which a word begins with `start`, with that word. */
-export function commandsStartingWith(start: string, language: Language): Begun[] {
+/** Returns the commands that have a word beginning with `start`, each with the matching word. */
+export function commandsStartingWith(start: string, language: Language): PrefixMatch[] {
   const folded = fold(start)
   return COMMANDS.flatMap(command => {
     const word = ITEMS[command][language].words.find(word => fold(word).startsWith(folded))
@@ -195,26 +198,26 @@ export function commandsStartingWith(start: string, language: Language): Begun[]
   })
 }
 
-/** Lower case and without accents: what some keyboards cannot write. */
+/** Converts to lower case and removes accents, which some keyboards cannot type. */
 export function fold(word: string): string {
   return word.normalize('NFKD').replace(/\p{M}/gu, '').toLowerCase()
 }
 
-/** Words parted by spaces; quotes hold together what has spaces inside. */
+/** Splits text at whitespace, keeping quoted text together. */
 function partsOf(text: string): string[] {
   return [...text.matchAll(/["“]([^"”]*)["”]|'([^']*)'|\S+/g)].map(
     ([all, double, single]) => double ?? single ?? all
   )
 }
 
-/** Numbers and, behind `as` or `como`, what they are called: `12 -3.5 as rain`. */
+/** Parses numbers and an optional name after `as` or `como`, e.g. `12 -3.5 as rain`. */
 function numbersOf(text: string): { values: string[]; name?: string } {
   const parts = partsOf(text)
   const at = parts.findIndex(part => /^(--as|as|como)$/i.test(part))
   return at === -1 ? { values: parts } : { values: parts.slice(0, at), name: parts.slice(at + 1).join(' ') }
 }
 
-/** The number of a command in the menu. */
+/** Returns a command's menu number. */
 function numberOf(command: CommandId): number {
   return command === 'quit' ? 0 : COMMANDS.indexOf(command) + 1
 }

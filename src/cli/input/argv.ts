@@ -1,9 +1,9 @@
 /**
- * What commander cannot know about our command line: `start` may be left out, and what begins with one dash in a
- * search is an exclusion, and a negative number a value.
+ * Handles the syntax that commander cannot: `start` may be omitted, a search term with one leading dash is an exclusion, and a
+ * negative number is a value.
  */
 
-/** Flags of every command that take a value. */
+/** The global flags that take a value. */
 const COMMON_VALUE_FLAGS = new Set(['--data', '--config'])
 const COMMON_FLAGS = new Set([...COMMON_VALUE_FLAGS, '--json', '--quiet', '--verbose'])
 const SEARCH_VALUE_FLAGS = new Set([
@@ -17,20 +17,20 @@ const SEARCH_VALUE_FLAGS = new Set([
 ])
 const VALUE_VALUE_FLAGS = new Set([...COMMON_VALUE_FLAGS, '--as', '--file'])
 const FILTER = /^(?:mime|ext|size|newer|cid|artist|album|title):/i
-/** `album:"pastel blues"` after the shell has removed its quotes. */
+/** Matches a tag filter such as `album:"pastel blues"` after the shell has removed its quotes. */
 const TAG_PHRASE = /^(-?(?:artist|album|title):)([^\s":*]+:?(?: +(?!-\S)[^\s":*]+:?)+)$/i
-const ABOUT = new Set(['-h', '--help', '-V', '--version'])
+const INFO_FLAGS = new Set(['-h', '--help', '-V', '--version'])
 
 /**
- * The arguments as commander wants them. No command, or a flag that is not common where the command should stand, means
- * `start`.
+ * Rewrites the arguments for commander. Inserts `start` if there is no command, or if a non-global flag is in the command's
+ * position.
  */
 export function normaliseArgv(argv: readonly string[]): string[] {
   const at = commandIndex(argv)
-  // The last flag lacks its value: commander says so.
+  // The last flag lacks its value, which commander reports.
   if (at > argv.length) return [...argv]
   const word = argv[at]
-  if (word === undefined || (word.startsWith('--') && !ABOUT.has(word)))
+  if (word === undefined || (word.startsWith('--') && !INFO_FLAGS.has(word)))
     return [...argv.slice(0, at), 'start', ...argv.slice(at)]
   if (word === 'value' && /^(add|rm)$/.test(argv[at + 1] ?? '')) {
     return [...argv.slice(0, at + 2), ...flagsFirst(argv.slice(at + 2), VALUE_VALUE_FLAGS, isNumberOrWord)]
@@ -62,15 +62,15 @@ export function restoreTrailingBackslashes(argv: readonly string[]): string[] {
   return words
 }
 
-/** Says whether `--json` is there, for errors that come before the flags are read. */
+/** Whether `--json` is present, for errors raised before the flags are parsed. */
 export function asksForJson(argv: readonly string[]): boolean {
   const end = argv.indexOf('--')
   return argv.slice(0, end === -1 ? argv.length : end).includes('--json')
 }
 
 /**
- * The text of a query. A single argument is the query as it was written. Of several, one with spaces was quoted in the
- * shell and is a phrase, or a filter.
+ * Joins arguments into a query. A single argument is the whole query. Among several, an argument with spaces was quoted in the
+ * shell and is a phrase or a filter.
  */
 export function queryText(words: readonly string[]): string {
   const terms = words.map(word => word.replace(TAG_PHRASE, '$1"$2"'))
@@ -105,7 +105,7 @@ function isNumberOrWord(arg: string): boolean {
   return !arg.startsWith('-') || /^-[\d.]/.test(arg)
 }
 
-/** Flags first, then the words behind `--`, where a dash means nothing to commander. */
+/** Moves flags to the front and positional arguments after `--`, where commander ignores leading dashes. */
 function flagsFirst(
   args: readonly string[],
   valueFlags: ReadonlySet<string>,

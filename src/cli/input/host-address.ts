@@ -1,5 +1,6 @@
 /**
- * A typed address in which a single word counts as a host name only if the system resolves it. It may be a nickname or a typo.
+ * Parses an address typed by the user. A single word counts as a host name only if it resolves, because it may be a nickname or a
+ * typo.
  */
 import { lookup } from 'node:dns/promises'
 import { abortable } from '../../base/abort.ts'

@@ -1,5 +1,5 @@
 /**
- * Numbers in a text file, separated by lines, spaces, tabs, semicolons, commas or dashes.
+ * Reads numbers from a text file, separated by newlines, spaces, tabs, semicolons, commas or dashes.
  */
 
 import { readText } from '../../adapters/files/common/text-file.ts'
@@ -9,7 +9,7 @@ import { MAX_VALUES_BYTES } from '../../node/api/limits.ts'
 
 type Form = [pattern: RegExp, reason: string]
 
-/** Forms that would read as several numbers, but may mean one, or none. */
+/** Formats that would parse as several numbers but may mean a single number, or none. */
 const AMBIGUOUS: readonly Form[] = [
   [/^\d+[.)]\s+\S/, 'looks like a numbered list item; remove the list number'],
   [/^[+-]?[\d.]+e[+-]?\d+$/i, 'has an exponent; use plain decimal notation'],
@@ -32,7 +32,7 @@ const TRAILING_MINUS: Form = [
   'may have a trailing minus sign; move it before the number, or remove it'
 ]
 
-/** @throws CliError with the line that is wrong */
+/** @throws CliError that names the invalid line */
 export async function numbersIn(path: string): Promise<string[]> {
   const text = await readText(path, MAX_VALUES_BYTES).catch(cause => {
     throw new CliError('bad-input', `${path} cannot be read: ${(cause as Error).message}`, {
@@ -40,16 +40,16 @@ export async function numbersIn(path: string): Promise<string[]> {
       cause
     })
   })
-  // `#N/A` and `#DIV/0!` are cells of a spreadsheet, not comments.
+  // `#N/A` and `#DIV/0!` are spreadsheet error values, not comments.
   const lines = text.split('\n').map(line =>
     line
       .replace(/(^|\s)#(?![A-Z]).*/, '')
       .replaceAll('\u2212', '-')
       .trim()
   )
-  const filled = lines.filter(line => line !== '')
-  const hasOnlyDashes = filled.every(
-    (line, i) => !/[;,\t]/.test(line) && (line.endsWith('-') || i === filled.length - 1)
+  const nonEmpty = lines.filter(line => line !== '')
+  const hasOnlyDashes = nonEmpty.every(
+    (line, i) => !/[;,\t]/.test(line) && (line.endsWith('-') || i === nonEmpty.length - 1)
   )
   const forms = hasOnlyDashes ? AMBIGUOUS : [...AMBIGUOUS, TRAILING_MINUS]
   const numbers = lines.flatMap((line, i) => numbersOf(line, forms, `${path}, line ${i + 1}`))
@@ -57,9 +57,9 @@ export async function numbersIn(path: string): Promise<string[]> {
   return numbers
 }
 
-function numbersOf(text: string, forms: readonly Form[], place: string): string[] {
+function numbersOf(text: string, forms: readonly Form[], location: string): string[] {
   const refuse = (text: string, reason: string, cause?: unknown): never => {
-    throw new CliError('bad-input', `${place}: ${JSON.stringify(text.slice(0, 80))} ${reason}`, {
+    throw new CliError('bad-input', `${location}: ${JSON.stringify(text.slice(0, 80))} ${reason}`, {
       field: 'file',
       reason: 'invalid-number',
       cause
@@ -69,7 +69,7 @@ function numbersOf(text: string, forms: readonly Form[], place: string): string[
     const [, reason] = forms.find(([pattern]) => pattern.test(text)) ?? []
     return reason === undefined ? text : refuse(text, reason)
   }
-  // Commas inside quotes separate nothing.
+  // Commas inside quotes are not separators.
   for (const [, quoted = ''] of text.matchAll(/"([^"]*)"/g)) check(quoted)
   const cells = text
     .replace(/"\s*,?/g, ';')

@@ -1,5 +1,5 @@
 /**
- * What was typed or pasted as arguments, or at a prompt.
+ * Reads a link, code or name that was given as arguments or pasted at a prompt.
  */
 import { abortable } from '../../base/abort.ts'
 import { CliError } from '../../client/errors.ts'
@@ -8,34 +8,35 @@ import { bootstrapIn, parseTarget, rendezvousIn, type Target } from '../../typed
 import type { ProcessContext } from '../process-context.ts'
 
 const MAX_INPUT_CHARS = 64 * 1024
-/** The lines of one paste arrive closer together than this, ms. */
+/** The maximum gap between lines of the same paste, in ms. */
 const PASTE_GAP_MS = 200
 
 export interface TypedTarget {
   target: Target
-  /** Of a pasted command. */
+  /** The bootstrap addresses found in a pasted command. */
   bootstrap: string[]
   rendezvous: string[]
   isInternetCode: boolean
 }
 
 /**
- * A code or a name may be typed as several words. `-` reads standard input, which other users of this machine cannot see.
+ * Parses the target from the arguments. A code or name may span several words. `-` reads it from stdin, which other users of this
+ * machine cannot see.
  *
  * @throws CliError `usage`
  */
 export async function typedTarget(
   words: readonly string[],
-  world: ProcessContext,
+  proc: ProcessContext,
   prompt: string
 ): Promise<TypedTarget> {
-  const isAsked = words.join(' ') === '-'
-  if (isAsked && world.stdin.isTTY === true) world.stderr.write(prompt)
-  const text = isAsked ? await readPaste(world) : words.join(' ')
+  const isFromStdin = words.join(' ') === '-'
+  if (isFromStdin && proc.stdin.isTTY === true) proc.stderr.write(prompt)
+  const text = isFromStdin ? await readPaste(proc) : words.join(' ')
   const target = parseTarget(text)
   const [first = '', ...rest] = words
   const isRows = /^[\d ]+$/.test(text)
-  // Anything after a whole link or row may be a destination without `-o`, and must not be dropped silently.
+  // An argument after a complete link or row may be a destination without `-o`, and must not be dropped silently.
   if (rest.length > 0 && (isRows || (target.kind !== 'code' && parseTarget(first).text === target.text))) {
     const shown = target.kind === 'link' || isRows ? ` '${rest.join(' ')}'` : ''
     const advice = isRows ? `; to download several rows, use: get ${words.join(',')}` : ''
@@ -47,27 +48,27 @@ export async function typedTarget(
   return { target, bootstrap: bootstrapIn(text), rendezvous: rendezvousIn(text), isInternetCode: isInternet }
 }
 
-/** All lines of a paste, or of a pipe. A pipe that stays open counts as finished when it pauses after a line. */
+/** Reads all lines of a paste or pipe. A pipe that stays open counts as finished when it pauses after a line. */
 export async function readPaste({
   stdin,
   signal
 }: Pick<ProcessContext, 'stdin' | 'signal'>): Promise<string> {
   const { promise, resolve, reject } = Promise.withResolvers<string>()
   let text = ''
-  let pause: NodeJS.Timeout | undefined
+  let gapTimer: NodeJS.Timeout | undefined
   const onEnd = (): void => resolve(text)
   const onData = (chunk: unknown): void => {
     text += String(chunk)
-    clearTimeout(pause)
+    clearTimeout(gapTimer)
     if (text.length > MAX_INPUT_CHARS)
       reject(new CliError('bad-input', 'standard input is too long for a link or a code', { field: 'link' }))
-    else if (text.endsWith('\n')) pause = setTimeout(onEnd, PASTE_GAP_MS)
+    else if (text.endsWith('\n')) gapTimer = setTimeout(onEnd, PASTE_GAP_MS)
   }
   stdin.on('data', onData).once('end', onEnd).once('error', reject)
   try {
     return await abortable(promise, signal)
   } finally {
-    clearTimeout(pause)
+    clearTimeout(gapTimer)
     stdin.off('data', onData).off('end', onEnd).off('error', reject).pause()
   }
 }

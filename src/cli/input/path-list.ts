@@ -1,14 +1,14 @@
 /**
- * Decides whether the commas in a text separate paths or belong to one. Splitting "Photos, public" would share "Photos".
+ * Decides whether commas separate paths or are part of one path. Wrongly splitting "Photos, public" would share "Photos".
  */
 import { existsSync } from 'node:fs'
 import { isAbsolute } from 'node:path'
 import { badInput } from '../../node/api/errors.ts'
 import { type PathContext, typedPath } from './paths.ts'
 
-/** @throws NodeError `bad-input` when only some of the parts exist, so that both readings are possible */
-export function splitPaths(field: string, text: string, typist: PathContext): string[] {
-  const exists = (path: string): boolean => existsSync(typedPath(field, path, typist))
+/** @throws NodeError `bad-input` if only some of the parts exist, which makes the text ambiguous */
+export function splitPaths(field: string, text: string, pathContext: PathContext): string[] {
+  const exists = (path: string): boolean => existsSync(typedPath(field, path, pathContext))
   const parts = text
     .split(',')
     .map(part => part.trim())

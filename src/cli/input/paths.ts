@@ -1,6 +1,6 @@
 /**
- * Where things are by default, and what a path means that somebody typed, pasted or dropped into a terminal. A relative
- * one starts at the caller's folder, never at the node's.
+ * Default folders, and parsing of paths that the user typed, pasted or dropped into a terminal. A relative path is resolved
+ * against the caller's working directory, never the node's.
  */
 import { existsSync, readFileSync } from 'node:fs'
 import { join, resolve, sep } from 'node:path'
@@ -15,7 +15,7 @@ export interface UserEnvironment {
   home: string
 }
 
-/** Key, database, downloads in progress, `api.json`. */
+/** Returns the default folder for the key, the database, downloads in progress and `api.json`. */
 export function defaultDataFolder({ env, platform, home }: UserEnvironment): string {
   // An empty or relative XDG_DATA_HOME is to be ignored (XDG Base Directory Specification 0.8).
   if (env.XDG_DATA_HOME?.startsWith('/')) return join(env.XDG_DATA_HOME, 'p2pnode')
@@ -24,62 +24,62 @@ export function defaultDataFolder({ env, platform, home }: UserEnvironment): str
   return inHome(home, '.local', 'share', 'p2pnode')
 }
 
-/** In the user's folder for downloads, which has a name in their language on many Linux desktops. */
+/** Returns a folder inside the user's downloads folder, whose name is localised on many Linux desktops. */
 export function defaultDownloadsFolder({ env, platform, home }: UserEnvironment): string {
-  const usual = inHome(home, 'Downloads', 'p2pnode')
-  if (platform !== 'linux') return usual
+  const fallback = inHome(home, 'Downloads', 'p2pnode')
+  if (platform !== 'linux') return fallback
   const config = env.XDG_CONFIG_HOME?.startsWith('/') ? env.XDG_CONFIG_HOME : join(home, '.config')
   let text: string
   try {
     text = readFileSync(join(config, 'user-dirs.dirs'), 'utf8')
   } catch {
-    return usual
+    return fallback
   }
-  // user-dirs.dirs(5): an absolute path, or one that begins with $HOME/. The home folder itself means that there is none.
+  // Per user-dirs.dirs(5), the value is an absolute path or begins with $HOME/. The home folder itself means "disabled".
   const [, isInHome, path] = /^\s*XDG_DOWNLOAD_DIR="(\$HOME)?\/([^"\n]+)"/m.exec(text) ?? []
-  if (path === undefined) return usual
-  const named = join(isInHome === undefined ? '/' : home, path, 'p2pnode')
-  // Version 0.1.0 knew no other place.
-  return named === usual || existsSync(usual) ? usual : named
+  if (path === undefined) return fallback
+  const localised = join(isInHome === undefined ? '/' : home, path, 'p2pnode')
+  // Keeps an existing ~/Downloads/p2pnode, which was the only default in version 0.1.0.
+  return localised === fallback || existsSync(fallback) ? fallback : localised
 }
 
-/** Who types a path, and where. */
+/** The working directory, home folder and platform used to resolve a typed path. */
 export interface PathContext extends Pick<UserEnvironment, 'platform' | 'home'> {
   cwd: string
 }
 
 /**
- * The absolute path that `text` means. No shell has read a flag such as `--data=~/p2p`, a variable of a service file or a
- * line of the console, so `~`, quotes, backslashes before spaces, `file:` addresses and the end of a Windows line are
- * read here. A file that really has such a name wins.
+ * Resolves `text` to an absolute path. No shell has processed a flag such as `--data=~/p2p`, a variable in a service file or a
+ * console line, so this function handles `~`, quotes, backslash escapes, `file:` URLs and Windows line endings. An existing file
+ * with the literal name takes precedence.
  *
- * @param field - the flag or variable, for the refusal
- * @throws CliError for an empty path, as of a variable that a script forgot to set, and for a `file:` address of another machine
+ * @param field - the flag or variable, for the error message
+ * @throws CliError for an empty path, e.g. from an unset script variable, and for a `file:` URL of another machine
  */
-export function typedPath(field: string, text: string, typist: PathContext): string {
-  const { cwd, home, platform } = typist
-  const readings: ((path: string) => string)[] = [
+export function typedPath(field: string, text: string, context: PathContext): string {
+  const { cwd, home, platform } = context
+  const transforms: ((path: string) => string)[] = [
     path => path.replace(/[\r\n]+$/, ''),
     path => /^(["'])(.*)\1$/s.exec(path)?.[2]?.replaceAll("'\\''", "'") ?? path,
     path => (/^file:/i.test(path) ? fromUrl(field, path, platform) : path),
-    // On Windows a backslash parts folders.
+    // On Windows, a backslash is the path separator.
     path => (platform === 'win32' ? path : path.replace(/\\([^\p{L}\p{N}])/gu, '$1')),
     path => path.replace(platform === 'win32' ? /^~(?=$|[/\\])/ : /^~(?=$|\/)/, () => inHome(home))
   ]
   let path = text
-  for (const reading of readings) {
-    // The disk is asked only about an ambiguous path, because it may not be responding.
+  for (const transform of transforms) {
+    // Only an ambiguous path is checked on disk, because the disk may be unresponsive.
     const isAmbiguous = /^(file:|["'~])|[\r\n]$/i.test(path) || (platform !== 'win32' && path.includes('\\'))
     if (!isAmbiguous || existsSync(resolve(cwd, path))) break
-    path = reading(path)
+    path = transform(path)
   }
   if (path.trim() === '') throw badValue(field, text, 'a path', './p2pnode')
   return resolve(cwd, path)
 }
 
-/** As `typedPath`, and still with its trailing slash: `get -o music/` puts the result into the folder. */
-export function typedOutput(field: string, text: string, typist: PathContext): string {
-  const absolute = typedPath(field, text, typist)
+/** Like `typedPath`, but preserves a trailing slash, because `get -o music/` saves the result inside the folder. */
+export function typedOutput(field: string, text: string, context: PathContext): string {
+  const absolute = typedPath(field, text, context)
   return /[/\\]["']?\s*$/.test(text) && !absolute.endsWith(sep) ? absolute + sep : absolute
 }
 

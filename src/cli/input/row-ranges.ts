@@ -1,5 +1,5 @@
 /**
- * Several row numbers in one target: `1-12`, `1,3,7-9`.
+ * Parses a target that selects several rows: `1-12`, `1,3,7-9`.
  */
 import { badValue } from '../../node/api/errors.ts'
 
@@ -7,11 +7,11 @@ const MAX_ROWS = 1_000
 
 export interface SelectedRow {
   row: number
-  /** Its number was not typed. */
+  /** Whether the row was only implied by a range, rather than typed explicitly. */
   isInRange: boolean
 }
 
-/** Undefined for a single number and for anything that is no list of rows. @throws NodeError `bad-input` */
+/** Parses a list of rows. Returns undefined for a single number or any other text. @throws NodeError `bad-input` */
 export function rowsOf(text: string): SelectedRow[] | undefined {
   const parts = text.split(/, */).filter(Boolean)
   if (!parts.every(part => /^\d{1,6}(-\d{1,6})?$/.test(part)) || /^\d*$/.test(text)) return undefined

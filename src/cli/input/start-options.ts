@@ -1,6 +1,6 @@
 /**
- * From flags, variables and a config file to the options of a node. A flag overrides a P2PNODE_* variable, which overrides
- * the file of --config.
+ * Builds a node's options from flags, environment variables and a config file. A flag overrides a P2PNODE_* variable, which
+ * overrides the --config file.
  */
 import { type Command, Option } from 'commander'
 import { type DaemonOptions, optionsOf } from '../../daemon/core/options.ts'
@@ -11,7 +11,7 @@ import { splitPaths } from './path-list.ts'
 import { defaultDownloadsFolder, typedPath } from './paths.ts'
 import { collect } from './values.ts'
 
-/** As commander gives them. A `--no-x` flag is `x: true` until it is used. */
+/** The flags as parsed by commander. A `--no-x` flag yields `x: true` unless it is given. */
 export type StartFlags = { [Key in SettingKey]?: string | string[] | boolean } & {
   sharesFromFile?: boolean
   defaultDownloads?: string
@@ -37,42 +37,43 @@ export function addStartOptions(command: Command): Command {
 }
 
 /** @throws NodeError `bad-input` that names the flag, the variable or the line */
-export function daemonOptions(flags: StartFlags, dataFolder: string, world: ProcessContext): DaemonOptions {
+export function daemonOptions(flags: StartFlags, dataFolder: string, proc: ProcessContext): DaemonOptions {
   const fixedBy: DaemonOptions['fixedBy'] = {}
   const settings = settingsFrom(row => {
-    const given = givenSetting(row, flags, world)
+    const given = givenSetting(row, flags, proc)
     if (given !== undefined) fixedBy[row.key] = given.field
-    return given && parsed(row, given, world)
+    return given && parseSetting(row, given, proc)
   })
-  const isFromFile = world.config !== undefined && flags.share === undefined && !world.env.P2PNODE_SHARE
+  const isFromFile = proc.config !== undefined && flags.share === undefined && !proc.env.P2PNODE_SHARE
   return {
     ...optionsOf(settings),
     fixedBy,
     data: dataFolder,
-    downloads: settings.downloads ?? flags.defaultDownloads ?? defaultDownloadsFolder(world),
+    downloads: settings.downloads ?? flags.defaultDownloads ?? defaultDownloadsFolder(proc),
     ...((isFromFile || flags.sharesFromFile) && { sharesFromFile: true }),
     ...(flags.yes && { protectedHome: '' })
   }
 }
 
-/** The text of a setting, and where it comes from; undefined when it has its default. */
+/** Returns a setting's raw value and its source, or undefined if the default applies. */
 export function givenSetting(
   row: NamedSetting,
   flags: StartFlags,
-  world: ProcessContext
+  proc: ProcessContext
 ): Setting | undefined {
   const { key, name, argument } = row
   const flag = flags[key]
   if (flag === false) return { field: `--no-${name}`, value: 'off' }
   if (flag !== undefined && flag !== true) return { field: `--${name}`, value: flag }
-  const no = variableOf(`no-${name}`)
-  const isDenied = argument === undefined ? parseYesNo(no, world.env[no]) : undefined
-  if (isDenied === true || (isDenied === false && !world.env[variableOf(name)]))
-    return { field: no, value: isDenied ? 'off' : 'on' }
-  return settingOf(variableOf(name), world)
+  const negatedVariable = variableOf(`no-${name}`)
+  const isDisabled =
+    argument === undefined ? parseYesNo(negatedVariable, proc.env[negatedVariable]) : undefined
+  if (isDisabled === true || (isDisabled === false && !proc.env[variableOf(name)]))
+    return { field: negatedVariable, value: isDisabled ? 'off' : 'on' }
+  return settingOf(variableOf(name), proc)
 }
 
-/** `--name <nick>`, or `--no-lan` for a switch. */
+/** Returns a setting's flag syntax: `--name <nick>`, or `--no-lan` for a switch. */
 export function flagOf({ name, argument }: NamedSetting): string {
   return argument === undefined ? `--no-${name}` : `--${name} ${argument}`
 }
@@ -81,7 +82,7 @@ export function variableOf(name: string): string {
   return `P2PNODE_${name.toUpperCase().replaceAll('-', '_')}`
 }
 
-/** The value of a variable, or else of the config file. An empty variable counts as unset. */
+/** Returns a setting from its environment variable, or else from the config file. An empty variable counts as unset. */
 export function settingOf(
   variable: string,
   { env, config }: Pick<ProcessContext, 'env' | 'config'>
@@ -89,15 +90,15 @@ export function settingOf(
   return env[variable] ? { field: variable, value: env[variable] } : config?.get(variable)
 }
 
-function parsed(
+function parseSetting(
   { parse, isList, isPath }: NamedSetting,
   { field, value }: Setting,
-  world: ProcessContext
+  proc: ProcessContext
 ): unknown {
-  const one = (text: string): unknown => parse(field, isPath ? typedPath(field, text, world) : text)
-  if (!isList) return one(String(value))
-  if (Array.isArray(value)) return value.map(one)
-  const parts = isPath ? splitPaths(field, value, world) : value.split(',').map(part => part.trim())
-  const values = parts.filter(part => part !== '').map(one)
+  const parseOne = (text: string): unknown => parse(field, isPath ? typedPath(field, text, proc) : text)
+  if (!isList) return parseOne(String(value))
+  if (Array.isArray(value)) return value.map(parseOne)
+  const parts = isPath ? splitPaths(field, value, proc) : value.split(',').map(part => part.trim())
+  const values = parts.filter(part => part !== '').map(parseOne)
   return values.length === 0 ? undefined : values
 }

@@ -1,7 +1,7 @@
 /**
- * Reading what people type: durations, whole numbers and percentages. The values of settings are in `node/api/typed-values.ts`.
+ * Parses typed durations, integers and percentages. Parsers for setting values are in `node/api/typed-values.ts`.
  *
- * Every refusal names the field, the value and a right one.
+ * Every error names the field, the rejected value and a valid example.
  */
 import { badValue } from '../../node/api/errors.ts'
 
@@ -14,7 +14,7 @@ const MS_BY_UNIT: Readonly<Record<string, number>> = {
   d: 86_400_000
 }
 
-/** Milliseconds of `10`, `10s`, `1.5m`, `1h`: a bare number is seconds. */
+/** Parses a duration such as `10`, `10s`, `1.5m` or `1h` into ms. A bare number is in seconds. */
 export function parseDurationMs(field: string, text: string, maxMs: number): number {
   const [, number = '', unit = ''] = /^(\d+(?:\.\d+)?)\s*(ms|s|m|h|d)?$/i.exec(text.trim()) ?? []
   const ms = Math.round(Number(number) * (MS_BY_UNIT[unit.toLowerCase()] as number))
@@ -36,14 +36,14 @@ export function parseInteger(
   return value
 }
 
-/** A part of a whole, 0 to 1, of `10%` or `10`. */
+/** Parses a percentage such as `10%` or `10` into a fraction from 0 to 1. */
 export function parsePercent(field: string, text: string): number {
   const percent = Number(/^(\d+(?:\.\d+)?)\s*%?$/.exec(text.trim())?.[1] ?? Number.NaN)
   if (!(percent <= 100)) throw badValue(field, text, 'a percentage from 0% to 100%', '10%')
   return percent / 100
 }
 
-/** For commander: the values of a flag that may be given several times. */
-export function collect(value: string, before: string[] = []): string[] {
-  return [...before, value]
+/** Collects the values of a repeatable flag, as a commander argument parser. */
+export function collect(value: string, previous: string[] = []): string[] {
+  return [...previous, value]
 }

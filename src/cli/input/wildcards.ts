@@ -10,20 +10,20 @@ import { isHiddenName } from '../../base/hidden-name.ts'
 import type { ProcessContext } from '../process-context.ts'
 import { typedPath } from './paths.ts'
 
-type Place = Pick<ProcessContext, 'cwd' | 'home' | 'platform' | 'signal'>
+type GlobContext = Pick<ProcessContext, 'cwd' | 'home' | 'platform' | 'signal'>
 
 /** On Windows, replaces each path that contains `*` or `?` with its matches. A pattern without a match is kept. */
-export async function expandWildcards(paths: readonly string[], place: Place): Promise<string[]> {
+export async function expandWildcards(paths: readonly string[], context: GlobContext): Promise<string[]> {
   const expanded: string[][] = []
   for (const path of paths) {
-    const isPattern = place.platform === 'win32' && /[*?]/.test(path)
-    const found = isPattern ? await matches(typedPath('path', path, place), place.signal) : []
+    const isPattern = context.platform === 'win32' && /[*?]/.test(path)
+    const found = isPattern ? await matches(typedPath('path', path, context), context.signal) : []
     expanded.push(found.length > 0 ? found : [path])
   }
   return expanded.flat()
 }
 
-/** Case-insensitive. As in a POSIX shell, wildcards do not match hidden files. */
+/** Returns the paths that match a pattern, ignoring case. As in a POSIX shell, wildcards do not match hidden files. */
 async function matches(pattern: string, signal: AbortSignal): Promise<string[]> {
   if (!/[*?]/.test(pattern.slice(parse(pattern).root.length))) return [pattern]
   const last = basename(pattern)

@@ -5,32 +5,32 @@ import { EventEmitter } from 'node:events'
 import type { Argument, Command, Help, Option } from 'commander'
 
 export interface Flag {
-  /** `--output` and perhaps `-o`, the long one first. */
+  /** The flag's names, long form first, e.g. `--output` and `-o`. */
   names: readonly string[]
   description: string
-  /** What its value is called, when it takes one. */
+  /** The placeholder for the flag's value, if it takes one. */
   value: string | undefined
 }
 
 export interface CommandInfo {
-  /** The name, and other names for the same. Empty for the program itself. */
+  /** The command's name and aliases. Empty for the program itself. */
   names: readonly string[]
-  /** What follows it: `<path...>`. */
+  /** The command's argument syntax, e.g. `<path...>`. */
   usage: string
   description: string
-  /** The heading under which the help lists it. Empty for a subcommand. */
+  /** The help heading under which the command is listed. Empty for a subcommand. */
   group: string
-  /** What its help prints after the flags: examples and remarks, preformatted. */
+  /** The preformatted examples and remarks that the help prints after the flags. */
   notes: string
   flags: readonly Flag[]
   words: readonly CommandInfo[]
 }
 
 export function commandTreeOf(program: Command): CommandInfo {
-  return { ...wordOf(program), names: [] }
+  return { ...commandInfoOf(program), names: [] }
 }
 
-function wordOf(command: Command): CommandInfo {
+function commandInfoOf(command: Command): CommandInfo {
   const help = command.createHelp()
   return {
     names: [command.name(), ...command.aliases()],
@@ -39,7 +39,7 @@ function wordOf(command: Command): CommandInfo {
     group: command.helpGroup(),
     notes: notesOf(command),
     flags: help.visibleOptions(command).map(option => flagOf(option, help)),
-    words: help.visibleCommands(command).map(wordOf)
+    words: help.visibleCommands(command).map(commandInfoOf)
   }
 }
 
@@ -64,17 +64,17 @@ function flagOf(option: Option, help: Help): Flag {
   return { names, description: help.optionDescription(option), value: /<.*>/.exec(flags)?.[0] }
 }
 
-/** Every command with the words before it: `['', program]`, `[' want', …]`, `[' want add', …]`. */
-export function commandPathsOf(word: CommandInfo, place = ''): Array<[place: string, word: CommandInfo]> {
-  const below = word.words.flatMap(inner =>
-    inner.names.flatMap(name => commandPathsOf(inner, `${place} ${name}`))
+/** Returns every command with its full command path: `['', program]`, `[' want', …]`, `[' want add', …]`. */
+export function commandPathsOf(command: CommandInfo, path = ''): Array<[place: string, word: CommandInfo]> {
+  const descendants = command.words.flatMap(inner =>
+    inner.names.flatMap(name => commandPathsOf(inner, `${path} ${name}`))
   )
-  return [[place, word], ...below]
+  return [[path, command], ...descendants]
 }
 
-/** Every command below `word` once, under its main name. */
-export function commandsOf(word: CommandInfo, place = ''): Array<[place: string, word: CommandInfo]> {
-  return commandPathsOf(word, place)
+/** Returns every command below `command` once, under its primary name. */
+export function commandsOf(command: CommandInfo, path = ''): Array<[place: string, word: CommandInfo]> {
+  return commandPathsOf(command, path)
     .slice(1)
     .filter(([inner, { names }]) => inner.endsWith(` ${names[0]}`))
 }

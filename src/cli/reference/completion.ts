@@ -1,6 +1,6 @@
 /**
- * Scripts that let a shell complete commands and flags by itself: they hold all words, so no process has to answer. Where no
- * command is due, the shell offers files as always.
+ * Generates shell completion scripts. They embed all commands and flags, so completing starts no process. Where no command is
+ * expected, the shell completes file names as usual.
  */
 import { type CommandInfo, commandPathsOf, type Flag } from './command-tree.ts'
 
@@ -8,36 +8,36 @@ export const SHELLS = ['bash', 'zsh', 'fish', 'powershell'] as const
 export type Shell = (typeof SHELLS)[number]
 
 export function completionScript(shell: Shell, program: CommandInfo): string {
-  return { bash, zsh, fish, powershell }[shell](withCommonWords(program, program))
+  return { bash, zsh, fish, powershell }[shell](withGlobalCompletions(program, program))
 }
 
 /** The program's flags are valid after every command, and its commands after `help`. */
-function withCommonWords(word: CommandInfo, program: CommandInfo): CommandInfo {
-  const flags = new Map([...program.flags, ...word.flags].map(flag => [flag.names[0], flag]))
+function withGlobalCompletions(info: CommandInfo, program: CommandInfo): CommandInfo {
+  const flags = new Map([...program.flags, ...info.flags].map(flag => [flag.names[0], flag]))
   const words =
-    program.words.includes(word) && word.names[0] === 'help'
+    program.words.includes(info) && info.names[0] === 'help'
       ? program.words.map(command => ({ ...command, flags: [], words: [] }))
-      : word.words.map(inner => withCommonWords(inner, program))
-  return { ...word, flags: [...flags.values()], words }
+      : info.words.map(inner => withGlobalCompletions(inner, program))
+  return { ...info, flags: [...flags.values()], words }
 }
 
-/** A pattern of `case` for the program's flags that take a path. */
+/** Returns a shell `case` pattern that matches the program's flags that take a path. */
 function pathFlags({ flags }: CommandInfo): string {
   return flags.flatMap(({ names, value }) => (value === undefined ? [] : names)).join('|')
 }
 
 function bash(program: CommandInfo): string {
-  const places = commandPathsOf(program)
-  const cases = places.map(([place, { words, flags }]) => {
+  const paths = commandPathsOf(program)
+  const cases = paths.map(([path, { words, flags }]) => {
     const commands = words.flatMap(({ names }) => names).join(' ')
-    return `    '${place}') commands='${commands}'; flags='${flags.flatMap(({ names }) => names).join(' ')}' ;;`
+    return `    '${path}') commands='${commands}'; flags='${flags.flatMap(({ names }) => names).join(' ')}' ;;`
   })
   return `# bash: eval "$(p2pnode completion bash)" in ~/.bashrc
 _p2pnode() {
   local word=\${COMP_WORDS[COMP_CWORD]} place= commands= flags= i
   case \${COMP_WORDS[COMP_CWORD-1]} in ${pathFlags(program)}) COMPREPLY=(); return ;; esac
   for ((i = 1; i < COMP_CWORD; i++)); do
-    case "$place \${COMP_WORDS[i]}" in ${anyOf(places)}) place="$place \${COMP_WORDS[i]}" ;; esac
+    case "$place \${COMP_WORDS[i]}" in ${anyOf(paths)}) place="$place \${COMP_WORDS[i]}" ;; esac
   done
   case "$place" in
 ${cases.join('\n')}
@@ -50,13 +50,15 @@ complete -o default -F _p2pnode p2pnode
 }
 
 function zsh(program: CommandInfo): string {
-  const places = commandPathsOf(program)
-  const offer = (name: string, description: string): string =>
+  const paths = commandPathsOf(program)
+  const candidate = (name: string, description: string): string =>
     quoted(`${name.replaceAll(':', '\\:')}:${description}`)
-  const cases = places.map(([place, { words, flags }]) => {
-    const commands = words.flatMap(({ names, description }) => names.map(name => offer(name, description)))
-    const options = flags.flatMap(({ names, description }) => names.map(name => offer(name, description)))
-    return `    '${place}') commands=(${commands.join(' ')}); flags=(${options.join(' ')}) ;;`
+  const cases = paths.map(([path, { words, flags }]) => {
+    const commands = words.flatMap(({ names, description }) =>
+      names.map(name => candidate(name, description))
+    )
+    const options = flags.flatMap(({ names, description }) => names.map(name => candidate(name, description)))
+    return `    '${path}') commands=(${commands.join(' ')}); flags=(${options.join(' ')}) ;;`
   })
   return `#compdef p2pnode
 # zsh: eval "$(p2pnode completion zsh)" in ~/.zshrc, after compinit
@@ -65,7 +67,7 @@ _p2pnode() {
   local -a commands flags
   case \${words[CURRENT-1]} in ${pathFlags(program)}) _files; return ;; esac
   for word in \${words[2,CURRENT-1]}; do
-    case "$place $word" in ${anyOf(places)}) place="$place $word" ;; esac
+    case "$place $word" in ${anyOf(paths)}) place="$place $word" ;; esac
   done
   case "$place" in
 ${cases.join('\n')}
@@ -79,8 +81,8 @@ compdef _p2pnode p2pnode
 }
 
 function fish(program: CommandInfo): string {
-  const rule = (place: string, rest: string): string => {
-    const words = place.trim().split(' ').filter(Boolean)
+  const rule = (path: string, rest: string): string => {
+    const words = path.trim().split(' ').filter(Boolean)
     const seen = words.map(word => `__fish_seen_subcommand_from ${word}`).join('; and ')
     return `complete -c p2pnode -n ${quoted(seen || '__fish_use_subcommand')} ${rest}`
   }
@@ -88,26 +90,26 @@ function fish(program: CommandInfo): string {
     const marks = names.map(name => (name.startsWith('--') ? `-l ${name.slice(2)}` : `-s ${name.slice(1)}`))
     return [...marks, ...(value === undefined ? [] : ['-r']), `-d ${quoted(description)}`].join(' ')
   }
-  const lines = commandPathsOf(program).flatMap(([place, { words, flags }]) => [
+  const lines = commandPathsOf(program).flatMap(([path, { words, flags }]) => [
     ...words.flatMap(({ names, description }) =>
-      names.map(name => rule(place, `-f -a ${name} -d ${quoted(description)}`))
+      names.map(name => rule(path, `-f -a ${name} -d ${quoted(description)}`))
     ),
-    ...flags.filter(flag => !program.flags.includes(flag)).map(flag => rule(place, option(flag)))
+    ...flags.filter(flag => !program.flags.includes(flag)).map(flag => rule(path, option(flag)))
   ])
   lines.push(...program.flags.map(flag => `complete -c p2pnode ${option(flag)}`))
   return `# fish: p2pnode completion fish > ~/.config/fish/completions/p2pnode.fish\n${lines.join('\n')}\n`
 }
 
 function powershell(program: CommandInfo): string {
-  const places = commandPathsOf(program).map(([place, { words, flags }]) => {
+  const paths = commandPathsOf(program).map(([path, { words, flags }]) => {
     const all = [...words, ...flags].flatMap(({ names }) => names.map(name => `'${name}'`))
-    return `    '${place}' = @(${all.join(', ')})`
+    return `    '${path}' = @(${all.join(', ')})`
   })
   return `# PowerShell: p2pnode completion powershell | Out-String | Invoke-Expression, in $PROFILE
 Register-ArgumentCompleter -Native -CommandName p2pnode -ScriptBlock {
   param($word, $line, $cursor)
   $places = @{
-${places.join('\n')}
+${paths.join('\n')}
   }
   $place = ''
   foreach ($part in $line.CommandElements | Select-Object -Skip 1) {
@@ -118,15 +120,15 @@ ${places.join('\n')}
 `
 }
 
-/** A pattern of `case` for every command that can follow others. */
-function anyOf(places: ReturnType<typeof commandPathsOf>): string {
-  return places
+/** Returns a shell `case` pattern that matches every command path. */
+function anyOf(paths: ReturnType<typeof commandPathsOf>): string {
+  return paths
     .slice(1)
-    .map(([place]) => `'${place}'`)
+    .map(([path]) => `'${path}'`)
     .join('|')
 }
 
-/** One word for a shell. */
+/** Quotes text as a single shell word. */
 function quoted(text: string): string {
   return `'${text.replaceAll("'", "'\\''")}'`
 }

@@ -22,18 +22,18 @@ export const EXIT_MEANINGS: ReadonlyArray<[code: number, meaning: string]> = Obj
   ([name, code]) => [code, MEANINGS[name as keyof typeof EXIT]]
 )
 
-/** @param date - of this version: 2026-01-31 */
+/** @param date - the date of this version, e.g. 2026-01-31 */
 export function manualPage(program: CommandInfo, version: string, date: string): string {
-  const commands = commandsOf(program).flatMap(([place, word]) => [
-    `.SS ${bold(`p2pnode${place}`)} ${text(word.usage)}`,
-    aliases(word),
-    text(sentenceOf(word)),
-    ...word.flags.map(flag)
+  const commands = commandsOf(program).flatMap(([path, command]) => [
+    `.SS ${bold(`p2pnode${path}`)} ${escapeRoff(command.usage)}`,
+    aliases(command),
+    escapeRoff(sentenceOf(command)),
+    ...command.flags.map(flag)
   ])
   return [
     `.TH P2PNODE 1 ${date} "p2pnode ${version}"`,
     '.SH NAME',
-    `p2pnode \\- ${text(program.description)}`,
+    `p2pnode \\- ${escapeRoff(program.description)}`,
     '.SH SYNOPSIS',
     `${bold('p2pnode')} [options] [command]`,
     '.SH OPTIONS',
@@ -41,7 +41,7 @@ export function manualPage(program: CommandInfo, version: string, date: string):
     '.SH COMMANDS',
     ...commands.filter(line => line !== ''),
     '.SH EXIT STATUS',
-    ...EXIT_MEANINGS.map(([code, meaning]) => `.TP\n${bold(String(code))}\n${text(meaning)}`),
+    ...EXIT_MEANINGS.map(([code, meaning]) => `.TP\n${bold(String(code))}\n${escapeRoff(meaning)}`),
     ''
   ].join('\n')
 }
@@ -51,15 +51,15 @@ function aliases({ names }: CommandInfo): string {
 }
 
 function flag({ names, value, description }: Flag): string {
-  return `.TP\n${names.map(bold).join(', ')} ${text(value ?? '')}\n${text(description)}`
+  return `.TP\n${names.map(bold).join(', ')} ${escapeRoff(value ?? '')}\n${escapeRoff(description)}`
 }
 
 function bold(words: string): string {
-  return `\\fB${text(words)}\\fR`
+  return `\\fB${escapeRoff(words)}\\fR`
 }
 
-/** Nothing in it is a command of roff. */
-function text(words: string): string {
+/** Escapes text so that roff interprets none of it as a command. */
+function escapeRoff(words: string): string {
   return words
     .replaceAll('\\', '\\e')
     .replaceAll('-', '\\-')

@@ -11,7 +11,7 @@ const NOTICE =
 const SETTINGS = SETTING_ROWS.filter(({ help }) => help !== '')
 const SETTING_FLAGS = new Set(SETTINGS.map(flagOf))
 
-/** The command under which the page first printed each option or note. */
+/** Maps each option or note to the command under which the page first printed it. */
 type Described = Map<string, string>
 
 /** @returns the text of each page, by its path in the repository */
@@ -38,7 +38,7 @@ function commandsPage(program: CommandInfo): string {
     program.flags.map(flagLine).join('\n'),
     ...groups.flatMap(([group, words]) => [
       `## ${group}`,
-      ...words.flatMap(word => section(word, described))
+      ...words.flatMap(command => section(command, described))
     ]),
     '## Exit codes',
     table(
@@ -48,28 +48,31 @@ function commandsPage(program: CommandInfo): string {
   )
 }
 
-/** A command and its subcommands. */
-function section(word: CommandInfo, described: Described): string[] {
-  const [name = ''] = word.names
-  const inner = commandsOf(word, name).filter(([, { names }]) => names[0] !== 'help')
-  const blocks = [[name, word] as const, ...inner].flatMap(([place, each]) => [
-    synopsis(place, each),
-    ...details(place, each, described)
+/** Renders the section for a command and its subcommands. */
+function section(command: CommandInfo, described: Described): string[] {
+  const [name = ''] = command.names
+  const inner = commandsOf(command, name).filter(([, { names }]) => names[0] !== 'help')
+  const blocks = [[name, command] as const, ...inner].flatMap(([path, subcommand]) => [
+    synopsis(path, subcommand),
+    ...details(path, subcommand, described)
   ])
   return [`### ${name}`, ...blocks]
 }
 
-function synopsis(place: string, word: CommandInfo): string {
-  const usage = `p2pnode ${place} ${word.words.length > 0 ? '[command]' : word.usage}`.trim()
-  const aliases = word.names.length > 1 ? ` Alias: ${word.names.slice(1).map(code).join(', ')}.` : ''
-  return `${code(usage)}: ${prose(sentenceOf(word))}${aliases}`
+function synopsis(path: string, command: CommandInfo): string {
+  const usage = `p2pnode ${path} ${command.words.length > 0 ? '[command]' : command.usage}`.trim()
+  const aliases = command.names.length > 1 ? ` Alias: ${command.names.slice(1).map(code).join(', ')}.` : ''
+  return `${code(usage)}: ${prose(sentenceOf(command))}${aliases}`
 }
 
-/** The flags and notes of a command, without those that the global options, the settings page or an earlier command cover. */
-function details(place: string, { flags, notes }: CommandInfo, described: Described): string[] {
+/**
+ * Renders a command's flags and notes, omitting any already covered by the global options, the settings page or an earlier
+ * command.
+ */
+function details(path: string, { flags, notes }: CommandInfo, described: Described): string[] {
   const firstWith = (text: string): string => {
-    if (!described.has(text)) described.set(text, place)
-    return described.get(text) ?? place
+    if (!described.has(text)) described.set(text, path)
+    return described.get(text) ?? path
   }
   const linkTo = (other: string): string => `[${other}](#${other.split(' ')[0]})`
   const isSetting = (flag: Flag): boolean => SETTING_FLAGS.has(termOf(flag))
@@ -77,13 +80,13 @@ function details(place: string, { flags, notes }: CommandInfo, described: Descri
   const own = flags.filter(flag => flag.names[0] !== '--help' && !(takesSettings && isSetting(flag)))
   const ownNotes = notes.replace(VARIABLES_HELP, '').trimEnd()
   if (ownNotes !== '') {
-    const twin = firstWith([ownNotes, ...own.map(flagLine)].join())
-    if (twin !== place) return [`Options are as for ${linkTo(twin)}.`]
+    const sameAs = firstWith([ownNotes, ...own.map(flagLine)].join())
+    if (sameAs !== path) return [`Options are as for ${linkTo(sameAs)}.`]
   }
-  const lines = [...Map.groupBy(own, flag => firstWith(flagLine(flag)))].flatMap(([first, some]) =>
-    first === place
-      ? some.map(flagLine)
-      : `- ${some.map(flag => code(termOf(flag))).join(', ')}: as for ${linkTo(first)}`
+  const lines = [...Map.groupBy(own, flag => firstWith(flagLine(flag)))].flatMap(([first, groupFlags]) =>
+    first === path
+      ? groupFlags.map(flagLine)
+      : `- ${groupFlags.map(flag => code(termOf(flag))).join(', ')}: as for ${linkTo(first)}`
   )
   return [
     ...(takesSettings ? ['Accepts the flag of every [setting](settings.md).'] : []),
@@ -150,7 +153,7 @@ function flagLine(flag: Flag): string {
   return `- ${code(termOf(flag))}: ${prose(flag.description)}`
 }
 
-/** `-o, --output <path>` */
+/** Formats a flag's syntax, e.g. `-o, --output <path>`. */
 function termOf({ names, value }: Flag): string {
   return `${names.toReversed().join(', ')} ${value ?? ''}`.trim()
 }
@@ -169,7 +172,7 @@ function code(text: string): string {
   return `\`${text}\``
 }
 
-/** Escapes what Markdown would read as markup in a help text. */
+/** Escapes Markdown metacharacters in a help text. */
 function prose(text: string): string {
   return text.replace(/[\\*<~[]/g, '\\$&')
 }

@@ -1,5 +1,5 @@
 /**
- * What a search has covered, what it has not, and what to do about that.
+ * Describes a search's coverage, its gaps, and how the user can close them.
  */
 import type { Gap, GapReason, SearchEvent, SearchQuery } from '../../node/api/api.ts'
 import { offlineMemberText } from '../kept-lists.ts'
@@ -11,7 +11,7 @@ type SearchDone = Extract<SearchEvent, { type: 'done' }>
 
 const NAMED_PEERS = 3
 
-/** One line. */
+/** Summarises a search's coverage in one line. */
 export function coverageLine(done: SearchDone, request: SearchQuery): string {
   const unreached = new Set(
     done.gaps.flatMap(({ reason, peers }) =>
@@ -19,10 +19,10 @@ export function coverageLine(done: SearchDone, request: SearchQuery): string {
     )
   )
   const members = done.offlineMembers?.filter(({ peerId, list }) => list || !unreached.has(peerId)) ?? []
-  // An incomplete list must be named, and the owner of any other is worth more than one without a list.
-  const urgency = ({ list }: (typeof members)[number]): number =>
+  // Only a few members are named, so those with an incomplete kept list come first and those without a list last.
+  const priority = ({ list }: (typeof members)[number]): number =>
     list === undefined ? 0 : list === 'whole' ? 1 : 2
-  const peers = members.toSorted((a, b) => urgency(b) - urgency(a))
+  const peers = members.toSorted((a, b) => priority(b) - priority(a))
   const offline = peers.length === 0 ? '' : `; ${t`offline: ${namesOf({ count: peers.length, peers })}`}`
   return searchedText(done, request) + offline
 }
@@ -40,7 +40,7 @@ function searchedText(done: SearchDone, request: SearchQuery): string {
       : t`${safe(request.from)} shares no public files`
   }
   const clauses = gaps.map(gap => `${causeOf(gap)}: ${remedyOf(gap.reason, done, request)}`)
-  // A provider with further matches counts as not searched, which would mislead here.
+  // A provider with more matches counts as not searched, so the file counts would be misleading here.
   if (gaps.some(({ reason }) => reason === 'more')) return clauses.join('; ')
   const searched =
     covered === providers
@@ -51,7 +51,7 @@ function searchedText(done: SearchDone, request: SearchQuery): string {
   return [searched, ...clauses].join('; ')
 }
 
-/** Why a saved search may lack matches. */
+/** Explains why a saved search may be missing matches. */
 export function wantGapLine(gap: Gap): string {
   if (gap.reason === 'more') return t`only the latest 1,000 matches are kept: add a word or a filter`
   if (gap.reason === 'busy') return t`still checking the files shared by ${namesOf(gap)}`

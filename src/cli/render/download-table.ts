@@ -1,5 +1,5 @@
 /**
- * The list of downloads: for people in a terminal, and with fixed columns for scripts.
+ * Renders the download list: adapted to the width of a terminal, or with fixed columns for scripts.
  */
 
 import { basename } from 'node:path'
@@ -12,9 +12,9 @@ import { safe, width } from './safe-text.ts'
 import { type Column, table } from './table.ts'
 import { count, formatRate, percent } from './units.ts'
 
-/** Characters of an id that a terminal shows, and that commands accept in its place. */
+/** The length of the id prefix that is shown on a terminal, and that commands accept instead of the full id. */
 export const SHORT_ID_LENGTH = 6
-/** Beside a longer state, 80 columns leave too little room for both the name and the size. */
+/** If a state text is wider than this, the name and the size do not both fit in 80 columns. */
 const LONG_STATE_COLUMNS = 31
 
 const DONE: Column<Download> = {
@@ -32,7 +32,7 @@ const PATH: Column<Download> = { title: 'PATH', of: ({ path }) => path }
 
 const PIPED: readonly Column<Download>[] = [
   { title: 'ID', of: ({ id }) => id },
-  { title: 'STATE', of: download => marked(t(download.state), download) },
+  { title: 'STATE', of: download => withRestrictedMark(t(download.state), download) },
   DONE,
   SIZE,
   { title: 'RATE', of: ({ state, rate }) => (state === 'downloading' ? formatRate(rate) : ''), right: true },
@@ -41,7 +41,7 @@ const PIPED: readonly Column<Download>[] = [
   PATH
 ]
 
-/** The table, followed by a line for each error. */
+/** Renders the table, followed by one line per error. */
 export function downloadTable(downloads: readonly Download[], screen: Screen): string {
   const idOf = screen.isTTY ? shortIds(downloads) : ({ id }: Download) => id
   const errors = downloads.flatMap(download =>
@@ -50,7 +50,9 @@ export function downloadTable(downloads: readonly Download[], screen: Screen): s
   return table(downloads, screen.isTTY ? terminalColumns(downloads, idOf) : PIPED, screen) + errors.join('')
 }
 
-/** A folder that is kept apart from another of its name is shown as it is saved, such as `Jazz (Queen)`. */
+/**
+ * Returns the display name. A folder that was renamed to avoid a name clash is shown under its saved name, e.g. `Jazz (Queen)`.
+ */
 export function savedName({ name, path }: Download): string {
   return basename(path).startsWith(`${name} (`) ? basename(path) : name
 }
@@ -75,7 +77,7 @@ function terminalColumns(
   ]
 }
 
-/** An id stays whole if another begins in the same way. */
+/** Returns a function that abbreviates ids. An id is shown in full if another has the same prefix. */
 function shortIds(downloads: readonly Download[]): (download: Download) => string {
   const shorten = ({ id }: Download): string => id.slice(0, SHORT_ID_LENGTH)
   const byShortId = Map.groupBy(downloads, shorten)
@@ -83,18 +85,19 @@ function shortIds(downloads: readonly Download[]): (download: Download) => strin
 }
 
 function activityText(download: Download): string {
-  if (download.state !== 'downloading' || download.waitReason) return marked(stateText(download), download)
-  const place = queuePosition(download)
-  const detail = place === undefined ? `, ${formatRate(download.rate)}` : t`, place ${place}`
-  return marked(stateText(download) + detail, download)
+  if (download.state !== 'downloading' || download.waitReason)
+    return withRestrictedMark(stateText(download), download)
+  const position = queuePosition(download)
+  const detail = position === undefined ? `, ${formatRate(download.rate)}` : t`, place ${position}`
+  return withRestrictedMark(stateText(download) + detail, download)
 }
 
-function marked(state: string, { restricted }: Download): string {
+function withRestrictedMark(state: string, { restricted }: Download): string {
   return restricted ? t`${state}, restricted` : state
 }
 
-/** How many sources, and our best place where all that remain are busy. */
+/** Formats the number of sources, plus the best queue position if no source is serving the download. */
 function sourcesText(download: Download): string {
-  const place = queuePosition(download)
-  return `${sourceCount(download)}${place === undefined ? '' : t`, place ${place}`}`
+  const position = queuePosition(download)
+  return `${sourceCount(download)}${position === undefined ? '' : t`, place ${position}`}`
 }

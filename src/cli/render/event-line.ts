@@ -1,5 +1,5 @@
 /**
- * What happens in a node, one line of safe text for each event.
+ * Formats each node event as one line of terminal-safe text.
  */
 
 import type { NodeEvent } from '../../node/api/api.ts'
@@ -61,7 +61,7 @@ function text(event: NodeEvent): string {
     case 'node:leaving':
       return 'leaving the network'
     default:
-      // A newer node may tell more.
+      // A newer node may emit event types that this version does not know.
       return (event as { type: string }).type
   }
 }

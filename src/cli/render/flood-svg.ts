@@ -1,5 +1,5 @@
 /**
- * A flood as a picture: rings are hops, lines are copies of the query, a dashed one found somebody who had it already.
+ * Draws a flood as an SVG image: rings are hops, lines are forwarded queries, and dashed lines are duplicates.
  */
 import { type FloodPlan, floodPlan, type NodePosition } from '../../base/flood-plan.ts'
 import type { Visit } from '../../node/api/api.ts'
@@ -9,14 +9,14 @@ import { count } from './units.ts'
 
 const DOT = 7
 const MARGIN = 44
-/** For the words under the picture, in its units at scale 1. */
-const FOOT = { width: 580, height: 132, columns: 60 }
-/** Of a name beside its dot. */
+/** The size of the caption below the image, in SVG units at scale 1. */
+const CAPTION = { width: 580, height: 132, columns: 60 }
+/** The maximum width of a nickname label, in columns. */
 const NICKNAME_COLUMNS = 12
 const LETTER = { width: 6.2, height: 13 }
-/** How far outside its ring a copy between two nodes of one ring runs at most, as a part of the way to the next. */
+/** The maximum outward bulge of a line between two nodes on the same ring, as a fraction of the ring spacing. */
 const BULGE = 0.4
-/** Of a picture that is shown as it is; a larger one is shown smaller. */
+/** The widest image that is displayed at full size; wider images are scaled down. */
 const FULL_WIDTH = 900
 
 const STYLE = `
@@ -27,20 +27,20 @@ svg { background: #fff; font: 11px sans-serif; fill: #1d2733 } .ring { fill: non
 `
 
 /**
- * @param asker - PeerId in the middle
- * @param nicknames - of the peers that are known, by PeerId
+ * @param origin - the PeerId of the querying node, drawn at the centre
+ * @param nicknames - the nicknames of known peers, by PeerId
  */
 export function floodSvg(
-  asker: string,
+  origin: string,
   text: string,
   visits: readonly Visit[],
   nicknames: ReadonlyMap<string, string | null> = new Map()
 ): string {
-  const plan = floodPlan(asker, visits)
+  const plan = floodPlan(origin, visits)
   const half = plan.rings * plan.ring + MARGIN
-  const across = Math.max(2 * half, FOOT.width)
-  const scale = Math.max(1, across / FULL_WIDTH)
-  const box = [-across / 2, -half, across, 2 * half + FOOT.height * scale].map(num).join(' ')
+  const widthPx = Math.max(2 * half, CAPTION.width)
+  const scale = Math.max(1, widthPx / FULL_WIDTH)
+  const box = [-widthPx / 2, -half, widthPx, 2 * half + CAPTION.height * scale].map(num).join(' ')
   const circles = Array.from(
     { length: plan.rings },
     (_, i) => `<circle class="ring" r="${num((i + 1) * plan.ring)}"/>`
@@ -48,9 +48,9 @@ export function floodSvg(
   return `<svg xmlns="http://www.w3.org/2000/svg" viewBox="${box}">
 <style>${STYLE}</style>
 <title>${escaped(`${safe(text)}: ${summary(plan, visits)}`)}</title>
-${[...circles, ...linesOf(plan, visits), ...dotsOf(plan), ...namesOf(plan, nicknames)].join('\n')}
-<g class="foot" transform="translate(${num((-FOOT.width / 2) * scale)} ${num(half)}) scale(${num(scale)})">
-<text class="words" x="10" y="14">${escaped(shorten(safe(text), FOOT.columns))}</text>
+${[...circles, ...linesOf(plan, visits), ...dotsOf(plan), ...labelsOf(plan, nicknames)].join('\n')}
+<g class="foot" transform="translate(${num((-CAPTION.width / 2) * scale)} ${num(half)}) scale(${num(scale)})">
+<text class="words" x="10" y="14">${escaped(shorten(safe(text), CAPTION.columns))}</text>
 <text x="10" y="36">${summary(plan, visits)}</text>
 ${LEGEND}
 </g>
@@ -59,8 +59,8 @@ ${LEGEND}
 }
 
 function summary({ places }: FloodPlan, visits: readonly Visit[]): string {
-  const again = visits.filter(one => one.again).length
-  return `${count(places.size - 1, 'node')}, ${count(visits.length, 'copy', 'copies')} of the query, ${again} to nodes that had already received it`
+  const duplicates = visits.filter(visit => visit.again).length
+  return `${count(places.size - 1, 'node')}, ${count(visits.length, 'copy', 'copies')} of the query, ${duplicates} to nodes that had already received it`
 }
 
 const LEGEND = [
@@ -82,28 +82,28 @@ const LEGEND = [
   .join('\n')
 
 function linesOf(plan: FloodPlan, visits: readonly Visit[]): string[] {
-  const placeOf = (peer: string): NodePosition =>
+  const positionOf = (peer: string): NodePosition =>
     plan.places.get(peer) ?? (plan.places.get(plan.asker) as NodePosition)
   return visits.map(({ peer, from, again }) => {
-    // Two nodes often send to each other at once: the dashes of both lines then lie on one another.
+    // Two nodes often send to each other concurrently. Drawing both lines in one direction makes their dashes coincide.
     const [start, end] = again && peer < from ? [peer, from] : [from, peer]
-    const path = wayBetween(placeOf(start), placeOf(end), plan.ring)
+    const path = pathBetween(positionOf(start), positionOf(end), plan.ring)
     return `<path class="${again ? 'again' : 'copy'}" d="${path}"/>`
   })
 }
 
-/** Around the middle, never through it: a straight line between two sides would seem to pass through the asker. */
-function wayBetween(a: NodePosition, b: NodePosition, ring: number): string {
-  // The asker has no direction of its own.
+/** Returns an SVG path that curves around the centre, because a straight line could appear to pass through the origin node. */
+function pathBetween(a: NodePosition, b: NodePosition, ring: number): string {
+  // The origin node is at the centre, so it has no angle of its own.
   const start = a.hops === 0 ? b.angle : a.angle
   const end = b.hops === 0 ? start : b.angle
-  const turn = Math.atan2(Math.sin(end - start), Math.cos(end - start))
-  const bulge = a.hops === b.hops ? Math.min(BULGE, Math.abs(turn) / 2) * ring : 0
-  const steps = Math.max(bulge > 0 ? 12 : 1, Math.ceil(Math.abs(turn) / 0.05))
+  const sweepAngle = Math.atan2(Math.sin(end - start), Math.cos(end - start))
+  const bulge = a.hops === b.hops ? Math.min(BULGE, Math.abs(sweepAngle) / 2) * ring : 0
+  const steps = Math.max(bulge > 0 ? 12 : 1, Math.ceil(Math.abs(sweepAngle) / 0.05))
   const points = Array.from({ length: steps + 1 }, (_, i) => {
     const part = i / steps
     const radius = (a.hops + (b.hops - a.hops) * part) * ring + bulge * Math.sin(Math.PI * part) ** 0.5
-    const angle = start + turn * part
+    const angle = start + sweepAngle * part
     return `${num(radius * Math.cos(angle))} ${num(radius * Math.sin(angle))}`
   })
   return `M${points.join('L')}`
@@ -124,14 +124,14 @@ interface Box {
   height: number
 }
 
-/** Names where they have room; the others are seen when the mouse is over the dot. */
-function namesOf({ places }: FloodPlan, nicknames: ReadonlyMap<string, string | null>): string[] {
+/** Renders the node labels that fit without overlapping. Every dot also shows its PeerId on hover. */
+function labelsOf({ places }: FloodPlan, nicknames: ReadonlyMap<string, string | null>): string[] {
   const taken: Box[] = [...places.values()].map(({ x, y }) => boxAround(x, y, 2 * DOT, 2 * DOT))
   return [...places].flatMap(([peerId, { x, y }]) => {
     const nickname = shorten(safe(nicknames.get(peerId) ?? ''), NICKNAME_COLUMNS)
     for (const name of new Set([peerName({ peerId, nickname }), peerName({ peerId })])) {
-      const across = width(name) * LETTER.width
-      const beside = DOT + 4 + across / 2
+      const widthPx = width(name) * LETTER.width
+      const beside = DOT + 4 + widthPx / 2
       const spots = [
         [0, DOT + 9],
         [0, -DOT - 8],
@@ -139,7 +139,7 @@ function namesOf({ places }: FloodPlan, nicknames: ReadonlyMap<string, string | 
         [-beside, 0]
       ]
       for (const [dx, dy] of spots as [number, number][]) {
-        const box = boxAround(x + dx, y + dy, across, LETTER.height)
+        const box = boxAround(x + dx, y + dy, widthPx, LETTER.height)
         if (taken.some(other => overlap(box, other))) continue
         taken.push(box)
         return `<text class="name" text-anchor="middle" x="${num(x + dx)}" y="${num(y + dy + 4)}">${escaped(name)}</text>`

@@ -1,10 +1,10 @@
 /**
- * What `put` and `leave` did not copy.
+ * Lists the items that `put` and `leave` did not replicate.
  */
 import type { LeftOut } from '../../node/api/api.ts'
 import { safe } from './safe-text.ts'
 
-/** One indented line for each item, after `title`; empty when there are none. */
+/** Renders `title` followed by one indented line per item. Returns an empty string if there are no items. */
 export function leftOutLines(title: string, items: readonly LeftOut[] = []): string {
   if (items.length === 0) return ''
   return `${title}\n${items.map(({ path, reason }) => `  ${safe(path)}: ${safe(reason)}\n`).join('')}`

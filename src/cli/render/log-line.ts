@@ -1,5 +1,5 @@
 /**
- * What a node logs, for people: when, how bad, what.
+ * Formats a node's log records for humans: time, level and message.
  */
 import { safe } from './safe-text.ts'
 
@@ -12,7 +12,7 @@ const LEVELS: Readonly<Record<number, string>> = {
   60: 'fatal'
 }
 
-interface Logged {
+interface LogRecord {
   level: number
   time: number
   msg?: string
@@ -20,12 +20,12 @@ interface Logged {
 }
 
 /**
- * @param json - a line as pino writes it
- * @param withStack - of its error, for whoever looks for a bug
+ * @param json - a log line in pino's format
+ * @param withStack - whether to append the error's stack trace, for debugging
  */
 export function logLine(json: string, withStack: boolean): string {
-  const { level, time, msg = '', err } = JSON.parse(json) as Logged
-  const what = [...new Set([LEVELS[level] ?? level, msg, err?.message ?? ''])].filter(part => part !== '')
+  const { level, time, msg = '', err } = JSON.parse(json) as LogRecord
+  const parts = [...new Set([LEVELS[level] ?? level, msg, err?.message ?? ''])].filter(part => part !== '')
   const stack = withStack && err !== undefined ? `${err.stack.split('\n').map(safe).join('\n')}\n` : ''
-  return `${new Date(time).toTimeString().slice(0, 8)} ${safe(what.join(': '))}\n${stack}`
+  return `${new Date(time).toTimeString().slice(0, 8)} ${safe(parts.join(': '))}\n${stack}`
 }

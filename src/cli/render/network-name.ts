@@ -2,7 +2,7 @@ import type { Group } from '../../node/api/api.ts'
 import { t } from '../language/language.ts'
 import { safe } from './safe-text.ts'
 
-/** @param group - undefined from a node of an earlier release */
+/** @param group - undefined if the node runs an older version */
 export function networkName(group: Group | null | undefined): string {
   if (!group) return t`open network`
   const name = safe(group.name)

@@ -2,7 +2,7 @@ import type { GroupMember } from '../../node/api/api.ts'
 import { t } from '../language/language.ts'
 import { formatDuration } from './units.ts'
 
-/** Whether a member's device is online, or when it last was. */
+/** Describes whether a member's device is online, or when it was last seen. */
 export function presenceText(
   { isConnected, isOnline, lastSeenAt }: Partial<GroupMember['devices'][number]>,
   now: number

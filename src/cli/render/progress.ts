@@ -1,5 +1,5 @@
 /**
- * The progress of a download for people: a bar on a terminal, now and then a line elsewhere.
+ * Displays download progress: a bar on a terminal, otherwise an occasional line.
  */
 
 import { formatBytes } from '../../base/format-bytes.ts'
@@ -11,39 +11,39 @@ import type { Screen } from '../process-context.ts'
 import { safe, shorten, width } from './safe-text.ts'
 import { count, formatDuration, formatRate, percent } from './units.ts'
 
-/** What is known of something that is on its way. */
-type Moving = Pick<Download, 'name' | 'size' | 'bytesDone' | 'bytesPending' | 'waitReason'> & {
+/** The progress fields of a transfer. */
+type ProgressItem = Pick<Download, 'name' | 'size' | 'bytesDone' | 'bytesPending' | 'waitReason'> & {
   state: string
 }
 
-export interface Progress<Item extends Moving = Download> {
+export interface Progress<Item extends ProgressItem = Download> {
   show(item: Item): void
   stop(): void
 }
 
-/** Columns of a name and of the bar beside it, where there is room. */
+/** The preferred widths of the name and the bar, in columns. */
 const NAME_COLUMNS = 24
 const BAR_COLUMNS = 24
-/** What a name keeps when there is not, and the shortest bar that says anything. */
-const LEAST_NAME_COLUMNS = 8
-const LEAST_BAR_COLUMNS = 4
-/** Pause between two lines where there is no terminal, ms. */
-const LINE_EVERY_MS = 5_000
-/** Every download starts as queued; that is reported only if it lasts this long, ms. */
+/** The minimum widths of the name and the bar on a narrow terminal, in columns. */
+const MIN_NAME_COLUMNS = 8
+const MIN_BAR_COLUMNS = 4
+/** The interval between progress lines when the output is not a terminal, in ms. */
+const LINE_INTERVAL_MS = 5_000
+/** Every download starts as queued, so that state is reported only after this delay, in ms. */
 const QUEUED_AFTER_MS = 1_000
-/** Bytes/s below which a rate is only the fading average of earlier data, and gives no useful estimate. */
+/** The rate, in bytes/s, below which the value is only the decaying average of earlier data and gives no useful estimate. */
 const STALLED_RATE = 1_000
 
-/** What a nickname keeps inside the reason for a wait. */
+/** The maximum width of a nickname in a wait reason, in columns. */
 const NICKNAME_COLUMNS = 16
 
-const SILENT: Progress<Moving> = { show: () => undefined, stop: () => undefined }
+const SILENT: Progress<ProgressItem> = { show: () => undefined, stop: () => undefined }
 
-/** With a ready-made description. */
-export type Described = Moving & { text: string }
+/** A progress item with a preformatted description. */
+export type Described = ProgressItem & { text: string }
 
-/** A command's progress, on stderr. Nothing is shown with `--json` or `--quiet`. */
-export async function commandProgress<Item extends Moving>(
+/** Opens a command's progress display on stderr. Shows nothing with `--json` or `--quiet`. */
+export async function commandProgress<Item extends ProgressItem>(
   { out, world }: Pick<Context, 'out' | 'world'>,
   textOf: (item: Item) => string
 ): Promise<Progress<Item> & Disposable> {
@@ -51,52 +51,57 @@ export async function commandProgress<Item extends Moving>(
   return { ...progress, [Symbol.dispose]: progress.stop }
 }
 
-/** cli-progress is loaded only where there is a terminal for it. @param textOf - what stands beside name and bar */
-export async function openProgress<Item extends Moving>(
+/**
+ * Opens a progress display. Loads cli-progress only if the output is a terminal.
+ *
+ * @param textOf - returns the text shown after the name and the bar
+ */
+export async function openProgress<Item extends ProgressItem>(
   screen: Screen,
   textOf: (item: Item) => string
 ): Promise<Progress<Item>> {
   return screen.isTTY === true ? await bar(screen, textOf) : lines(screen, textOf)
 }
 
-/** Our best place in the queues of its sources, while none of them serves us. */
+/** Returns this node's best position in the sources' queues. Undefined if it is not queued, or a source is serving it. */
 export function queuePosition({ sources }: Pick<Download, 'sources'>): number | undefined {
-  const places = sources.flatMap(({ position }) => position ?? [])
-  return places.length === 0 || sources.some(({ state }) => state === 'active')
+  const positions = sources.flatMap(({ position }) => position ?? [])
+  return positions.length === 0 || sources.some(({ state }) => state === 'active')
     ? undefined
-    : Math.min(...places)
+    : Math.min(...positions)
 }
 
-/** The current sources of a running download; otherwise, all that it has used. */
+/** Counts the current sources of a running download, or all sources that any other download has used. */
 export function sourceCount({ state, sources }: Pick<Download, 'state' | 'sources'>): number {
   const isRunning = state === 'downloading' || state === 'finding'
   return sources.filter(source => !(isRunning && source.state.startsWith('left'))).length
 }
 
-/** What is known of a download in one line, without its name. */
+/** Describes a download's progress in one line, without its name. */
 export function progressText(download: Download, state = stateText(download)): string {
   const { size, rate, etaS, bytesPending = 0 } = download
   const bytesDone = Math.min(download.bytesDone + bytesPending, size ?? Number.POSITIVE_INFINITY)
-  const place = queuePosition(download)
+  const position = queuePosition(download)
   const from =
-    count(sourceCount(download), 'source') + (place === undefined ? '' : t`, position ${place} in the queue`)
-  const reason = download.waitReason === 'no-source' ? whyFinding(download) : ''
-  // The size is unknown before the first source has answered, and for a file of one block until that has arrived.
+    count(sourceCount(download), 'source') +
+    (position === undefined ? '' : t`, position ${position} in the queue`)
+  const reason = download.waitReason === 'no-source' ? noSourceReason(download) : ''
+  // The size is unknown until the first source responds or, for a single-block file, until the block arrives.
   if (size === null && download.state !== 'downloading') return state + reason
   if (size === null)
     return bytesDone === 0 ? `${state}, ${from}` : `${formatBytes(bytesDone)}, ${formatRate(rate)}, ${from}`
   const done = t`${formatBytes(bytesDone)} of ${formatBytes(size)}`
   if (download.state !== 'downloading' || download.waitReason) return `${state}, ${done}${reason}`
-  const left = etaS === null ? '' : t`, ${formatDuration(etaS * 1_000)} left`
+  const remaining = etaS === null ? '' : t`, ${formatDuration(etaS * 1_000)} left`
   const isStalled = rate < STALLED_RATE && (etaS === null ? size > bytesDone : etaS > 60)
-  return `${percent(bytesDone, size)}, ${done}, ${isStalled ? t`waiting for data` : formatRate(rate) + left}, ${from}`
+  return `${percent(bytesDone, size)}, ${done}, ${isStalled ? t`waiting for data` : formatRate(rate) + remaining}, ${from}`
 }
 
-/** The state of a download, or why it waits, in the words of the web interface. */
+/** Describes a download's state or wait reason, with the same wording as the web interface. */
 export function stateText({ state, waitReason, reason, waitingFor = [] }: Download): string {
   const [first] = waitingFor
   const peer = first && shorten(safe(first.nickname || first.peerId.slice(-4)), NICKNAME_COLUMNS)
-  // Nodes up to 0.5.0 report only the peers.
+  // Nodes up to 0.5.0 report only `waitingFor`, without a wait reason.
   switch (waitReason ?? (peer && (state === 'queued' ? 'source-busy' : 'no-source'))) {
     case 'source-busy':
       return peer === undefined ? t(state) : t`waiting for ${peer}, who is busy`
@@ -118,16 +123,16 @@ export function stateText({ state, waitReason, reason, waitingFor = [] }: Downlo
   }
 }
 
-/** For results that scripts read: `queued at ana~7f3k` if that peer is busy, and `waiting for ana~7f3k` if it is offline. */
+/** Describes the state for scripts: `queued at ana~7f3k` if that peer is busy, and `waiting for ana~7f3k` if it is offline. */
 export function pipedStateText({ state, waitingFor = [] }: Download): string {
   const peers = waitingFor.map(peer => safe(peerName(peer))).join(', ')
   if (peers === '') return t(state)
   return state === 'queued' ? t`queued at ${peers}` : t`waiting for ${peers}`
 }
 
-function whyFinding({ sources }: Download): string {
+function noSourceReason({ sources }: Download): string {
   const isAny = (pattern: RegExp): boolean => sources.some(({ state }) => pattern.test(state))
-  // Among several sources, one that lacks it may be another downloader.
+  // With several sources, a source that lacks the data may just be another downloader.
   if (isAny(/^left: (changed|not-found)/))
     return sources.length > 1
       ? `: ${t`no reachable source has the missing data; looking for another`}`
@@ -136,13 +141,13 @@ function whyFinding({ sources }: Download): string {
   return isAny(/^left/) ? `: ${t`the source is not responding; retrying`}` : ''
 }
 
-/** How hashing goes on: `1.2 GiB, 340 files/s, 210 MiB/s, 12 s left`. */
+/** Formats hashing progress, e.g. `1.2 GiB, 340 files/s, 210 MiB/s, 12 s left`. */
 export function hashProgressText({ bytesDone, filesPerS, bytesPerS, etaS }: HashProgress): string {
-  const left = etaS === null ? '' : `, ${formatDuration(etaS * 1_000)} left`
-  return `${formatBytes(bytesDone)}, ${filesPerS} files/s, ${formatRate(bytesPerS)}${left}`
+  const remaining = etaS === null ? '' : `, ${formatDuration(etaS * 1_000)} left`
+  return `${formatBytes(bytesDone)}, ${filesPerS} files/s, ${formatRate(bytesPerS)}${remaining}`
 }
 
-async function bar<Item extends Moving>(
+async function bar<Item extends ProgressItem>(
   screen: Screen,
   textOf: (item: Item) => string
 ): Promise<Progress<Item>> {
@@ -161,11 +166,11 @@ async function bar<Item extends Moving>(
   return {
     show: download => {
       const total = download.size ?? 0
-      const facts = { name: safe(download.name), text: textOf(download) }
-      if (!running) single.start(total, download.bytesDone, facts)
+      const payload = { name: safe(download.name), text: textOf(download) }
+      if (!running) single.start(total, download.bytesDone, payload)
       running = true
       single.setTotal(total)
-      single.update(Math.min(total, download.bytesDone + (download.bytesPending ?? 0)), facts)
+      single.update(Math.min(total, download.bytesDone + (download.bytesPending ?? 0)), payload)
     },
     stop: () => {
       if (running) single.stop()
@@ -174,30 +179,30 @@ async function bar<Item extends Moving>(
   }
 }
 
-/** The facts stay whole as long as they can: a narrow terminal shortens the name and the bar. */
+/** Renders the progress line. On a narrow terminal, the name and the bar are shortened before the status text is. */
 function barLine(name: string, done: number, text: string, columns: number): string {
-  // Two gaps and the ends of the bar.
-  const room = columns - width(text) - 4
-  const shown = shorten(name, Math.min(NAME_COLUMNS, Math.max(LEAST_NAME_COLUMNS, room - BAR_COLUMNS)))
-  const size = Math.min(BAR_COLUMNS, room - width(shown))
-  if (size < LEAST_BAR_COLUMNS) {
+  // Four columns are taken by two spaces and the bar's brackets.
+  const available = columns - width(text) - 4
+  const shown = shorten(name, Math.min(NAME_COLUMNS, Math.max(MIN_NAME_COLUMNS, available - BAR_COLUMNS)))
+  const size = Math.min(BAR_COLUMNS, available - width(shown))
+  if (size < MIN_BAR_COLUMNS) {
     const rest = columns - width(text) - 1
     return rest > 1 ? `${shorten(name, rest)} ${text}` : shorten(text, columns)
   }
   return `${shown} [${'■'.repeat(Math.round(done * size)).padEnd(size)}] ${text}`
 }
 
-function lines<Item extends Moving>(screen: Screen, textOf: (item: Item) => string): Progress<Item> {
-  let told = ''
-  let toldAt = 0
+function lines<Item extends ProgressItem>(screen: Screen, textOf: (item: Item) => string): Progress<Item> {
+  let lastState = ''
+  let lastPrintedAt = 0
   let queued: NodeJS.Timeout | undefined
   return {
     show: download => {
       const now = Date.now()
       const { state, waitReason } = download
-      if (told === `${state} ${waitReason}` && now - toldAt < LINE_EVERY_MS) return
-      told = `${state} ${waitReason}`
-      toldAt = now
+      if (lastState === `${state} ${waitReason}` && now - lastPrintedAt < LINE_INTERVAL_MS) return
+      lastState = `${state} ${waitReason}`
+      lastPrintedAt = now
       clearTimeout(queued)
       const line = `${safe(download.name)}: ${textOf(download)}\n`
       if (state === 'queued') queued = setTimeout(() => screen.write(line), QUEUED_AFTER_MS).unref()

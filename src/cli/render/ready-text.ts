@@ -1,5 +1,5 @@
 /**
- * What people read when their node is ready: who it is, what it offers, how others join it, how it ends.
+ * The summary printed when a node is ready: its identity, its shares, how to join it and how to stop it.
  */
 
 import { networkInterfaces } from 'node:os'
@@ -14,30 +14,33 @@ import { networkName } from './network-name.ts'
 import { width } from './safe-text.ts'
 import { pairs } from './table.ts'
 
-/** Of a plain terminal. */
+/** The width of a standard terminal. */
 const COLUMNS = 80
-/** The names of the rows, with the gap behind them. */
-const NAMES = 'downloads  '.length
-/** The others are seen with `shares`. */
-const SHARES = 5
+/** The width of the row labels, including the gap after them. */
+const LABEL_COLUMNS = 'downloads  '.length
+/** The maximum number of shares listed; the `shares` command lists all. */
+const MAX_LISTED_SHARES = 5
 
 export interface ReadyNode {
   ready: RunningDaemon['ready']
   shares: readonly Share[]
   group?: Group | null | undefined
-  /** Where its log is; then it has no terminal. */
+  /** The path of the log file, if the node runs without a terminal. */
   log?: string | undefined
 }
 
 export function readyText(
   { ready, shares, group, log }: ReadyNode,
   options: DaemonOptions,
-  world: ProcessContext
+  proc: ProcessContext
 ): string {
   const { peerId, nickname, addresses, api, data } = ready
-  const command = (words: string): string => commandFor(world, data, words)
-  const paths = shares.slice(0, SHARES).map(({ path }) => path)
-  const more = shares.length > SHARES ? [`${shares.length - SHARES} more, see: ${command('shares')}`] : []
+  const command = (words: string): string => commandFor(proc, data, words)
+  const paths = shares.slice(0, MAX_LISTED_SHARES).map(({ path }) => path)
+  const more =
+    shares.length > MAX_LISTED_SHARES
+      ? [`${shares.length - MAX_LISTED_SHARES} more, see: ${command('shares')}`]
+      : []
   const rows: [name: string, parts: string[]][] = [
     [
       'node',
@@ -61,27 +64,27 @@ export function readyText(
       'downloads',
       [options.downloads, options.reshare ? 'reshared (disable with --no-reshare)' : 'not reshared']
     ],
-    ...(options.pledge === undefined ? [] : [roomRow(options.pledge, group)]),
+    ...(options.pledge === undefined ? [] : [pledgeRow(options.pledge, group)]),
     ...(group
       ? [
           group.isFounder
             ? `by invitation: ${command('group invite LABEL')}`
             : 'by invitation from the founder'
         ]
-      : joinLines(addresses, world)
+      : joinLines(addresses, proc)
     ).map((line, i): [string, string[]] => [i === 0 ? 'join it' : '', [line]]),
-    ['stop it', [log === undefined && world.stdout.isTTY === true ? 'Ctrl-C' : command('stop')]]
+    ['stop it', [log === undefined && proc.stdout.isTTY === true ? 'Ctrl-C' : command('stop')]]
   ]
   return pairs(
-    rows.flatMap(([name, parts]) => folded(parts).map((line, i) => [i === 0 ? name : '', line] as const))
+    rows.flatMap(([name, parts]) => wrapParts(parts).map((line, i) => [i === 0 ? name : '', line] as const))
   )
 }
 
-function roomRow(
+function pledgeRow(
   { size, forAll, peers }: NonNullable<DaemonOptions['pledge']>,
   group: ReadyNode['group']
 ): [string, string[]] {
-  const whom = group
+  const audience = group
     ? 'members of the group'
     : forAll
       ? 'everybody'
@@ -90,22 +93,22 @@ function roomRow(
         : 'trusted LANs'
   return [
     'room',
-    [`${formatBytes(size)} for storing other nodes' copies, available to ${whom} (--pledge-for)`]
+    [`${formatBytes(size)} for storing other nodes' copies, available to ${audience} (--pledge-for)`]
   ]
 }
 
-/** As few lines as fit. Only a part that is too long itself goes beyond: it may be there to be copied. */
-function folded(parts: readonly string[]): string[] {
+/** Joins the parts into as few lines as fit. An overlong part is never split, because the user may want to copy it. */
+function wrapParts(parts: readonly string[]): string[] {
   const lines: string[] = []
   for (const part of parts) {
     const longer = `${lines.at(-1)}, ${part}`
-    if (lines.length > 0 && width(longer) <= COLUMNS - NAMES) lines[lines.length - 1] = longer
+    if (lines.length > 0 && width(longer) <= COLUMNS - LABEL_COLUMNS) lines[lines.length - 1] = longer
     else lines.push(part)
   }
   return lines
 }
 
-/** In the order of the node's addresses, which begin with the interface that has the default route. */
+/** Lists the LAN addresses in the order of the node's addresses, which begin with the interface that has the default route. */
 function lanAddresses(addresses: readonly string[]): string[] {
   const rankOf = (ip: string): number => {
     const index = addresses.findIndex(address => address.startsWith(`/ip4/${ip}/`))
@@ -118,23 +121,23 @@ function lanAddresses(addresses: readonly string[]): string[] {
   return found.length > 0 ? found.map(({ address, name }) => `${address} (${name})`) : ['none']
 }
 
-/** The line for a public address that the node got after its start, such as from a port mapping. */
+/** Returns the join hint for a public address that the node obtained after startup, e.g. from a port mapping. */
 export function laterJoinLine(
   known: readonly string[],
   current: readonly string[],
-  world: ProcessContext
+  proc: ProcessContext
 ): string | undefined {
   const { elsewhere } = joinAddresses(
     current.filter(address => !known.includes(address) && isDirect(address))
   )
-  return elsewhere && `join this node from other networks: ${invocation(world)} --bootstrap ${elsewhere}`
+  return elsewhere && `join this node from other networks: ${invocation(proc)} --bootstrap ${elsewhere}`
 }
 
 function isDirect(address: string): boolean {
   return !address.includes('/p2p-circuit')
 }
 
-/** The public IPv6 address of a dual-stack node, unless it is the one `shown`. */
+/** Returns the public IPv6 address of a dual-stack node, unless it equals `shown`. */
 function overIPv6(addresses: readonly string[], shown: string): string[] {
   const { elsewhere } = joinAddresses(
     addresses.filter(address => address.startsWith('/ip6/') && isDirect(address))
@@ -142,16 +145,16 @@ function overIPv6(addresses: readonly string[], shown: string): string[] {
   return elsewhere === undefined || elsewhere === shown ? [] : [elsewhere]
 }
 
-/** What to type on another machine, and from where it works. */
-function joinLines(addresses: readonly string[], world: ProcessContext): string[] {
+/** Returns the commands for joining this node, with a note on where each works. */
+function joinLines(addresses: readonly string[], proc: ProcessContext): string[] {
   const { elsewhere, lan, loopback } = joinAddresses(addresses)
   // A server's private addresses are usually bridges, and are listed after its public one.
   const isServer = joinAddresses(addresses.slice(0, 1)).elsewhere !== undefined
   const address = (isServer ? elsewhere : lan) ?? elsewhere ?? loopback
   if (address === undefined) return ['unavailable: the node is not listening on any address']
-  const image = world.env.P2PNODE_IMAGE
+  const image = proc.env.P2PNODE_IMAGE
   if (!image) {
-    const command = (to: string): string => `${invocation(world)} --bootstrap ${to}`
+    const command = (to: string): string => `${invocation(proc)} --bootstrap ${to}`
     if (address === elsewhere)
       return [command(address), ...overIPv6(addresses, address).map(to => `over IPv6: ${command(to)}`)]
     if (address === loopback)

@@ -1,24 +1,27 @@
 /**
- * Text of others on this terminal. A name may hold anything; a terminal obeys some of it.
+ * Makes untrusted text safe to print. A name may contain any character, including control sequences that a terminal would
+ * execute.
  */
 
 /**
- * Control characters, format characters (bidirectional overrides, zero-width and tags), line separators, and halves of
- * surrogate pairs. The two joiners stay: emoji and several scripts are written with them, and they move nothing.
+ * Control characters, format characters (bidirectional overrides, zero-width and tags), line separators, and lone surrogates. The
+ * two joiners are exempt: emoji and several scripts need them, and they do not move the cursor or reorder text.
  */
 const UNSAFE = /[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]/gu
 const JOINERS = new Set(['\u200c', '\u200d'])
-const SHORT: Readonly<Record<string, string>> = { '\n': '\\n', '\r': '\\r', '\t': '\\t' }
+const SHORT_ESCAPES: Readonly<Record<string, string>> = { '\n': '\\n', '\r': '\\r', '\t': '\\t' }
 
-/** `text` with everything unsafe shown as an escape, such as `\u{202e}`. */
+/** Replaces each unsafe character in `text` with an escape, such as `\u{202e}`. */
 export function safe(text: string): string {
   return text.replace(UNSAFE, char => {
     if (JOINERS.has(char)) return char
-    return SHORT[char] ?? `\\u{${(char.codePointAt(0) as number).toString(16)}}`
+    return SHORT_ESCAPES[char] ?? `\\u{${(char.codePointAt(0) as number).toString(16)}}`
   })
 }
 
-/** One line of JSON that is safe on a terminal, too: what JSON leaves as it is and `safe` does not is escaped. */
+/**
+ * Serialises a value as one line of terminal-safe JSON, escaping the unsafe characters that `JSON.stringify` leaves unchanged.
+ */
 export function jsonLine(value: unknown): string {
   const text = JSON.stringify(value)
   return `${text.replace(UNSAFE, char =>
@@ -31,8 +34,8 @@ export function jsonLine(value: unknown): string {
 
 const WIDE =
   /^(?![\uff61-\uffdc])[\p{Script=Han}\p{Script=Hiragana}\p{Script=Katakana}\p{Script=Hangul}\p{Script=Bopomofo}\p{Script=Yi}\u3000-\u303f\uff01-\uff60\uffe0-\uffe6\p{Emoji_Presentation}]|\p{Emoji}\ufe0f/u
-const NARROWLESS = /[\p{M}\u200c\u200d]/u
-/** Made when it is first used: that takes a short command longer than what it is for. */
+const ZERO_WIDTH = /[\p{M}\u200c\u200d]/u
+/** Created lazily, because creating it takes longer than the actual work of a short command. */
 let segmenter: Intl.Segmenter | undefined
 
 function graphemes(text: string): Iterable<Intl.SegmentData> {
@@ -40,7 +43,7 @@ function graphemes(text: string): Iterable<Intl.SegmentData> {
   return segmenter.segment(text)
 }
 
-/** Columns that `text` takes. Near enough to Unicode TR 11: East Asian scripts and emoji take two. */
+/** Returns the display width of `text` in columns. Approximates Unicode TR 11: East Asian scripts and emoji take two. */
 export function width(text: string): number {
   if (/^[\x20-\x7e]*$/.test(text)) return text.length
   let columns = 0
@@ -48,7 +51,7 @@ export function width(text: string): number {
   return columns
 }
 
-/** The beginning of `text` that fits into `columns`, with an ellipsis where something is left out. */
+/** Truncates `text` to fit `columns`, ending with an ellipsis if anything was removed. */
 export function shorten(text: string, columns: number): string {
   if (width(text) <= columns) return text
   let used = 0
@@ -61,7 +64,7 @@ export function shorten(text: string, columns: number): string {
   return `${kept}…`
 }
 
-/** As `shorten`, but with its end, where a path says most. */
+/** Like `shorten`, but also keeps the end, which is the most informative part of a path. */
 export function shortenMiddle(text: string, columns: number): string {
   if (width(text) <= columns) return text
   const begin = shorten(text, Math.ceil(columns / 3))
@@ -75,5 +78,5 @@ export function shortenMiddle(text: string, columns: number): string {
 
 function columnsOf(grapheme: string): number {
   if (WIDE.test(grapheme)) return 2
-  return NARROWLESS.test(grapheme[0] as string) ? 0 : 1
+  return ZERO_WIDTH.test(grapheme[0] as string) ? 0 : 1
 }

@@ -1,14 +1,14 @@
 /**
- * What a finished download did not save under the expected name, and what an update changed.
+ * Notes for a finished download: files that were renamed or skipped, and the changes made by an update.
  */
 import type { Download, UpdateReport } from '../../node/api/api.ts'
 import { t } from '../language/language.ts'
 import { safe } from './safe-text.ts'
 
-/** Replaced or removed files that are named; the JSON output has all of them. */
+/** The maximum number of replaced, removed or moved files listed; the JSON output includes all of them. */
 const MAX_LISTED = 20
 
-/** One line for each renamed or skipped file, and for each pattern that matches nothing. */
+/** Returns one line for each renamed or skipped file, and for each pattern that matches nothing. */
 export function savedNotes({
   renamed = [],
   skipped = [],
@@ -17,7 +17,7 @@ export function savedNotes({
   changed,
   trash
 }: Pick<Download, 'changed' | 'trash' | 'renamed' | 'skipped' | 'unmatched' | 'updated'>): string[] {
-  // An update reports a name that is taken as a conflict.
+  // An update already reports a name clash as a conflict.
   const shown = renamed.filter(({ path }) => !updated?.conflicts.some(({ savedAs }) => savedAs === path))
   return [
     ...(changed ? [t`the owner changed this content after you requested it; this is the new version`] : []),

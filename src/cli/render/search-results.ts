@@ -1,5 +1,5 @@
 /**
- * The results of a search as lines of safe text: the node's rows for a terminal, and one hit per line for a pipe.
+ * Renders search results as terminal-safe lines: the node's result rows for a terminal, or one hit per line for a pipe.
  */
 import { formatBytes } from '../../base/format-bytes.ts'
 import { folderOf } from '../../base/hit-folders.ts'
@@ -13,10 +13,10 @@ import { pad } from './table.ts'
 import { count } from './units.ts'
 
 const NAMED_HOLDERS = 2
-/** Of a terminal that does not state its width, and the most that are used. */
-const USUAL_COLUMNS = 80
-const MOST_COLUMNS = 120
-const LEAST_NAME_COLUMNS = 30
+/** The width assumed for a terminal that does not report one, and the maximum width used. */
+const DEFAULT_COLUMNS = 80
+const MAX_COLUMNS = 120
+const MIN_NAME_COLUMNS = 30
 
 export interface Results {
   hits: readonly Hit[]
@@ -31,15 +31,15 @@ export interface TerminalView {
 
 type Holder = ResultRow['holders'][number]
 
-/** @param columns - of a terminal whose node builds no rows */
+/** @param columns - the terminal width, if this format is used on a terminal because the node returns no rows */
 export function pipeLines({ hits, folders }: Results, columns?: number): string[] {
   const fileRows = new Set(hits.map(({ row }) => row))
   const folderLines = folders
     .filter(({ row }) => !fileRows.has(row))
     .sort((a, b) => a.row - b.row)
     .map(folder => {
-      const who = nameOf(folder.holders[0] as Holder)
-      return pipeLine(folder.row, t`folder`, `${folder.name}/`, totalsOf(folder), who, folder.path)
+      const holderText = nameOf(folder.holders[0] as Holder)
+      return pipeLine(folder.row, t`folder`, `${folder.name}/`, totalsOf(folder), holderText, folder.path)
     })
   const lines = [...deniedLast(hits).map(hitLine), ...folderLines]
   return columns ? lines.map(line => shorten(line.replace(/(?<=[^\s\d]) {3,}/g, '  '), columns - 1)) : lines
@@ -54,21 +54,21 @@ export function hitLine(hit: Hit): string {
     confirmed === 0 && providers.length > 0 && !isDenied(hit)
       ? t`${providers.filter(({ denied }) => denied !== true).length} unconfirmed`
       : t`${confirmed} of ${providers.length} reachable`
-  const who = isDenied(hit) ? t`not available` : provider
-  const line = pipeLine(row, formatBytes(size), name, availability, who, first?.path ?? hit.path)
+  const holderText = isDenied(hit) ? t`not available` : provider
+  const line = pipeLine(row, formatBytes(size), name, availability, holderText, first?.path ?? hit.path)
   return tags === undefined ? line : `${line}  ${safe(tagLine(tags))}`
 }
 
 export function terminalLines(rows: readonly ResultRow[], view: TerminalView): string[] {
-  const columns = Math.min(view.columns || USUAL_COLUMNS, MOST_COLUMNS) - 1
+  const columns = Math.min(view.columns || DEFAULT_COLUMNS, MAX_COLUMNS) - 1
   const digits = rows
     .flatMap(each => [each, ...(each.matches ?? [])])
-    .reduce((most, { row = 0 }) => Math.max(most, `${row}`.length), 3)
-  const room = columns - digits - 2
-  const details = folderDetails(rows, room, view)
+    .reduce((max, { row = 0 }) => Math.max(max, `${row}`.length), 3)
+  const maxWidth = columns - digits - 2
+  const details = folderDetails(rows, maxWidth, view)
   const indents = new Map<number | undefined, string>()
   const lines: string[] = []
-  let lastPlace = ''
+  let lastLocation = ''
   for (const result of rows) {
     const indent = indents.get(result.parent) ?? ''
     indents.set(result.row, `${indent}  `)
@@ -77,19 +77,20 @@ export function terminalLines(rows: readonly ResultRow[], view: TerminalView): s
         lines.push(`${pad(`${(i === 0 && row) || ''}`, digits, true)}  ${indent}${text}`.trimEnd())
     }
     const addFile = (file: FileResult): void =>
-      add(file.row, ...fileLines(file, room - indent.length - 2).map(text => `  ${text}`))
+      add(file.row, ...fileLines(file, maxWidth - indent.length - 2).map(text => `  ${text}`))
     const { kind, matches = [] } = result
-    const place = kind === 'file' ? placeLine(result, room - indent.length, view) : ''
-    if (place !== '' && place !== lastPlace) add(undefined, place)
-    lastPlace = place
+    const location = kind === 'file' ? locationLine(result, maxWidth - indent.length, view) : ''
+    if (location !== '' && location !== lastLocation) add(undefined, location)
+    lastLocation = location
     if (kind === 'file') addFile(result)
     else {
       const aligned = details.get(result) ?? ''
-      const roomBeside = (text: string): number =>
-        Math.max(LEAST_NAME_COLUMNS / 2, room - indent.length - width(text) - 2)
-      // A long name takes the padding of its line.
-      const text = width(result.name) < roomBeside(aligned) ? aligned : aligned.trim().replace(/ {3,}/g, '  ')
-      const left = roomBeside(text)
+      const widthBeside = (text: string): number =>
+        Math.max(MIN_NAME_COLUMNS / 2, maxWidth - indent.length - width(text) - 2)
+      // Drops the column padding to leave more space for a long name.
+      const text =
+        width(result.name) < widthBeside(aligned) ? aligned : aligned.trim().replace(/ {3,}/g, '  ')
+      const left = widthBeside(text)
       const title = titleOf(indent === '' ? result.path : result.name, left)
       add(result.isRepeated ? undefined : result.row, `${pad(title, left)}  ${text}`)
     }
@@ -103,8 +104,15 @@ export function terminalLines(rows: readonly ResultRow[], view: TerminalView): s
   return lines.map(line => shorten(line, columns))
 }
 
-/** Aligned in columns. File counts, and then all holders but one, give way to the names. */
-function folderDetails(rows: readonly ResultRow[], room: number, view: TerminalView): Map<ResultRow, string> {
+/**
+ * Renders the details of folder rows in aligned columns. To leave space for names, drops all holders but one, and then the file
+ * counts.
+ */
+function folderDetails(
+  rows: readonly ResultRow[],
+  maxWidth: number,
+  view: TerminalView
+): Map<ResultRow, string> {
   const folders = rows.filter(({ kind }) => kind !== 'file')
   const table = (hasCounts: boolean, named: number): string[] => {
     const cells = folders.map(row => [
@@ -114,37 +122,33 @@ function folderDetails(rows: readonly ResultRow[], room: number, view: TerminalV
       totalsOf(hasCounts ? row : { size: row.size }),
       [holdersOf(row, named, view), haveText(row)].filter(Boolean).join('  ')
     ])
-    const widths = [0, 1, 2].map(i => cells.reduce((most, row) => Math.max(most, width(row[i] ?? '')), 0))
+    const widths = [0, 1, 2].map(i => cells.reduce((max, row) => Math.max(max, width(row[i] ?? '')), 0))
     return cells.map(row =>
       row.flatMap((cell, i) => (widths[i] ? pad(cell, widths[i], i === 1) : [])).join('  ')
     )
   }
-  const fits = ([line = '']: string[]): boolean => room - width(line) - 2 >= LEAST_NAME_COLUMNS
+  const fits = ([line = '']: string[]): boolean => maxWidth - width(line) - 2 >= MIN_NAME_COLUMNS
   const lines = [table(true, NAMED_HOLDERS), table(true, 1)].find(fits) ?? table(false, 1)
   return new Map(folders.map((row, i) => [row, lines[i] ?? '']))
 }
 
-/** As many of the last parts of a folder's path as fit. */
-function titleOf(path: string, room: number): string {
+/** Returns as many trailing components of a folder's path as fit. */
+function titleOf(path: string, maxWidth: number): string {
   const title = `${safe(path)}/`
-  if (width(title) <= room || !path.includes('/')) return shortenMiddle(title, room)
-  return titleOf(path.slice(path.indexOf('/') + 1), room)
+  if (width(title) <= maxWidth || !path.includes('/')) return shortenMiddle(title, maxWidth)
+  return titleOf(path.slice(path.indexOf('/') + 1), maxWidth)
 }
 
-function placeLine(file: ResultRow, room: number, view: TerminalView): string {
-  const who = holdersOf(file, NAMED_HOLDERS, view)
+function locationLine(file: ResultRow, maxWidth: number, view: TerminalView): string {
+  const holderText = holdersOf(file, NAMED_HOLDERS, view)
   const folder = folderOf(file.path)
   return folder === ''
-    ? who
-    : `${titleOf(folder, Math.max(LEAST_NAME_COLUMNS, room - width(who) - 2))}  ${who}`
+    ? holderText
+    : `${titleOf(folder, Math.max(MIN_NAME_COLUMNS, maxWidth - width(holderText) - 2))}  ${holderText}`
 }
 
-/** A heading names only the peer whose folder it downloads. */
-function holdersOf(
-  { kind, holders, restricted }: ResultRow,
-  most: number,
-  { offline }: TerminalView
-): string {
+/** Lists a row's holders. A heading row names only the peer from which its folder would be downloaded. */
+function holdersOf({ kind, holders, restricted }: ResultRow, max: number, { offline }: TerminalView): string {
   const others = holders.filter(({ isOwn, denied }) => !isOwn && !denied)
   const shown = kind === 'heading' || others.length === 0 ? holders.slice(0, 1) : others
   const isReachable = shown.some(holder => holder.isReachable)
@@ -153,8 +157,8 @@ function holdersOf(
   const names = [...new Set(shown.map(holder => safe(nameOf(holder)) + noteOn(holder)))]
   const isOffline = shown.every(({ peerId }) => offline.has(peerId))
   return [
-    names.slice(0, most).join(', '),
-    names.length > most && ` +${names.length - most}`,
+    names.slice(0, max).join(', '),
+    names.length > max && ` +${names.length - max}`,
     !isReachable && ` (${isOffline ? t`offline` : t`unconfirmed`})`,
     restricted && `  ${t`restricted`}`
   ]
@@ -167,18 +171,18 @@ function haveText({ have, holders }: FileResult): string {
   return have === 'all' ? t`you have it` : t`you have some`
 }
 
-function fileLines(file: FileResult, room: number): string[] {
+function fileLines(file: FileResult, maxWidth: number): string[] {
   const size = pad(formatBytes(file.size ?? 0), 8, true)
-  const isGone = file.holders.length > 0 && file.holders.every(({ denied }) => denied)
-  const note = [haveText(file), isGone ? t`not available` : soundLine(file)].filter(Boolean).join('  ')
-  const details = note !== '' && room - width(note) - 12 >= LEAST_NAME_COLUMNS ? `${note}  ${size}` : size
-  const columns = Math.max(1, room - width(details) - 2)
+  const isUnavailable = file.holders.length > 0 && file.holders.every(({ denied }) => denied)
+  const note = [haveText(file), isUnavailable ? t`not available` : soundLine(file)].filter(Boolean).join('  ')
+  const details = note !== '' && maxWidth - width(note) - 12 >= MIN_NAME_COLUMNS ? `${note}  ${size}` : size
+  const columns = Math.max(1, maxWidth - width(details) - 2)
   const line = `${pad(shortenMiddle(safe(file.name), columns), columns)}  ${details}`
   const below = [details === size ? note : '', safe(tagLine(tagsBeyondPath(file)))].filter(Boolean)
   return below.length === 0 ? [line] : [line, `  ${below.join('  ')}`]
 }
 
-/** The heading and the name already show the others. */
+/** Returns the tags that do not appear in the file's path, which the heading and the name already show. */
 function tagsBeyondPath(hit: FileResult): NonNullable<Hit['tags']> {
   const path = hit.path.toLowerCase()
   const unseen = (tag = ''): string | undefined =>
@@ -198,13 +202,20 @@ function nameOf(holder: Pick<Holder, 'peerId' | 'nickname' | 'isOwn'>): string {
   return holder.isOwn ? t`this node` : peerName(holder)
 }
 
-function pipeLine(row: number, size: string, name: string, state: string, who: string, path: string): string {
+function pipeLine(
+  row: number,
+  size: string,
+  name: string,
+  state: string,
+  holderText: string,
+  path: string
+): string {
   return [
     pad(String(row), 3, true),
     pad(size, 8, true),
     pad(safe(name), 40),
     pad(state, 18),
-    pad(safe(who), 16),
+    pad(safe(holderText), 16),
     safe(folderOf(path))
   ]
     .join('  ')

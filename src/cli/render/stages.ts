@@ -1,5 +1,5 @@
 /**
- * What the stages of a search cost, how far they went, and what was dropped.
+ * Renders the statistics of each search stage: cost, hops reached and drops.
  */
 import { formatBytes } from '../../base/format-bytes.ts'
 import type { StageReport } from '../../node/api/api.ts'
@@ -30,7 +30,7 @@ export function stageTable(stages: readonly StageReport[]): string {
   ])
 }
 
-/** Lines about peers and drops, each with its stage; nothing where there is nothing to tell. */
+/** Renders notes on peers and drops, each prefixed with its stage. Returns an empty string if there are none. */
 export function stageNotes(stages: readonly StageReport[]): string {
   return stages
     .flatMap(report => notesOf(report).map(note => `${pad(report.stage, STAGE_COLUMNS)}  ${safe(note)}\n`))
@@ -42,7 +42,7 @@ function notesOf(report: StageReport): string[] {
   const notes: string[] = []
   if (peersByHop !== undefined || peersUntold !== undefined) notes.push(peersNote(report))
   if (droppedHits !== undefined) notes.push(`hits dropped: ${dropsText(droppedHits)}`)
-  // Reports say that copies were dropped farther on, and neither how many nor why.
+  // Reports from later hops indicate only that forwarded queries were dropped, not how many or why.
   if (droppedCopies !== undefined) {
     notes.push(
       `copies dropped: ${dropsText(droppedCopies)}${truncated ? ', and possibly more at later hops' : ''}`
@@ -57,13 +57,17 @@ function notesOf(report: StageReport): string[] {
 
 function peersNote({ peersByHop = [], peersUntold = 0, visits }: StageReport): string {
   const hops = peersByHop.map((peers, i) => `${i + 1}: ${peers.toLocaleString('en')}`)
-  const untold = peersUntold.toLocaleString('en')
+  const unknownHopCount = peersUntold.toLocaleString('en')
   if (peersUntold > 0)
-    hops.push(visits ? `hop unknown: ${untold}` : `later hops: ${untold} (use --trace for per-hop counts)`)
+    hops.push(
+      visits
+        ? `hop unknown: ${unknownHopCount}`
+        : `later hops: ${unknownHopCount} (use --trace for per-hop counts)`
+    )
   return `peers by hop: ${hops.join(', ')}`
 }
 
-/** `3 (late 2, limit 1)`, most frequent first. */
+/** Formats drop counts, most frequent reason first, e.g. `3 (late 2, limit 1)`. */
 function dropsText(drops: Readonly<Record<string, number>>): string {
   const counts = Object.entries(drops).sort(([, a], [, b]) => b - a)
   const total = counts.reduce((sum, [, times]) => sum + times, 0).toLocaleString('en')

@@ -1,5 +1,5 @@
 /**
- * Aligned columns. Every cell is made safe here, so no command can forget it.
+ * Renders aligned tables. Every cell is sanitised here, so that no command can forget to do it.
  */
 import { t } from '../language/language.ts'
 import type { Screen } from '../process-context.ts'
@@ -8,19 +8,19 @@ import { safe, shorten, shortenMiddle, width } from './safe-text.ts'
 export interface Column<Row> {
   title: string
   of(row: Row): string
-  /** For numbers. */
+  /** Whether to right-align the column, as for numbers. */
   right?: boolean
-  /** Another column says the same, if less of it: left out where the line would not fit the terminal. */
+  /** Whether the column is largely redundant, and so is omitted if the table would not fit the terminal. */
   spare?: boolean
-  /** May be shortened there: names at their end, paths in the middle. */
+  /** Where cells may be truncated to fit the terminal: at the end for names, in the middle for paths. */
   cut?: 'end' | 'middle'
 }
 
-/** Columns that a shortened cell keeps. */
-const LEAST_COLUMNS = 12
+/** The minimum width of a truncated column. */
+const MIN_COLUMNS = 12
 const GAP = 2
 
-/** Lines with a heading, or nothing at all for no rows. Only a terminal has lines that end somewhere. */
+/** Renders a table with a header line, or an empty string if there are no rows. The width is limited only on a terminal. */
 export function table<Row>(
   rows: readonly Row[],
   columns: readonly Column<Row>[],
@@ -31,7 +31,7 @@ export function table<Row>(
     const cells = [t(column.title), ...rows.map(row => safe(column.of(row)))]
     return { ...column, cells, columns: cells.reduce((most, cell) => Math.max(most, width(cell)), 0) }
   })
-  const shown = fitting(all, (screen.isTTY === true && screen.columns) || Number.POSITIVE_INFINITY)
+  const shown = fitColumns(all, (screen.isTTY === true && screen.columns) || Number.POSITIVE_INFINITY)
   return ['', ...rows]
     .map((_, line) => shown.map(column => pad(cellOf(column, line), column.columns, column.right)).join('  '))
     .map(line => `${line.trimEnd()}\n`)
@@ -43,17 +43,17 @@ interface Sized extends Pick<Column<never>, 'right' | 'spare' | 'cut'> {
   columns: number
 }
 
-/** Leaves out what is empty, then what is spare, and shortens the longest of the rest, each only if it must be. */
-function fitting(all: readonly Sized[], most: number): readonly Sized[] {
+/** Fits the columns into `maxWidth`, as far as needed: drops empty columns, then spare ones, then narrows the widest. */
+function fitColumns(all: readonly Sized[], maxWidth: number): readonly Sized[] {
   const isTooWide = (some: readonly Sized[]) =>
-    some.reduce((sum, { columns }) => sum + columns + GAP, -GAP) > most
+    some.reduce((sum, { columns }) => sum + columns + GAP, -GAP) > maxWidth
   let shown = all
   if (isTooWide(shown))
     shown = shown.filter(({ cells }) => cells.some((cell, line) => line > 0 && cell !== ''))
   if (isTooWide(shown)) shown = shown.filter(({ spare }) => spare !== true)
   while (isTooWide(shown)) {
     const longest = shown
-      .filter(({ cut, columns }) => cut !== undefined && columns > LEAST_COLUMNS)
+      .filter(({ cut, columns }) => cut !== undefined && columns > MIN_COLUMNS)
       .reduce<Sized | undefined>((a, b) => (a === undefined || b.columns > a.columns ? b : a), undefined)
     if (longest === undefined) break
     longest.columns--
@@ -67,7 +67,7 @@ function cellOf({ cells, columns, cut }: Sized, line: number): string {
   return cut === 'middle' ? shortenMiddle(cell, columns) : shorten(cell, columns)
 }
 
-/** Names and values, one pair a line. */
+/** Renders aligned name and value pairs, one per line. */
 export function pairs(rows: readonly (readonly [name: string, value: string])[]): string {
   const widest = Math.max(0, ...rows.map(([name]) => width(safe(name))))
   return rows

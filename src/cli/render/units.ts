@@ -1,5 +1,5 @@
 /**
- * Numbers for people.
+ * Human-readable formatting of rates, durations, counts and percentages.
  */
 import { formatBytes } from '../../base/format-bytes.ts'
 import type { TransferRates } from '../../node/api/api.ts'
@@ -9,35 +9,36 @@ export function formatRate(bytesPerSecond: number): string {
   return `${formatBytes(bytesPerSecond)}/s`
 }
 
-/** `upload 2.0 MiB/s, download 500 KiB/s`; empty where nothing is limited. */
+/** Formats rate limits, e.g. `upload 2.0 MiB/s, download 500 KiB/s`. Returns an empty string if there are none. */
 export function ratesText({ upload, peerUpload, download }: Partial<TransferRates>): string {
   const limits = [
     [t`upload`, upload],
     [t`upload to each peer`, peerUpload],
     [t`download`, download]
   ] as const
-  return limits.flatMap(([what, rate]) => (rate == null ? [] : [`${what} ${formatRate(rate)}`])).join(', ')
+  return limits.flatMap(([label, rate]) => (rate == null ? [] : [`${label} ${formatRate(rate)}`])).join(', ')
 }
 
-/** `0.4 s`, `12 s`, `3m 05s`, `2h 10m`, `4d 3h`. */
+/** Formats a duration, e.g. `400 ms`, `12 s`, `3m 05s`, `2h 10m` or `4d 3h`. */
 export function formatDuration(ms: number): string {
   const s = ms / 1_000
   if (s < 1) return `${Math.round(ms)} ms`
   if (s < 9.95) return `${s.toFixed(1)} s`
-  const whole = Math.round(s)
-  const two = (n: number) => n.toString().padStart(2, '0')
-  if (whole < 60) return `${whole} s`
-  if (whole < 3_600) return `${Math.floor(whole / 60)}m ${two(whole % 60)}s`
-  if (whole < 86_400) return `${Math.floor(whole / 3_600)}h ${two(Math.floor((whole % 3_600) / 60))}m`
-  return `${Math.floor(whole / 86_400)}d ${Math.floor((whole % 86_400) / 3_600)}h`
+  const seconds = Math.round(s)
+  const twoDigits = (n: number) => n.toString().padStart(2, '0')
+  if (seconds < 60) return `${seconds} s`
+  if (seconds < 3_600) return `${Math.floor(seconds / 60)}m ${twoDigits(seconds % 60)}s`
+  if (seconds < 86_400)
+    return `${Math.floor(seconds / 3_600)}h ${twoDigits(Math.floor((seconds % 3_600) / 60))}m`
+  return `${Math.floor(seconds / 86_400)}d ${Math.floor((seconds % 86_400) / 3_600)}h`
 }
 
-/** `1 file`, `2 files`. */
+/** Formats a count with its noun, e.g. `1 file` or `2 files`. */
 export function count(n: number, noun: string, plural = `${noun}s`): string {
   return t(`{} ${n === 1 ? noun : plural}`, number(n))
 }
 
-/** Whole percents, 100 only when nothing is missing. */
+/** Formats an integer percentage, rounded down so that 100% means complete. */
 export function percent(done: number, total: number | null): string {
   if (total === null) return '?'
   return total === 0 ? '100%' : `${Math.floor((100 * done) / total)}%`

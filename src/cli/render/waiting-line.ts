@@ -1,11 +1,11 @@
 /**
- * One line of status on a terminal, which appears only if the wait is noticeable and is erased afterwards.
+ * A status line on a terminal, which appears only if the wait is noticeable and is erased afterwards.
  */
 import type { Screen } from '../process-context.ts'
 import { shorten } from './safe-text.ts'
 
 const UPDATE_MS = 500
-/** ECMA-48: to the first column, and erase the line. */
+/** The ECMA-48 sequence that moves the cursor to the first column and erases the line. */
 const ERASE = '\r\x1b[K'
 
 export class WaitingLine implements Disposable {
@@ -17,7 +17,7 @@ export class WaitingLine implements Disposable {
     this.#screen = screen
   }
 
-  /** @param text - asked for each update */
+  /** @param text - called on each update */
   show(text: () => string): void {
     const { isTTY, keepsLines, columns } = this.#screen
     if (isTTY !== true || keepsLines === true) return

@@ -22,7 +22,7 @@ export async function writeAppBundle(path: string, identifier: string, script: s
     CFBundleExecutable: 'launch',
     CFBundleIconFile: 'icon.icns',
     LSUIElement: true,
-    // Without it, macOS asks for Rosetta to run a script.
+    // Without this key, macOS prompts to install Rosetta to run a script.
     LSArchitecturePriority: ['arm64', 'x86_64'],
     NSLocalNetworkUsageDescription: 'p2pnode finds other nodes on your network and exchanges files with them.'
   }

@@ -7,7 +7,7 @@ import { PROGRAM } from '../invocation.ts'
 
 export const ICON = join(PROGRAM, '..', 'icon.png')
 
-/** An ICONDIR with one entry. A width and height of 0 mean 256. */
+/** Builds an ICO file: an ICONDIR with one entry. A width and height of 0 mean 256. */
 export function windowsIcon(png: Buffer = readFileSync(ICON)): Buffer {
   const header = Buffer.from([0, 0, 1, 0, 1, 0, 0, 0, 0, 0, 1, 0, 32, 0, ...Array(8).fill(0)])
   header.writeUInt32LE(png.length, 14)
@@ -15,7 +15,7 @@ export function windowsIcon(png: Buffer = readFileSync(ICON)): Buffer {
   return Buffer.concat([header, png])
 }
 
-/** Each element is a type, a length that includes this header, and data. */
+/** Builds an ICNS file. Each element consists of a type, a length that includes the header, and data. */
 export function macIcon(png: Buffer = readFileSync(ICON)): Buffer {
   const element = (type: string, data: Buffer): Buffer => {
     const header = Buffer.alloc(8, type)

@@ -13,12 +13,12 @@ export const POLL_MS = 200
 
 export class LaunchdJob {
   readonly #domain = `gui/${process.getuid?.()}`
-  readonly #place: ServiceContext
+  readonly #context: ServiceContext
   readonly #label: string
   readonly #target: string
 
-  constructor(place: ServiceContext, label: string) {
-    this.#place = place
+  constructor(context: ServiceContext, label: string) {
+    this.#context = context
     this.#label = label
     this.#target = `${this.#domain}/${label}`
   }
@@ -44,7 +44,7 @@ export class LaunchdJob {
   async load(plist: string): Promise<void> {
     await this.unload()
     if ((await this.#launchctl('bootstrap', this.#domain, plist)) !== undefined) return
-    const instead = commandFor(this.#place.world, this.#place.dataFolder, 'start --background')
+    const instead = commandFor(this.#context.world, this.#context.dataFolder, 'start --background')
     throw new CliError(
       'unexpected',
       `the service starts only when you log in to this Mac's desktop\nto run a node now: ${instead}`
@@ -54,14 +54,14 @@ export class LaunchdJob {
   async unload(): Promise<void> {
     if ((await this.#launchctl('print', this.#target)) === undefined) return
     await this.#launchctl('bootout', this.#target)
-    // bootout returns before the job has gone. launchd kills a job that takes more than 20 s.
+    // bootout returns before the job has exited. launchd kills a job that takes more than 20 s to exit.
     while ((await this.#launchctl('print', this.#target)) !== undefined)
-      await delay(POLL_MS, undefined, { signal: this.#place.signal })
+      await delay(POLL_MS, undefined, { signal: this.#context.signal })
   }
 
-  /** Undefined if the job is not loaded. */
+  /** Runs launchctl and returns its output, or undefined if the job is not loaded. */
   async #launchctl(...args: string[]): Promise<string | undefined> {
-    const { world, signal } = this.#place
+    const { world, signal } = this.#context
     try {
       return (await run('launchctl', args, { env: { ...world.env }, signal })).stdout
     } catch (cause) {

@@ -20,9 +20,9 @@ import { stableNodePath } from './stable-paths.ts'
 const LABEL = 'p2pnode'
 const START_WITHIN_MS = 30_000
 
-export function launchd(place: ServiceContext): ServiceManager {
-  const location = join(place.world.home, 'Library', 'LaunchAgents', `${LABEL}.plist`)
-  const job = new LaunchdJob(place, LABEL)
+export function launchd(context: ServiceContext): ServiceManager {
+  const location = join(context.world.home, 'Library', 'LaunchAgents', `${LABEL}.plist`)
+  const job = new LaunchdJob(context, LABEL)
   const read: ServiceManager['read'] = async () => {
     const text = await readFile(location, 'utf8').catch(ignoreMissingFile)
     if (text === undefined) return undefined
@@ -43,7 +43,7 @@ export function launchd(place: ServiceContext): ServiceManager {
         (await readFile(location, 'utf8').catch(ignoreMissingFile)) ?? '',
         'EnvironmentVariables'
       ),
-    write: (args, variables) => writeAgent(location, LABEL, place, args, variables),
+    write: (args, variables) => writeAgent(location, LABEL, context, args, variables),
     enable: () => job.enable(),
     start: () => job.load(location),
     stop: () => job.unload(),
@@ -56,19 +56,19 @@ export function launchd(place: ServiceContext): ServiceManager {
  * LAN access when the application exits, and an application that kept running could not be opened a second time.
  */
 export async function startSessionAgent(
-  place: ServiceContext,
+  context: ServiceContext,
   args: readonly string[],
   isReady: () => Promise<unknown>
 ): Promise<void> {
-  const signal = AbortSignal.any([place.signal, AbortSignal.timeout(START_WITHIN_MS)])
+  const signal = AbortSignal.any([context.signal, AbortSignal.timeout(START_WITHIN_MS)])
   const { hash } = await import('node:crypto')
-  const label = `${LABEL}.${hash('sha256', place.dataFolder).slice(0, 8)}`
-  const job = new LaunchdJob({ ...place, signal }, label)
+  const label = `${LABEL}.${hash('sha256', context.dataFolder).slice(0, 8)}`
+  const job = new LaunchdJob({ ...context, signal }, label)
   await using temporary = await mkdtempDisposable(join(tmpdir(), 'p2pnode-agent-'))
   const plist = join(temporary.path, `${label}.plist`)
-  // An application that Finder opens has none of the terminal's variables.
-  const variables = { ...(await launchd(place).variables()), ...networkVariables(place.world) }
-  await writeAgent(plist, label, place, args, variables)
+  // An application opened from Finder has none of the terminal's environment variables.
+  const variables = { ...(await launchd(context).variables()), ...networkVariables(context.world) }
+  await writeAgent(plist, label, context, args, variables)
   if (!(await job.state()).running) await job.load(plist)
   while (!(await isReady()) && !(await job.state()).hasExited) await delay(POLL_MS, undefined, { signal })
 }

@@ -1,5 +1,5 @@
 /**
- * Start at login, with the entry in the applications menu. Each user has one service, for one data folder.
+ * Manages start at login and the applications menu entry. Each user has one service, for one data folder.
  */
 import { existsSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
@@ -31,23 +31,26 @@ export class LoginService {
     this.manager = (platform === 'darwin' ? launchd : platform === 'win32' ? runKey : systemd)(context)
   }
 
-  /** The entry, if it is that of this data folder. */
+  /** Returns the login entry if it belongs to this data folder. */
   async ownEntry(): Promise<LoginEntry | undefined> {
     const entry = this.#context.world.home === '' ? undefined : await this.manager.read()
     return entry !== undefined && dataFolderOf(entry) === this.#context.dataFolder ? entry : undefined
   }
 
-  /** For a node that is started without the service manager. The terminal's variables override the stored ones. */
+  /**
+   * Returns the environment variables for a node started without the service manager. The terminal's values override the stored
+   * ones.
+   */
   async nodeVariables(): Promise<Variables> {
     const stored = (await this.ownEntry()) && (await this.manager.variables())
     return { ...stored, ...networkVariables(this.#context.world) }
   }
 
   /**
-   * Starts nothing, and leaves a disabled entry disabled.
+   * Writes the login and menu entries. Does not start the node or enable a disabled entry.
    *
    * @param args - the flags of `start`
-   * @param variables - by default the stored ones, because a repair or an upgrade may run in another environment
+   * @param variables - defaults to the stored variables, because a repair or an upgrade may run in another environment
    */
   async install(args: readonly string[], variables?: Variables): Promise<void> {
     checkStableProgramPath()
@@ -62,7 +65,7 @@ export class LoginService {
     await this.manager.enable()
   }
 
-  /** Stops nothing. */
+  /** Removes the login and menu entries without stopping the node. */
   async uninstall(): Promise<void> {
     await removeMenuEntry(this.#context.world)
     await this.manager.remove()
@@ -80,7 +83,7 @@ export class LoginService {
     }
   }
 
-  /** Points the entry to this program if the one that it names has moved or is older. */
+  /** Points the entry to this program if the program that it references has moved or is older. */
   async repair(): Promise<void> {
     const entry = await this.ownEntry()
     if (entry === undefined) return
@@ -91,7 +94,7 @@ export class LoginService {
     if (isStale) await this.install(args)
   }
 
-  /** For the HTTP API of a node that was started with `args`. */
+  /** Creates the start-at-login controls for the HTTP API of a node that was started with `args`. */
   api(args: () => string[]): LoginApi {
     const state = async (): Promise<LoginState> => {
       try {
@@ -103,9 +106,9 @@ export class LoginService {
       }
     }
     const set = async (isOn: boolean): Promise<LoginState> => {
-      const now = await state()
-      if (!now.available) throw conflict('this system has no systemd user services')
-      if (now.on === isOn) return now
+      const current = await state()
+      if (!current.available) throw conflict('this system has no systemd user services')
+      if (current.on === isOn) return current
       const other = dataFolderOf((await this.manager.read()) ?? { args: [] }) ?? this.#context.dataFolder
       if (other !== this.#context.dataFolder)
         throw conflict(

@@ -1,5 +1,5 @@
 /**
- * What each system's way of starting a program at login has to provide.
+ * The interface to each operating system's mechanism for starting a program at login.
  */
 
 import type { ProcessContext } from '../process-context.ts'
@@ -11,13 +11,13 @@ export interface ServiceContext {
   signal: AbortSignal
 }
 
-/** What is started at login. */
+/** The command that runs at login. */
 export interface LoginEntry {
   /** The path of bin/p2pnode; undefined if it is looked up in PATH. */
   program: string | undefined
   /** The path of Node; undefined if it is looked up in PATH. */
   node: string | undefined
-  /** The flags of `start`, with `--data`. */
+  /** The flags of `start`, including `--data`. */
   args: string[]
 }
 
@@ -32,26 +32,26 @@ export interface ServiceState {
 }
 
 export interface ServiceManager {
-  /** Where the entry is stored. */
+  /** The file path or registry key where the entry is stored. */
   readonly location: string
-  /** Where the node of this data folder logs: a path or a command. */
+  /** Returns the log location for this data folder's node: a path or a command. */
   logOf(dataFolder: string): string
-  /** Advice after a failure. */
+  /** Returns a hint on where to find details after a failure. */
   whereToLook(dataFolder: string): string
-  /** Reads a file only, so every start can call it. */
+  /** Reads the login entry. This only reads a file, so it is cheap enough to call on every start. */
   read(): Promise<LoginEntry | undefined>
-  /** The variables that `write` stored. */
+  /** Returns the environment variables that `write` stored. */
   variables(): Promise<Variables>
   /** @throws CliError `no-systemd` */
   state(): Promise<ServiceState>
-  /** Points the entry to this program. Starts nothing, and leaves a disabled entry disabled. */
+  /** Points the entry to this program. Does not start the node or enable a disabled entry. */
   write(args: readonly string[], variables: Variables): Promise<void>
   /** Makes the entry start at login, even if the user had disabled it. */
   enable(): Promise<void>
-  /** Starts the node, or restarts it. It may not be ready yet. */
+  /** Starts or restarts the node, without necessarily waiting until it is ready. */
   start(): Promise<void>
   stop(): Promise<void>
-  /** Leaves a running node running. */
+  /** Removes the entry without stopping a running node. */
   remove(): Promise<void>
 }
 
@@ -59,7 +59,7 @@ export function dataFolderOf({ args }: Pick<LoginEntry, 'args'>): string | undef
   return args.find(word => word.startsWith('--data='))?.slice('--data='.length)
 }
 
-/** For `.catch` after reading a file that need not exist. */
+/** A `.catch` handler for reading a file that may not exist. */
 export function ignoreMissingFile(error: NodeJS.ErrnoException): undefined {
   if (error.code !== 'ENOENT' && error.code !== 'ENOTDIR') throw error
 }

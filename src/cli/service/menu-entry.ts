@@ -12,7 +12,10 @@ import type { ServiceContext } from './manager.ts'
 import { serviceFolder } from './run-key.ts'
 import { stableNodePath } from './stable-paths.ts'
 
-/** Its values come from variables, so that no path has to be quoted. Window style 7 is minimised. */
+/**
+ * JScript that creates a shortcut. It reads its values from environment variables, so that no path needs quoting. Window style 7
+ * is minimised.
+ */
 const SHORTCUT_SCRIPT = `var shell = new ActiveXObject('WScript.Shell')
 var value = shell.Environment('Process')
 var link = shell.CreateShortcut(value('LINK_PATH'))
@@ -24,7 +27,7 @@ link.Save()
 `
 
 export function menuPath({ platform, env, home }: Pick<ProcessContext, 'platform' | 'env' | 'home'>): string {
-  // Not p2pnode.app: the user may keep the program itself under that name.
+  // Avoids the name p2pnode.app, under which the user may have installed the program itself.
   if (platform === 'darwin') return join(home, 'Applications', 'Open p2pnode.app')
   if (platform === 'win32')
     return join(
@@ -57,15 +60,18 @@ export async function writeMenuEntry({ world, dataFolder, signal }: ServiceConte
   }
   const cscript = (...flags: string[]) =>
     run('cscript', [...flags, script], { env, signal, windowsHide: true })
-  // An editor may have taken over the file type. Wine does not know the flag.
+  // Forces the JScript engine, because an editor may be associated with .js files. Wine does not support the flag, hence the
+  // retry.
   await cscript('//E:JScript').catch(() => cscript())
 }
 
-export function removeMenuEntry(world: ProcessContext): Promise<void> {
-  return rm(menuPath(world), { recursive: true, force: true })
+export function removeMenuEntry(proc: ProcessContext): Promise<void> {
+  return rm(menuPath(proc), { recursive: true, force: true })
 }
 
-/** Desktop Entry Specification 1.5. An argument is quoted first, and then escaped like any other value. */
+/**
+ * Renders a .desktop file (Desktop Entry Specification 1.5). An argument is quoted first, and then escaped like any other value.
+ */
 export function desktopEntry(command: readonly string[], icon = ICON): string {
   const value = (text: string): string => text.replaceAll('\\', '\\\\').replaceAll('\n', '\\n')
   const argument = (word: string): string => `"${word.replace(/["`$\\]/g, '\\$&').replaceAll('%', '%%')}"`

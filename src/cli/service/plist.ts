@@ -1,5 +1,5 @@
 /**
- * XML property lists, as far as p2pnode writes them: plist(5).
+ * The subset of XML property lists that p2pnode writes: plist(5).
  */
 import { escapeMarkup, unescapeMarkup } from '../markup.ts'
 
@@ -14,13 +14,13 @@ ${element(root)}
 `
 }
 
-/** The strings of an array in a list that `plistText` wrote. */
+/** Reads an array of strings from a property list written by `plistText`. */
 export function plistStrings(text: string, key: string): string[] {
   const [array = ''] = text.split(`<key>${key}</key>`)[1]?.split('</array>') ?? []
   return [...array.matchAll(/<string>([^<]*)<\/string>/g)].map(([, value = '']) => unescapeMarkup(value))
 }
 
-/** A dictionary of strings in a list that `plistText` wrote. */
+/** Reads a dictionary of strings from a property list written by `plistText`. */
 export function plistDictionary(text: string, key: string): Record<string, string> {
   const [dictionary = ''] = text.split(`<key>${key}</key>`)[1]?.split('</dict>') ?? []
   const pairs = dictionary.matchAll(/<key>([^<]*)<\/key>\s*<string>([^<]*)<\/string>/g)

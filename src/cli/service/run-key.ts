@@ -26,17 +26,17 @@ const APPROVAL_KEY = 'HKCU\\Software\\Microsoft\\Windows\\CurrentVersion\\Explor
 const NAME = 'p2pnode'
 const MAX_COMMAND_LENGTH = 260
 
-/** Its file inherits the permissions of the user's profile. */
+/** The entry as stored in service.json, which inherits the permissions of the user's profile. */
 interface StoredEntry extends LoginEntry {
   variables?: Variables
 }
 
-/** For the entry and the menu's icon. Uninstalling removes it. */
+/** Returns the folder for the stored entry and the menu icon. Uninstalling removes it. */
 export function serviceFolder({ env, home }: Pick<ProcessContext, 'env' | 'home'>): string {
   return join(env.LOCALAPPDATA ?? join(home, 'AppData', 'Local'), 'p2pnode-service')
 }
 
-/** @throws CliError if it is too long for the Run key */
+/** @throws CliError if the command is too long for the Run key */
 export function runCommand(node = process.execPath, program = PROGRAM): string {
   const command = `"${node}" "${program}" service run`
   if (command.length <= MAX_COMMAND_LENGTH) return command

@@ -5,7 +5,10 @@ import { existsSync } from 'node:fs'
 import { CliError } from '../../client/errors.ts'
 import { PROGRAM } from '../invocation.ts'
 
-/** An upgrade deletes Homebrew's `Cellar/FORMULA/VERSION`, and points `opt/FORMULA` to the new version. */
+/**
+ * Returns a path to Node that survives upgrades. Homebrew deletes `Cellar/FORMULA/VERSION` and points `opt/FORMULA` to the new
+ * version.
+ */
 export function stableNodePath(node: string = process.execPath): string {
   const linked = node.replace(/\/Cellar\/([^/]+)\/[^/]+\//, '/opt/$1/')
   return existsSync(linked) ? linked : node

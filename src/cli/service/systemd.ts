@@ -1,5 +1,5 @@
 /**
- * A user service of systemd: systemd.service(5), systemd.syntax(7), systemctl(1).
+ * The node as a systemd user service: systemd.service(5), systemd.syntax(7), systemctl(1).
  */
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
@@ -15,11 +15,16 @@ import type { Variables } from './network-variables.ts'
 const UNIT = 'p2pnode.service'
 const LOG = `journalctl --user -u ${UNIT}`
 
-export function systemd(place: ServiceContext): ServiceManager {
-  const location = unitPath(place.world)
-  const variablesFile = variablesPath(place.world)
+export function systemd(context: ServiceContext): ServiceManager {
+  const location = unitPath(context.world)
+  const variablesFile = variablesPath(context.world)
   const properties = async (): Promise<Record<string, string>> => {
-    const text = await systemctl(place, 'show', UNIT, '--property=LoadState,ActiveState,UnitFileState,Result')
+    const text = await systemctl(
+      context,
+      'show',
+      UNIT,
+      '--property=LoadState,ActiveState,UnitFileState,Result'
+    )
     return Object.fromEntries(text.split('\n').map(line => line.split('=', 2)))
   }
   return {
@@ -45,23 +50,23 @@ export function systemd(place: ServiceContext): ServiceManager {
       await mkdir(dirname(location), { recursive: true })
       if (Object.keys(variables).length === 0) await rm(variablesFile, { force: true })
       else await writeAtomically(variablesFile, variablesText(variables), { durable: true })
-      await writeFile(location, unitText(place.world, args))
-      await systemctl(place, 'daemon-reload')
+      await writeFile(location, unitText(context.world, args))
+      await systemctl(context, 'daemon-reload')
     },
-    enable: async () => void (await systemctl(place, 'enable', UNIT)),
-    start: async () => void (await systemctl(place, 'restart', UNIT)),
+    enable: async () => void (await systemctl(context, 'enable', UNIT)),
+    start: async () => void (await systemctl(context, 'restart', UNIT)),
     async stop() {
-      if ((await properties()).ActiveState !== 'inactive') await systemctl(place, 'stop', UNIT)
+      if ((await properties()).ActiveState !== 'inactive') await systemctl(context, 'stop', UNIT)
     },
     async remove() {
-      if ((await properties()).LoadState !== 'not-found') await systemctl(place, 'disable', UNIT)
+      if ((await properties()).LoadState !== 'not-found') await systemctl(context, 'disable', UNIT)
       for (const path of [location, variablesFile]) await rm(path, { force: true })
-      await systemctl(place, 'daemon-reload')
+      await systemctl(context, 'daemon-reload')
     }
   }
 }
 
-/** @throws CliError `no-systemd` when no systemd runs services for this user, with what to do instead */
+/** @throws CliError `no-systemd`, with a suggested alternative, if systemd user services are unavailable */
 async function systemctl({ world, dataFolder, signal }: ServiceContext, ...args: string[]): Promise<string> {
   try {
     const env = { ...world.env, LC_ALL: 'C' }
@@ -72,25 +77,25 @@ async function systemctl({ world, dataFolder, signal }: ServiceContext, ...args:
     const reason = stderr?.trim() || message
     if (code !== 'ENOENT' && !/Failed to connect to|not been booted with systemd/.test(reason))
       throw new CliError('unexpected', `systemctl ${args.join(' ')}: ${reason}`, { cause })
-    const why = code === 'ENOENT' ? 'systemctl is not installed' : reason
+    const detail = code === 'ENOENT' ? 'systemctl is not installed' : reason
     const instead = commandFor(world, dataFolder, 'start --background')
-    const advice = `systemd user services are not available: ${why}\nto run a node without a terminal: ${instead}`
+    const advice = `systemd user services are not available: ${detail}\nto run a node without a terminal: ${instead}`
     throw new CliError('no-systemd', advice, { cause })
   }
 }
 
-/** Where the systemd of a user looks for units: systemd.unit(5). */
+/** Returns the path of the user unit file: systemd.unit(5). */
 export function unitPath({ env, home }: Pick<ProcessContext, 'env' | 'home'>): string {
   const config = env.XDG_CONFIG_HOME?.startsWith('/') ? env.XDG_CONFIG_HOME : join(home, '.config')
   return join(config, 'systemd', 'user', UNIT)
 }
 
-/** A separate file, because systemd treats the content of a unit as public. */
-function variablesPath(world: ProcessContext): string {
-  return join(dirname(unitPath(world)), 'p2pnode.env')
+/** Returns the path of the environment file. It is separate because systemd treats the content of a unit as public. */
+function variablesPath(proc: ProcessContext): string {
+  return join(dirname(unitPath(proc)), 'p2pnode.env')
 }
 
-/** The format of `EnvironmentFile`: systemd.exec(5). */
+/** Serialises variables in the `EnvironmentFile` format: systemd.exec(5). */
 function variablesText(variables: Variables): string {
   return Object.entries(variables)
     .map(([name, value]) => `${name}="${value.replace(/["\\`$]/g, '\\$&')}"\n`)
@@ -103,16 +108,16 @@ function parseVariables(text: string): Variables {
 }
 
 /**
- * The command is found at every start, in the PATH of whoever installed it: an upgrade may move p2pnode, and Node. The
- * Node of today comes first, and when it has gone any other will do, because bin/p2pnode finds a newer one.
+ * Renders the unit file. The command is resolved at every start through the installing user's PATH, because an upgrade may move
+ * p2pnode or Node. The current Node comes first; if it is removed, any other works, because bin/p2pnode finds a newer one.
  */
-export function unitText(world: ProcessContext, args: readonly string[], node = process.execPath): string {
-  const program = archiveCommand() === undefined && invocation(world) === 'p2pnode' ? 'p2pnode' : PROGRAM
-  const path = [dirname(node), ...shellFolders(world.env)].join(':')
-  // In a command $ begins a variable.
+export function unitText(proc: ProcessContext, args: readonly string[], node = process.execPath): string {
+  const program = archiveCommand() === undefined && invocation(proc) === 'p2pnode' ? 'p2pnode' : PROGRAM
+  const path = [dirname(node), ...shellFolders(proc.env)].join(':')
+  // Escapes `$`, which starts a variable in a command line.
   const command = [program, 'start', ...args].map(word => quoted(word).replaceAll('$', '$$$$'))
   // EnvironmentFile takes a glob pattern without quotes.
-  const variables = variablesPath(world)
+  const variables = variablesPath(proc)
     .replace(/[\\*?[]/g, '\\$&')
     .replaceAll('%', '%%')
   return `[Unit]
@@ -134,7 +139,7 @@ WantedBy=default.target
 `
 }
 
-/** The reverse of `unitText`. */
+/** Parses a unit file written by `unitText`. */
 export function unitEntry(text: string): LoginEntry {
   const [line = ''] = /^ExecStart=.*$/m.exec(text) ?? []
   const [program, _start, ...args] = [...line.matchAll(/"((?:[^"\\]|\\.)*)"/g)].map(([, word = '']) =>
@@ -145,7 +150,7 @@ export function unitEntry(text: string): LoginEntry {
   return { program: program === 'p2pnode' ? undefined : program, node: undefined, args }
 }
 
-/** One word; % begins a specifier in quotes, too. */
+/** Quotes one word for a unit file. `%` is escaped because it starts a specifier even inside quotes. */
 function quoted(word: string): string {
   const escaped = word
     .replace(/["\\]/g, char => `\\${char}`)
