@@ -7,63 +7,68 @@ import { runsOf, wireWordsOf } from './wire-words.ts'
 import { joinedWordOf, queryWordsOf, UNSPACED, wordsOf } from './words.ts'
 
 export interface ParsedQuery {
-  /** As it was written. */
+  /** The query text as typed. */
   text: string
-  /** What stands between its spaces, as every node reads it; without what has no word. */
+  /** The space-separated terms, normalised so that every node parses them alike. Terms that contain no word are dropped. */
   terms: string[]
-  /** Those of `terms` that are filters. */
+  /** The subset of `terms` that are filters. */
   filters: string[]
-  /** Distinct words that must all be in the path; those of phrases, too. `holid*` is in it when a word begins so. */
+  /** Distinct words that must all be in the path, including the words of phrases. `holid*` matches any word with that prefix. */
   words: string[]
-  /** The same as other nodes cut them, and as the word index has them: whole words only. */
+  /** The query's words as the protocol and the word index tokenise them. Prefix terms are left out. */
   wireWords: string[]
-  /** Words that stand for some of `words`, too: `dont` for the `don` and the `t` of `don't`. */
+  /** Alternative words that also satisfy one of `words`, e.g. `dont` for both the `don` and the `t` of `don't`. */
   alike: Map<string, string[]>
-  /** What names are compared with for ranking: the pieces of the words in their order, or else those of the tag filters. */
+  /**
+   * The tokens that ranking compares with names: those of the words, in order, or those of the tag filters if there are no words.
+   */
   pieces: string[]
-  /** A hint for a store with an index: only entries that have one mark of each list are wanted. See name-terms.ts. */
+  /** A hint for an indexed store: only entries with at least one mark from each list are needed. See name-terms.ts. */
   marks?: string[][]
-  /** Words that must follow one another in the path. */
+  /** Word sequences that must appear consecutively in the path. */
   phrases: string[][]
   /** Words, or sequences of words, that must not be in the path. */
   excluded: string[][]
-  /** Media types, `video` or `video/mp4`, in lower case. Empty: any. */
+  /** Media types, `video` or `video/mp4`, in lower case. Empty to match any type. */
   mimes: string[]
-  /** Endings of the name without the leading dot, in lower case. Empty: any. */
+  /** File extensions without the leading dot, in lower case. Empty to match any extension. */
   exts: string[]
-  /** Cids as text, version 1 in base32. Empty: any. */
+  /** Cids as text, version 1 in base32. Empty to match any cid. */
   cids: string[]
   tags: TagFilter[]
-  /** Bytes, both ends included. */
+  /** The size range in bytes, inclusive at both ends. */
   minSize: number
   maxSize: number
-  /** ms since the epoch; entries modified before it do not match. */
+  /** The earliest modification time that matches, in ms since the epoch. */
   newerThan: number
 }
 
 interface TagFilter {
   field: TagField
-  /** Its words or its phrase. */
+  /** The words or phrase to match against the tag. */
   value: ParsedQuery
   isExcluded: boolean
 }
 
-/** No space follows the colon: `Title: Subtitle` is a common file name. */
+/** A tag filter has no space after the colon, because `Title: Subtitle` is a common file name. */
 const TAG_TERM = `(-?)(${TAG_FIELDS.join('|')}):(?:"([^"]*)"?|(\\S+))`
 const TAG_FILTER = new RegExp(`^${TAG_TERM}$`, 'i')
 const TERM = new RegExp(`(-?)"([^"]*)"?|${FILTER_TERM}|${TAG_TERM}|\\S+`, 'gi')
-/** Fewer letters begin too many words; where a name is cut into pairs, each part of it is found anyway. */
-const BEGINNING = new RegExp(`(?:(?![${UNSPACED}])[\\p{L}\\p{N}\\p{M}]){3,}\\*$`, 'u')
+/**
+ * A prefix term of at least three characters; shorter ones match too many words. Scripts indexed as bigrams match substrings
+ * anyway.
+ */
+const PREFIX_TERM = new RegExp(`(?:(?![${UNSPACED}])[\\p{L}\\p{N}\\p{M}]){3,}\\*$`, 'u')
 const CURLY_QUOTES = /[“”„«»]/g
-/** What phones and word processors make of a `-` before a word. */
+/** The dashes that phones and word processors substitute for a `-` before a word. */
 const DASHES = /(?<!\S)[‐‑–—−](?=\S)/g
-/** ASCII as Chinese and Japanese keyboards give it. */
+/** The full-width ASCII characters that Chinese and Japanese keyboards produce. */
 const FULL_WIDTH = /[\uff01-\uff5e]/g
-/** Comes along with what is copied. Joiners are kept: they part Persian words. */
-const UNSEEN = /[\p{Default_Ignorable_Code_Point}--[\u200c\u200d]]/gv
+/** Invisible characters that come with pasted text. Joiners are retained, because they separate the parts of Persian words. */
+const INVISIBLE = /[\p{Default_Ignorable_Code_Point}--[\u200c\u200d]]/gv
 
 /**
- * Reads a query. `now`: ms since the epoch, from which `newer:` counts back.
+ * Parses a query. `now` is the time from which `newer:` counts back, in ms since the epoch.
  *
  * @throws QueryError
  */
@@ -116,7 +121,11 @@ function emptyQuery(text: string): ParsedQuery {
   }
 }
 
-/** Reads `artist:nina` or `-album:"at the gate"`. @returns as `addFilter`; a tag's name without a word is no filter */
+/**
+ * Parses a tag filter such as `artist:nina` or `-album:"at the gate"` into the query.
+ *
+ * @returns the normalised filter; undefined if `term` is not a tag filter or its value contains no word
+ */
 function addTagFilter(query: ParsedQuery, term: string): string[] | undefined {
   const [, minus, name, quoted, word = ''] = TAG_FILTER.exec(term) ?? []
   if (name === undefined) return undefined
@@ -127,7 +136,7 @@ function addTagFilter(query: ParsedQuery, term: string): string[] | undefined {
   return [`${minus}${field}:${value.text}`]
 }
 
-/** For each tag that a match must have, the values of which one must fit. */
+/** Returns the non-excluding tag filters, grouped by tag. A match must satisfy at least one filter of each group. */
 export function requiredTags({ tags }: ParsedQuery): Map<TagField, TagFilter[]> {
   return Map.groupBy(
     tags.filter(({ isExcluded }) => !isExcluded),
@@ -135,12 +144,12 @@ export function requiredTags({ tags }: ParsedQuery): Map<TagField, TagFilter[]> 
   )
 }
 
-/** Whether the tags of a file can decide if it matches. */
+/** Whether a file's tags can affect whether it matches the query. */
 export function dependsOnTags({ words, excluded, tags }: ParsedQuery): boolean {
   return words.length + excluded.length + tags.length > 0
 }
 
-/** Words of a query, of which other nodes take MAX_QUERY_WORDS, whether or not its filters can be read. */
+/** Counts the words of a query, even if its filters are invalid. Other nodes accept at most MAX_QUERY_WORDS. */
 export function wordCount(text: string): number {
   let words = 0
   for (const [term, , quoted] of termsOf(text)) {
@@ -149,12 +158,12 @@ export function wordCount(text: string): number {
   return words
 }
 
-/** Whether `entry` is what `query` asks for. */
+/** Whether `entry` matches `query`. */
 export function matches(query: ParsedQuery, entry: TaggedEntry): boolean {
   return matchesFilters(query, entry) && hasWords(query, entry)
 }
 
-/** The part of `matches` that is about words. */
+/** Whether `entry` matches the words, phrases and exclusions of `query`, ignoring its filters. */
 export function hasWords(query: ParsedQuery, entry: TaggedEntry): boolean {
   return matchesWords(query, entryWords(entry), () => looseEntryWords(entry))
 }
@@ -163,14 +172,14 @@ export function looseEntryWords({ path, tags }: Pick<TaggedEntry, 'path' | 'tags
   return [...loosePathWords(path), ...tagTexts(tags).flatMap(text => ['', ...looseWordsOf(text)])]
 }
 
-/** The words of its path and its tags. An empty word between them keeps a phrase from spanning two. */
+/** Returns the words of an entry's path and tags. An empty word between fields prevents a phrase from spanning two. */
 export function entryWords({ path, tags }: TaggedEntry): string[] {
   return tags === undefined
     ? wordsOf(path)
     : [path, ...tagTexts(tags)].flatMap(text => [...wordsOf(text), ''])
 }
 
-/** The part of `matches` that needs no words: cheap, so it goes first. */
+/** Whether `entry` passes the filters of `query`. This is cheaper than matching words, so `matches` checks it first. */
 export function matchesFilters(query: ParsedQuery, entry: TaggedEntry): boolean {
   return (
     entry.size >= query.minSize &&
@@ -208,11 +217,11 @@ function matchesWords(query: ParsedQuery, words: readonly string[], looseWords?:
   return (
     query.words.every(word => hasWord(query, words, word) || hasLoosely(word)) &&
     query.phrases.every(phrase => hasSequence(words, phrase)) &&
-    !query.excluded.some(phrase => hasSequence(words, phrase) || hasBeginning(words, phrase[0] as string))
+    !query.excluded.some(phrase => hasSequence(words, phrase) || hasPrefixMatch(words, phrase[0] as string))
   )
 }
 
-/** The topmost folder of a path that has all the words of the query. */
+/** Returns the topmost folder of `path` whose own path contains all the words of the query. */
 export function matchingFolderOf(query: ParsedQuery, path: string): string | undefined {
   if (query.words.length === 0) return undefined
   let folder: string | undefined
@@ -230,28 +239,28 @@ export function folderMatches(query: ParsedQuery, folder: string): boolean {
 
 function hasWord({ alike }: ParsedQuery, words: readonly string[], word: string): boolean {
   return (
-    hasBeginning(words, word) ||
+    hasPrefixMatch(words, word) ||
     words.includes(word) ||
     alike.get(word)?.some(other => words.includes(other)) === true
   )
 }
 
-/** A word that is among the words or the loose words of every match; undefined when there is none. */
+/** Returns a word that every match has among its words or loose words, or undefined if there is none. */
 export function requiredWord({ words, alike }: ParsedQuery): string | undefined {
   return words.find(word => !alike.has(word) && prefixOf(word) === undefined && piecesOf(word)[0] === word)
 }
 
-/** `holid` for the `holid*` among the words of a query; undefined for a whole word. */
+/** Returns the prefix of a prefix term (`holid` for `holid*`), or undefined for an ordinary word. */
 export function prefixOf(word: string): string | undefined {
   return word.endsWith('*') ? word.slice(0, -1) : undefined
 }
 
-function hasBeginning(words: readonly string[], word: string): boolean {
-  const beginning = prefixOf(word)
-  return beginning !== undefined && words.some(other => other.startsWith(beginning))
+function hasPrefixMatch(words: readonly string[], word: string): boolean {
+  const prefix = prefixOf(word)
+  return prefix !== undefined && words.some(other => other.startsWith(prefix))
 }
 
-/** Whether `sequence` stands in `words` without a gap. */
+/** Whether `sequence` occurs contiguously in `words`. */
 function hasSequence(words: readonly string[], sequence: readonly string[]): boolean {
   for (
     let at = words.indexOf(sequence[0] as string);
@@ -265,8 +274,8 @@ function hasSequence(words: readonly string[], sequence: readonly string[]): boo
 
 function termsOf(text: string): Iterable<RegExpExecArray> {
   const typed = text
-    .replace(UNSEEN, '')
-    .replace(FULL_WIDTH, sign => String.fromCharCode(sign.charCodeAt(0) - 0xfee0))
+    .replace(INVISIBLE, '')
+    .replace(FULL_WIDTH, char => String.fromCharCode(char.charCodeAt(0) - 0xfee0))
     .replace(CURLY_QUOTES, '"')
     .replace(DASHES, '-')
   return typed.matchAll(TERM)
@@ -281,26 +290,26 @@ function isMime(mime: string, wanted: string): boolean {
   return lower === wanted || lower.startsWith(`${wanted}/`)
 }
 
-/** False: there is no word in `text`. */
+/** Adds the words of `text` to the query. Returns false if `text` contains no word. */
 function addWords(query: ParsedQuery, text: string, excluded: boolean, phrase: boolean): boolean {
   const words = queryWordsOf(text)
   if (words.length === 0) return false
-  const isBeginning = !phrase && BEGINNING.test(text) && (!excluded || words.length === 1)
-  if (isBeginning) words.push(`${words.pop()}*`)
+  const isPrefix = !phrase && PREFIX_TERM.test(text) && (!excluded || words.length === 1)
+  if (isPrefix) words.push(`${words.pop()}*`)
   if (excluded) {
     query.excluded.push(words)
     return true
   }
-  // The protocol leaves what follows an emoji as a word.
+  // The protocol tokeniser treats an emoji's variation selector as a word, so it is filtered out.
   const wireWords = wireWordsOf(text).filter(word => queryWordsOf(word).length > 0)
-  if (isBeginning) wireWords.pop()
+  if (isPrefix) wireWords.pop()
   const pieces = comparedPieces(text)
-  if (isBeginning && pieces.length > 0) pieces.push(`${pieces.pop()}*`)
+  if (isPrefix && pieces.length > 0) pieces.push(`${pieces.pop()}*`)
   query.pieces.push(...pieces)
   query.words.push(...words)
   query.wireWords.push(...wireWords)
   if (phrase && words.length > 1) query.phrases.push(words)
-  const joined = phrase || isBeginning || words.length === 1 ? undefined : joinedWordOf(text)
+  const joined = phrase || isPrefix || words.length === 1 ? undefined : joinedWordOf(text)
   if (joined !== undefined) for (const word of words) query.alike.set(word, [joined])
   return true
 }

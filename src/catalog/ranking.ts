@@ -1,5 +1,5 @@
 /**
- * Which hit a person most likely means, by its names and tags alone. The integer part of a score is its class; hits of one class
+ * Ranks hits by relevance, using only their names and tags. The integer part of a score is its match class; hits in one class
  * count as similar.
  */
 import { compareNames } from '../base/hit-folders.ts'
@@ -9,30 +9,33 @@ import type { ParsedQuery } from './query-text.ts'
 import { queryWordsOf } from './words.ts'
 
 const EQUAL_FILE = 6
-/** Also an album or an artist. */
+/** The query equals a folder name, album or artist. */
 const EQUAL_FOLDER = 5
 const EQUAL_WITHOUT_NUMBER = 4
 const IN_ORDER = 3
-/** Scattered over names that have no other words, as `cure love song` in `Cure/07 Love Song.mp3`. */
-const WHOLE_NAMES = 2
+/** The query is spread over names that contain no other words, e.g. `cure love song` in `Cure/07 Love Song.mp3`. */
+const FULL_NAMES = 2
 const SCATTERED = 1
-/** Within a class. */
+/** Weights that order the hits within a class. */
 const FILE_WEIGHT = 0.99
 const FOLDER_WEIGHT = 0.9
 const SAME_SPELLING = 0.5
-/** A folder with a thousand subfolders must not hide a small one of the same name. */
+/**
+ * Bonus for a direct child of the matching folder, so that a folder with many subfolders does not hide a small one of the same
+ * name.
+ */
 const DIRECTLY_INSIDE = 0.01
 
-/** How one name fits the query. */
-interface Fit {
-  /** 0 unless it has all pieces in order. */
+/** How well one name matches the query. */
+interface NameMatch {
+  /** The score; 0 unless the name contains all query tokens in order. */
   score: number
-  /** For each piece of the query: 0 if the name lacks it, or else the part of the name that the query covers. */
+  /** For each query token, the fraction of the name that the query covers, or 0 if the name lacks the token. */
   shares: number[]
   weight: number
 }
 
-/** The hits, best first; equal ones in the order of their paths. For a query of filters alone, the order stays. */
+/** Returns the hits sorted best first, with ties in path order. A filter-only query leaves the order unchanged. */
 export function rank<H extends { entry: TaggedEntry }>(
   query: ParsedQuery,
   hits: readonly H[]
@@ -44,10 +47,10 @@ export function rank<H extends { entry: TaggedEntry }>(
 }
 
 /**
- * Many files are called `readme`. If several have the name of the query, none of them is a more likely target than a folder of that
- * name, so one hit of that folder comes first.
+ * Moves one hit from a folder whose name equals the query to the front, if several files also have that name. Many files are
+ * called `readme`, so none of them is a more likely target than the folder.
  *
- * @param ranked - by class
+ * @param ranked - hits sorted by match class
  */
 export function withEqualFolderFirst<Ranked extends { score: number }>(
   ranked: readonly Ranked[],
@@ -64,14 +67,14 @@ export class Scorer {
   readonly #key: string
   readonly #words: number
   readonly #typed: string
-  readonly #endings = new Map<string, string[]>()
-  readonly #noFit: Fit
-  readonly #folders = new Map<string, Fit>()
+  readonly #extensionPieces = new Map<string, string[]>()
+  readonly #noMatch: NameMatch
+  readonly #folders = new Map<string, NameMatch>()
 
   constructor({ pieces, words, terms, filters }: ParsedQuery) {
     this.#pieces = pieces
     this.#key = keyOf(pieces)
-    this.#noFit = { score: 0, shares: pieces.map(() => 0), weight: 0 }
+    this.#noMatch = { score: 0, shares: pieces.map(() => 0), weight: 0 }
     this.#words = words.length
     this.#typed = terms
       .filter(term => !filters.includes(term) && !term.startsWith('-'))
@@ -87,58 +90,59 @@ export class Scorer {
       ...artistsOf(tags),
       ...(tags?.album ? [tags.album] : [])
     ]
-    const fits = [
-      ...folders.map(folder => this.#ofFolder(folder)),
-      // The entry of a shared folder comes before its files.
+    const matches = [
+      ...folders.map(folder => this.#matchFolder(folder)),
+      // The entry of a shared folder ranks above its files.
       ...(mime === 'inode/directory'
-        ? [this.#fit(name, EQUAL_FOLDER + 0.1, FILE_WEIGHT)]
-        : this.#ofFile(name)),
-      ...(tags?.title ? [this.#fit(tags.title, EQUAL_FILE, FILE_WEIGHT)] : [])
+        ? [this.#matchName(name, EQUAL_FOLDER + 0.1, FILE_WEIGHT)]
+        : this.#matchFile(name)),
+      ...(tags?.title ? [this.#matchName(tags.title, EQUAL_FILE, FILE_WEIGHT)] : [])
     ]
-    const best = Math.max(...fits.map(({ score }) => score))
-    const parent = fits[path.split('/').length - 2]
+    const best = Math.max(...matches.map(({ score }) => score))
+    const parent = matches[path.split('/').length - 2]
     if (best > 0) return best >= EQUAL_FOLDER && best === parent?.score ? best + DIRECTLY_INSIDE : best
-    const isWhole = this.#pieces.every((_, i) => fits.some(({ shares }) => shares[i] === 1))
+    const coversFullNames = this.#pieces.every((_, i) => matches.some(({ shares }) => shares[i] === 1))
     const sum = this.#pieces.reduce(
-      (total, _, i) => total + Math.max(...fits.map(({ shares, weight }) => (shares[i] as number) * weight)),
+      (total, _, i) =>
+        total + Math.max(...matches.map(({ shares, weight }) => (shares[i] as number) * weight)),
       0
     )
-    return (isWhole ? WHOLE_NAMES : SCATTERED) + sum / this.#pieces.length
+    return (coversFullNames ? FULL_NAMES : SCATTERED) + sum / this.#pieces.length
   }
 
-  #ofFolder(name: string): Fit {
-    const fit = this.#folders.get(name) ?? this.#fit(name, EQUAL_FOLDER, FOLDER_WEIGHT)
-    this.#folders.set(name, fit)
-    return fit
+  #matchFolder(name: string): NameMatch {
+    const match = this.#folders.get(name) ?? this.#matchName(name, EQUAL_FOLDER, FOLDER_WEIGHT)
+    this.#folders.set(name, match)
+    return match
   }
 
-  #ofFile(name: string): Fit[] {
+  #matchFile(name: string): NameMatch[] {
     const [stem, extension] = splitExtension(name)
     const pieces = comparedPieces(stem)
     const title = withoutTrackNumber(pieces)
-    const ending = this.#endings.get(extension) ?? comparedPieces(extension)
-    this.#endings.set(extension, ending)
-    const fits = [this.#fit(stem, EQUAL_FILE, FILE_WEIGHT, pieces)]
-    if (title !== undefined && fits[0] !== this.#noFit)
-      fits.push(this.#fit(stem, EQUAL_WITHOUT_NUMBER, FILE_WEIGHT, title))
-    if (ending.length === 0 || !this.#key.includes(keyOf(ending))) return fits
-    // An extension by itself says nothing about a name.
-    fits.push({ ...this.#fit(extension, 0, FILE_WEIGHT, ending), score: 0 })
+    const ending = this.#extensionPieces.get(extension) ?? comparedPieces(extension)
+    this.#extensionPieces.set(extension, ending)
+    const matches = [this.#matchName(stem, EQUAL_FILE, FILE_WEIGHT, pieces)]
+    if (title !== undefined && matches[0] !== this.#noMatch)
+      matches.push(this.#matchName(stem, EQUAL_WITHOUT_NUMBER, FILE_WEIGHT, title))
+    if (ending.length === 0 || !this.#key.includes(keyOf(ending))) return matches
+    // A match on the extension alone earns no score.
+    matches.push({ ...this.#matchName(extension, 0, FILE_WEIGHT, ending), score: 0 })
     if (this.#pieces.length > ending.length)
-      fits.push({
-        ...this.#fit(name, EQUAL_FILE + 0.1, FILE_WEIGHT, [...pieces, ...ending]),
-        shares: this.#noFit.shares
+      matches.push({
+        ...this.#matchName(name, EQUAL_FILE + 0.1, FILE_WEIGHT, [...pieces, ...ending]),
+        shares: this.#noMatch.shares
       })
-    return fits
+    return matches
   }
 
-  #fit(name: string, ifEqual: number, weight: number, pieces = comparedPieces(name)): Fit {
+  #matchName(name: string, ifEqual: number, weight: number, pieces = comparedPieces(name)): NameMatch {
     const isRelated = (piece: string): boolean =>
-      this.#key.startsWith(piece) || this.#pieces.some(wanted => fitsPiece(piece, wanted))
-    if (!pieces.some(isRelated)) return this.#noFit
-    const covered = pieces.filter(piece => this.#pieces.some(wanted => fitsPiece(piece, wanted))).length
+      this.#key.startsWith(piece) || this.#pieces.some(wanted => matchesPiece(piece, wanted))
+    if (!pieces.some(isRelated)) return this.#noMatch
+    const covered = pieces.filter(piece => this.#pieces.some(wanted => matchesPiece(piece, wanted))).length
     const shares = this.#pieces.map(wanted =>
-      pieces.some(piece => fitsPiece(piece, wanted)) ? covered / pieces.length : 0
+      pieces.some(piece => matchesPiece(piece, wanted)) ? covered / pieces.length : 0
     )
     if (keyOf(pieces) === this.#key)
       return { score: ifEqual + (name.toLowerCase() === this.#typed ? SAME_SPELLING : 0), shares, weight }
@@ -147,9 +151,9 @@ export class Scorer {
     return { score: IN_ORDER + weight / (1 + otherWords), shares, weight }
   }
 
-  /** The query may split a word that the name joins, or the reverse. */
+  /** Whether the query matches `pieces` from index `start`. The query may split a word that the name joins, or the reverse. */
   #startsAt(pieces: readonly string[], start: number): boolean {
-    if (this.#pieces.every((wanted, i) => fitsPiece(pieces[start + i] ?? '', wanted))) return true
+    if (this.#pieces.every((wanted, i) => matchesPiece(pieces[start + i] ?? '', wanted))) return true
     for (let key = '', i = start; i < pieces.length && this.#key.startsWith(key); i++) {
       key = joinPiece(key, pieces[i] as string)
       if (key === this.#key) return true
@@ -158,6 +162,6 @@ export class Scorer {
   }
 }
 
-function fitsPiece(piece: string, wanted: string): boolean {
+function matchesPiece(piece: string, wanted: string): boolean {
   return piece === wanted || (wanted.endsWith('*') && piece.startsWith(wanted.slice(0, -1)))
 }

@@ -1,20 +1,20 @@
 /**
- * The cursor of an entry store. A search reads row ids downwards, and then those that were added meanwhile, so that a file which
- * is moved during a search is found at one of its places. Pure.
+ * The search cursor of an entry store. A search reads row ids in descending order, then the rows added in the meantime, so a file
+ * that is moved during a search is found under its old or new path. Pure.
  */
 
-/** Ids from `floor` up to, and without, `below`. */
+/** The ids from `floor` (inclusive) to `below` (exclusive). */
 export interface IdRange {
   floor: number
   below: number
 }
 
 /**
- * Takes one step of a search. @returns the cursor for the next, if there is one
+ * Runs one step of a search. Returns the cursor for the next step, or undefined if the search is complete.
  *
- * @param store.run - changes whenever ids lose their meaning; a cursor of another run starts again
+ * @param store.run - changes whenever row ids are invalidated; a cursor from another run restarts the search
  * @param store.nextId - never decreases within a run
- * @param examine - reads the top of a range, and returns the `below` of what is left of it
+ * @param examine - reads the highest ids of a range, and returns the `below` of the unread remainder
  */
 export function stepSearch(
   store: { run: string; nextId: number },

@@ -1,5 +1,6 @@
 /**
- * Heads in their envelopes: sealed by this node, opened from others. An envelope is opened once, however often it comes.
+ * Signs this node's heads and verifies the signed envelopes of other nodes' heads. Verified envelopes are cached, so a duplicate
+ * needs no signature check.
  */
 import { hash } from 'node:crypto'
 import type { PeerKey } from '../base/ports.ts'
@@ -7,7 +8,7 @@ import { decodeHead, encodeHead, type Head, type SignedHead } from '../wire/head
 import { MAX_HEADS } from './known-heads.ts'
 import type { HeadSeal } from './ports.ts'
 
-/** Neighbours repeat the last head of a provider, and for some seconds the one before. */
+/** Heads cached per provider. Neighbours repeat a provider's latest head and, for a few seconds, the previous one. */
 const LAST_HEADS = 2
 
 export type OpenedHead =
@@ -20,24 +21,24 @@ export async function sealHead(seal: HeadSeal, head: Head): Promise<SignedHead> 
 
 export class HeadOpener {
   readonly #seal: HeadSeal
-  /** By the hash of their envelope. */
-  readonly #good = new Map<string, Head>()
-  /** Hashes of each provider's last heads, the providers that spoke last at the end. */
-  readonly #lastOf = new Map<PeerKey, readonly string[]>()
+  /** Verified heads, by the hash of their envelope. */
+  readonly #verified = new Map<string, Head>()
+  /** The envelope hashes of each provider's latest heads. The most recently updated provider is last. */
+  readonly #hashesByProvider = new Map<PeerKey, readonly string[]>()
 
   constructor(seal: HeadSeal) {
     this.#seal = seal
   }
 
-  /** Whether opening this envelope will cost no signature check. */
+  /** Whether this envelope is cached, so that opening it needs no signature check. */
   knows(envelope: Uint8Array): boolean {
-    return this.#good.has(hash('sha256', envelope, 'hex'))
+    return this.#verified.has(hash('sha256', envelope, 'hex'))
   }
 
-  /** The head inside, when its provider signed it. Says nothing about `seq` and `ttlS`. */
+  /** Returns the head in the envelope if its provider signed it. Does not validate `seq` or `ttlS`. */
   async open(envelope: Uint8Array): Promise<OpenedHead> {
     const id = hash('sha256', envelope, 'hex')
-    const known = this.#good.get(id)
+    const known = this.#verified.get(id)
     if (known != null) return { kind: 'open', signed: { head: known, envelope } }
 
     const opened = await this.#seal.open(envelope)
@@ -51,17 +52,20 @@ export class HeadOpener {
   }
 
   #remember(id: string, head: Head): void {
-    // Two may have opened it at the same time.
-    if (this.#good.has(id)) return
-    const ids = [id, ...(this.#lastOf.get(head.provider) ?? [])]
-    for (const old of ids.splice(LAST_HEADS)) this.#good.delete(old)
-    this.#good.set(id, head)
-    this.#lastOf.delete(head.provider)
-    this.#lastOf.set(head.provider, ids)
-    if (this.#lastOf.size <= MAX_HEADS) return
-    const [silent, theirs] = this.#lastOf.entries().next().value as [PeerKey, readonly string[]]
-    this.#lastOf.delete(silent)
-    for (const old of theirs) this.#good.delete(old)
+    // Two callers may have opened the same envelope concurrently.
+    if (this.#verified.has(id)) return
+    const ids = [id, ...(this.#hashesByProvider.get(head.provider) ?? [])]
+    for (const old of ids.splice(LAST_HEADS)) this.#verified.delete(old)
+    this.#verified.set(id, head)
+    this.#hashesByProvider.delete(head.provider)
+    this.#hashesByProvider.set(head.provider, ids)
+    if (this.#hashesByProvider.size <= MAX_HEADS) return
+    const [oldestProvider, oldestIds] = this.#hashesByProvider.entries().next().value as [
+      PeerKey,
+      readonly string[]
+    ]
+    this.#hashesByProvider.delete(oldestProvider)
+    for (const old of oldestIds) this.#verified.delete(old)
   }
 }
 
@@ -69,7 +73,7 @@ function readHead(payload: Uint8Array): Head | undefined {
   try {
     return decodeHead(payload)
   } catch {
-    // A codec throws nothing but WireError, and which field was wrong helps nobody here.
+    // The codec throws only WireError, and the caller does not need to know which field was invalid.
     return undefined
   }
 }

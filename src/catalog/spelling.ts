@@ -2,7 +2,7 @@
  * Words that differ by a typing mistake: a wrong, missing or extra letter, or two letters swapped.
  */
 
-/** After the folding of words.ts. */
+/** The letters of each alphabet that remain after the folding in words.ts. */
 const ALPHABETS = [
   'abcdefghijklmnopqrstuvwxyz',
   'абвгдежзиклмнопрстуфхцчшщъыьэюяіє',
@@ -10,15 +10,18 @@ const ALPHABETS = [
   'אבגדהוזחטיכךלמםנןסעפףצץקרשת',
   'ابتثجحخدذرزسشصضطظعغفقكلمنهويءپچژگ'
 ].map(letters => [...letters])
-/** Each letter adds about fifty variants. */
+/** The longest word for which variants are generated. Each letter adds about fifty variants. */
 const MAX_VARIED_LETTERS = 24
 
-/** Another number is not a mistake, and a very short word resembles too many others. */
+/**
+ * Whether a word has at least three non-digits. A different number is not a typo, and a very short word resembles too many
+ * others.
+ */
 export function isCorrectable(word: string): boolean {
   return word.replace(/\d/g, '').length >= 3
 }
 
-/** The words that are one mistake away. */
+/** Returns the words that are one edit away from `word`. */
 export function variantsOf(word: string): string[] {
   const letters = [...word]
   if (!isCorrectable(word) || letters.length > MAX_VARIED_LETTERS) return []
@@ -35,15 +38,15 @@ export function variantsOf(word: string): string[] {
   return [...variants]
 }
 
-/** The optimal string alignment distance, or some number above `most`. */
-export function editDistance(a: string, b: string, most: number): number {
-  if (Math.abs(a.length - b.length) > most) return most + 1
+/** Returns the optimal string alignment distance, or some number above `max` if the distance exceeds it. */
+export function editDistance(a: string, b: string, max: number): number {
+  if (Math.abs(a.length - b.length) > max) return max + 1
   let at = 0
   while (at < a.length && a[at] === b[at]) at++
   if (at === a.length || at === b.length) return Math.abs(a.length - b.length)
-  if (most === 0) return 1
+  if (max === 0) return 1
   const after = (inA: number, inB: number): number =>
-    editDistance(a.slice(at + inA), b.slice(at + inB), most - 1)
+    editDistance(a.slice(at + inA), b.slice(at + inB), max - 1)
   const isSwapped = a[at] === b[at + 1] && a[at + 1] === b[at]
   return 1 + Math.min(after(1, 1), after(1, 0), after(0, 1), isSwapped ? after(2, 2) : Infinity)
 }

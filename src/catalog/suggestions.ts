@@ -1,6 +1,6 @@
 /**
- * Queries that have matches, for one that has none. A store finds entries that nearly match, and the searcher derives the
- * suggestions from them, so that no peer writes one. Pure.
+ * Spelling suggestions for a query without matches. A store finds entries that nearly match, and the searching node derives the
+ * suggestions from them, so no peer supplies suggestion text. Pure.
  */
 import { tryOrUndefined } from '../base/try-or-undefined.ts'
 import { MAX_NEAR_ENTRIES } from '../wire/limits.ts'
@@ -17,11 +17,13 @@ import { queryWordsOf } from './words.ts'
 const MAX_SUGGESTIONS = 3
 const MAX_WORDS = 12
 const CANDIDATES = 100
-/** A common spelling fills the result, so the lookup is repeated without it. */
+/**
+ * Maximum lookups per word. A common variant can fill the result, so the lookup is repeated without the variants already found.
+ */
 const SPELLING_ROUNDS = 3
 /** From this length, a word may have two mistakes. */
 const LONG_WORD = 7
-/** In place of a number of mistakes. */
+/** The cost of dropping a word from the query, as a number of mistakes. */
 const DROPPED_WORD = 3
 
 type Store = Pick<EntryStore, 'search'>
@@ -29,7 +31,7 @@ type Store = Pick<EntryStore, 'search'>
 interface Suggestion {
   query: ParsedQuery
   mistakes: number
-  /** Its best match, and how many it has. */
+  /** The suggestion's best match; `count` is its number of matches. */
   entry: TaggedEntry
   score: number
   count: number
@@ -39,7 +41,7 @@ export function canSuggest({ words, cids }: ParsedQuery): boolean {
   return words.length > 0 && words.length <= MAX_WORDS && cids.length === 0 && !words.some(prefixOf)
 }
 
-/** The best match of each query that may have been meant. */
+/** Returns the best match of each corrected query that the user may have meant. */
 export function nearEntries(
   store: Store,
   query: ParsedQuery,
@@ -47,13 +49,13 @@ export function nearEntries(
   now: number
 ): TaggedEntry[] {
   if (!canSuggest(query)) return []
-  let isCut = false
+  let isTruncated = false
   const read = (changes: Partial<ParsedQuery>): { entries: TaggedEntry[]; isWhole: boolean } => {
     const { offers, cursor } = store.search(
       { ...query, phrases: [], ...changes },
       { ...range, limit: CANDIDATES }
     )
-    isCut ||= cursor !== undefined
+    isTruncated ||= cursor !== undefined
     return { entries: offers.map(({ entry }) => entry), isWhole: cursor === undefined }
   }
   const found = read({ words: [], marks: equalNameTerms(query) }).entries
@@ -70,16 +72,16 @@ export function nearEntries(
     }
   }
   const best = ranked(query, found, now).slice(0, MAX_NEAR_ENTRIES)
-  if (!isCut || best.length === 1) return best.map(({ entry }) => entry)
-  return best.map(({ query: meant, entry }) => {
-    const scorer = new Scorer(meant)
-    return bestMatches(store, meant, { ...range, limit: 1 })
+  if (!isTruncated || best.length === 1) return best.map(({ entry }) => entry)
+  return best.map(({ query: corrected, entry }) => {
+    const scorer = new Scorer(corrected)
+    return bestMatches(store, corrected, { ...range, limit: 1 })
       .offers.map(offer => ({ entry: offer.entry, score: scorer.score(offer.entry) }))
       .reduce((best, each) => (each.score > best.score ? each : best), { entry, score: 0 }).entry
   })
 }
 
-/** Best first. Each matches one of the entries. */
+/** Returns the suggested queries, best first. Each matches at least one of `entries`. */
 export function suggestionsFrom(query: ParsedQuery, entries: readonly TaggedEntry[], now: number): string[] {
   return ranked(query, entries, now)
     .slice(0, MAX_SUGGESTIONS)
@@ -89,16 +91,16 @@ export function suggestionsFrom(query: ParsedQuery, entries: readonly TaggedEntr
 function ranked(query: ParsedQuery, entries: readonly TaggedEntry[], now: number): Suggestion[] {
   const parsed = new Map<string, { query: ParsedQuery; scorer: Scorer } | undefined>()
   const parse = (text: string): ReturnType<typeof parsed.get> => {
-    const meant = parsed.has(text) ? undefined : tryOrUndefined(QueryError, () => parseQuery(text, now))
-    if (!parsed.has(text)) parsed.set(text, meant && { query: meant, scorer: new Scorer(meant) })
+    const corrected = parsed.has(text) ? undefined : tryOrUndefined(QueryError, () => parseQuery(text, now))
+    if (!parsed.has(text)) parsed.set(text, corrected && { query: corrected, scorer: new Scorer(corrected) })
     return parsed.get(text)
   }
   const best = new Map<string, Suggestion>()
   for (const entry of entries)
     for (const [text, mistakes] of correctionsFor(query, entry)) {
-      const meant = parse(text)
-      if (meant === undefined || !matches(meant.query, entry)) continue
-      const next = { query: meant.query, mistakes, entry, score: meant.scorer.score(entry), count: 0 }
+      const corrected = parse(text)
+      if (corrected === undefined || !matches(corrected.query, entry)) continue
+      const next = { query: corrected.query, mistakes, entry, score: corrected.scorer.score(entry), count: 0 }
       const known = best.get(text) ?? next
       best.set(text, { ...(next.score > known.score ? next : known), count: known.count + 1 })
     }
@@ -133,7 +135,7 @@ function* correctionsFor(
   if (query.words.length > 1) yield [rewritten(query, { [word]: '' }), DROPPED_WORD]
 }
 
-/** Filters, exclusions and the terms that are not affected stay as they were typed. */
+/** Returns the query text with words replaced. Filters, exclusions and unaffected terms are unchanged. */
 function rewritten({ terms, filters }: ParsedQuery, replacements: Readonly<Record<string, string>>): string {
   const rewrite = (term: string): string => {
     const words = filters.includes(term) || term.startsWith('-') ? [] : queryWordsOf(term)

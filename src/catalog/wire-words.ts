@@ -1,25 +1,27 @@
 /**
- * Words as the protocol has them (../wire/SPEC.md, "Text"): what other nodes cut a query into, and what files are published under.
+ * The protocol's tokeniser (../wire/SPEC.md, "Text"). Other nodes split queries into these words, and files are published under
+ * them.
  *
- * NFKC, lower case, accents folded, split at everything that is neither letter nor digit; a run of Chinese, Japanese or Korean
- * becomes its pairs of neighbouring characters. A change here would part this node from others: what finds more goes into words.ts.
+ * Text is normalised to NFKC, lower-cased, accent-folded and split at every character that is neither a letter nor a digit. A run
+ * of Chinese, Japanese or Korean becomes overlapping bigrams. A change here would break compatibility with other nodes, so add
+ * looser matching to words.ts instead.
  */
 
-/** The long-vowel sign and the voicing marks of kana are of no script by themselves. */
+/** The kana long-vowel sign and voicing marks are listed separately, because Unicode assigns them to none of these scripts. */
 const CJK = '\\p{Script=Han}\\p{Script=Hiragana}\\p{Script=Katakana}\\p{Script=Hangul}\\u30fc\\u3099\\u309a'
 const RUN = new RegExp(`[${CJK}]+|(?:(?![${CJK}])[\\p{L}\\p{N}\\p{M}])+`, 'gu')
 const STARTS_CJK = new RegExp(`^[${CJK}]`, 'u')
-/** Most names are ASCII, and for them all the folding below does nothing. */
+/** Fast path: most names are ASCII and need no Unicode folding. */
 export const ONLY_ASCII = /^[\x20-\x7e]*$/
 const ASCII_RUN = /[a-z0-9]+/g
 
 /**
- * Accents of Latin, Greek and Cyrillic, points of Hebrew and Arabic. Not all of \p{M}: in Indic scripts marks are
- * vowels, in Japanese they tell consonants apart.
+ * Latin, Greek and Cyrillic accents, and Hebrew and Arabic points. Not all of \p{M}, because marks are vowels in Indic scripts
+ * and distinguish consonants in Japanese.
  */
 const ACCENTS = /[\u0300-\u036f\u0591-\u05bd\u05bf\u05c1\u05c2\u05c4\u05c5\u05c7\u064b-\u065f\u0670]/gu
 
-/** Letters that people type in another way and that Unicode does not decompose. */
+/** Replacements for letters that users type differently and that Unicode does not decompose. */
 const FOLDED: Readonly<Record<string, string>> = {
   ß: 'ss',
   æ: 'ae',
@@ -34,13 +36,16 @@ const FOLDED: Readonly<Record<string, string>> = {
 }
 const FOLDED_LETTER = new RegExp(`[${Object.keys(FOLDED).join('')}]`, 'gu')
 
-/** The words of `text` in their order, repeated ones included. */
+/** Returns the words of `text` in order, including duplicates. */
 export function wireWordsOf(text: string): string[] {
   if (ONLY_ASCII.test(text)) return asciiRuns(text)
   return runsOf(text).flatMap(run => (STARTS_CJK.test(run) ? pairs(run) : run))
 }
 
-/** Like `wireWordsOf`, but a run of Chinese, Japanese or Korean stays whole: what a person would count as words. */
+/**
+ * Like `wireWordsOf`, but does not split Chinese, Japanese or Korean runs into bigrams, so the result is what a user would count
+ * as words.
+ */
 export function runsOf(text: string): string[] {
   return ONLY_ASCII.test(text) ? asciiRuns(text) : (fold(text).match(RUN) ?? [])
 }
@@ -49,7 +54,7 @@ export function asciiRuns(text: string): string[] {
   return text.toLowerCase().match(ASCII_RUN) ?? []
 }
 
-/** Letters as people type them. */
+/** Normalises `text`, lower-cases it, strips accents and replaces special letters (`ß` becomes `ss`). */
 export function fold(text: string): string {
   return text
     .normalize('NFKC')
@@ -60,7 +65,7 @@ export function fold(text: string): string {
     .replace(FOLDED_LETTER, letter => FOLDED[letter] as string)
 }
 
-/** Neighbours in a run, or its only character. */
+/** Returns the overlapping bigrams of a run, or its only character. */
 export function pairs(run: string): string[] {
   const characters = [...run]
   if (characters.length === 1) return characters

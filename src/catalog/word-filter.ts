@@ -8,10 +8,10 @@ import { type ParsedQuery, prefixOf, requiredTags } from './query-text.ts'
 import { queryWordsOf, wordsOf } from './words.ts'
 
 export const BLOCK_ENTRIES = 64
-/** With 15 distinct keys for each entry, about one block in 500 is read in vain. */
+/** With 15 distinct keys per entry, the false positive rate is about one block in 500. */
 const FILTER_BITS = 2 ** 14
 const HASHES = 4
-/** Words are also filed under their first letters, for prefix queries. Longest first. */
+/** The lengths of the word prefixes that are also added as keys, for prefix queries. Longest first. */
 const PREFIX_LENGTHS = [5, 3]
 
 export type WordFilter = Uint8Array
@@ -23,7 +23,7 @@ export function filterTest(query: ParsedQuery): (filter: WordFilter) => boolean 
   return filter => choices.every(choice => choice.some(bits => hasAll(filter, bits)))
 }
 
-/** A match has one key of each list. */
+/** Returns lists of keys; a matching entry has at least one key from each list. */
 function choicesOf({ words, alike, cids, exts }: ParsedQuery): string[][] {
   const ofWords = words.flatMap(word => {
     const prefix = prefixOf(word)

@@ -1,5 +1,5 @@
 /**
- * `share --to` for a path that is already a share: asks, and then replaces its audience.
+ * `share --to` for a path that is already shared: prompts for confirmation, then replaces the share's audience.
  */
 import { realpath } from 'node:fs/promises'
 import { isMissing } from '../adapters/files/common/disk-error.ts'
@@ -27,8 +27,10 @@ interface AudienceChange {
 }
 
 /**
+ * Replaces the audience of the share at `path`.
+ *
  * @returns undefined if `path` is not the root of a share, or already has this audience
- * @throws CliError `bad-input` without a confirmation
+ * @throws CliError `bad-input` if the user does not confirm
  */
 export async function changeAudience(
   context: Context,
@@ -45,7 +47,7 @@ export async function changeAudience(
   else await confirm(context, summary)
   if (flags.withSecrets === true) context.out.warn(t`--with-secrets has no effect on an existing share`)
 
-  // Neither audience may see more than was chosen for it: withhold first, and publish last.
+  // Disable options before the audience changes and enable them afterwards, so that neither audience sees more than intended.
   const { withPrivate, includeReceived, tags } = flags
   const apply = async (value: boolean): Promise<Share | undefined> => {
     const options = Object.entries({ withPrivate, includeReceived, tags }).filter(([, is]) => is === value)
@@ -57,7 +59,7 @@ export async function changeAudience(
   return (await apply(true)) ?? changed
 }
 
-/** Names those whom `audience` includes and `other` may not. */
+/** Describes the peers that `audience` includes and `other` may not. */
 function onlyIn(audience: Audience, other: Audience, known: AudienceChange['known']): string {
   if (other === 'all' || audience === other) return ''
   if (audience === 'all') return t('everyone else')

@@ -1,21 +1,22 @@
 /**
- * The log of a node without a terminal: one file, and the one before it. Lines get a date, and the disk stays free.
+ * The log file of a node without a terminal. Adds a timestamp to each line and bounds disk use by rotating to a single older
+ * file.
  */
 
 import { appendFileSync, statSync } from 'node:fs'
 import { renameFileSync } from '../adapters/os/rename.ts'
 import type { Screen } from './process-context.ts'
 
-/** Of each of the two files. Weeks of a quiet node, and an hour of one that logs all it does. */
+/** The size limit of each of the two files: weeks of output from a quiet node, or an hour at the most verbose level. */
 export const MAX_LOG_BYTES = 5 * 1024 * 1024
 
-/** The older file is `<path>.1`. */
+/** Returns a writer that appends to `path` and rotates it to `<path>.1`. */
 export function boundedLog(path: string, maxBytes = MAX_LOG_BYTES, now = () => new Date()): Screen {
   let size = statSync(path, { throwIfNoEntry: false })?.size ?? 0
   return {
     write(text, done) {
       try {
-        // A line of the node's log begins with a time already.
+        // The node's log lines already begin with a time, which this timestamp replaces.
         const stamp = `${dateAndTime(now())} `
         const lines = Buffer.from(String(text).replace(/^(\d\d:\d\d:\d\d )?(?=.)/gm, stamp))
         if (size > 0 && size + lines.length > maxBytes) {
@@ -26,14 +27,14 @@ export function boundedLog(path: string, maxBytes = MAX_LOG_BYTES, now = () => n
         size += lines.length
         done?.()
       } catch (error) {
-        // A node outlives a full disk under its log.
+        // A failed log write, e.g. on a full disk, must not stop the node.
         done?.(error as Error)
       }
     }
   }
 }
 
-/** Of this place on Earth, as log files have it: 2026-01-31 18:05:00. */
+/** Formats a date in local time, e.g. 2026-01-31 18:05:00. */
 function dateAndTime(date: Date): string {
   const local = new Date(date.getTime() - date.getTimezoneOffset() * 60_000)
   return local.toISOString().slice(0, 19).replace('T', ' ')

@@ -1,5 +1,5 @@
 /**
- * Follows the file of `--config` while a node runs: applies what can change without a restart, and names the rest.
+ * Watches the `--config` file while a node runs. Applies the settings that can change live, and logs those that need a restart.
  */
 import { unwatchFile, watchFile } from 'node:fs'
 import { isDeepStrictEqual } from 'node:util'
@@ -12,7 +12,7 @@ import { typedPath } from './input/paths.ts'
 import { daemonOptions, type StartFlags, variableOf } from './input/start-options.ts'
 import { warnOfSecrets } from './secret-warning.ts'
 
-const LOOK_MS = 1_000
+const POLL_MS = 1_000
 const NEED_RESTART = ['data', ...SETTING_ROWS.filter(({ isLive }) => !isLive).map(({ name }) => name)]
 
 export function followConfig(
@@ -50,8 +50,8 @@ export function followConfig(
         )
       )
   }
-  // By its path, because editors replace the file.
-  watchFile(path, { interval: LOOK_MS, persistent: false }, onChange)
+  // Polls the path, because editors replace the file when they save.
+  watchFile(path, { interval: POLL_MS, persistent: false }, onChange)
   return { [Symbol.dispose]: () => unwatchFile(path, onChange) }
 }
 
@@ -72,7 +72,7 @@ async function apply(
   await Promise.all(work.map(each => each.catch(error => log(out, 'warn', (error as Error).message))))
 }
 
-/** Into the node's log, whatever its level: somebody has just edited the file, and waits for this. */
+/** Writes to the node's log regardless of its level, because the user has just edited the file and is waiting for the result. */
 function log(out: Context['out'], level: 'info' | 'warn', message: string): void {
   pino({}, { write: line => out.log(line) })[level](message)
 }

@@ -1,5 +1,5 @@
 /**
- * What every command gets: the common flags understood, a way to print, a way to the node.
+ * The context that every command receives: the parsed common flags, the output and a client for the node.
  */
 import type { Command } from 'commander'
 import { type ApiClient, openClient } from '../client/client.ts'
@@ -15,7 +15,7 @@ export interface Context {
   world: ProcessContext
   out: Output
   dataFolder: string
-  /** As it was typed. */
+  /** The path of the config file, as typed. */
   configFile?: string | undefined
   /** Aborts when the user wants the command to end. */
   signal: AbortSignal
@@ -31,58 +31,60 @@ export interface CommonFlags {
   verbose?: boolean
 }
 
-/** A command: its arguments, then its flags. The number is the exit code; none means done. */
+/** A command handler, called with its arguments and then its flags. Resolves to the exit code, or undefined for success. */
 export type CommandAction<Args extends unknown[]> = (
   context: Context,
   ...args: Args
 ) => Promise<number | undefined> | Promise<void>
 
-/** Makes a command of an action, for commander. `stream`: it prints a stream, which ends in `done` or `error`. */
+/** Wraps an action as a commander handler. Set `stream` if the command prints a stream that ends in `done` or `error`. */
 export type Runner = <Args extends unknown[]>(
   action: CommandAction<Args>,
   options?: { stream?: boolean }
 ) => (...given: unknown[]) => Promise<void>
 
-/** @throws CliError when an environment variable has no sense */
+/** @throws CliError if an environment variable has an invalid value */
 export function contextOf(world: ProcessContext, flags: CommonFlags): Context {
   const { env, signal } = world
-  const said = (flag: boolean | undefined, name: string) => flag ?? parseYesNo(name, env[name]) ?? false
+  const booleanSetting = (flag: boolean | undefined, name: string) =>
+    flag ?? parseYesNo(name, env[name]) ?? false
   const data =
     flags.data === undefined ? settingOf('P2PNODE_DATA', world) : { field: '--data', value: flags.data }
   const dataFolder =
     data === undefined ? defaultDataFolder(world) : typedPath(data.field, String(data.value), world)
   const out = new Output(world, {
-    json: said(flags.json, 'P2PNODE_JSON'),
-    quiet: said(flags.quiet, 'P2PNODE_QUIET'),
-    verbose: said(flags.verbose, 'P2PNODE_VERBOSE'),
+    json: booleanSetting(flags.json, 'P2PNODE_JSON'),
+    quiet: booleanSetting(flags.quiet, 'P2PNODE_QUIET'),
+    verbose: booleanSetting(flags.verbose, 'P2PNODE_VERBOSE'),
     dataFolder
   })
-  // Without its config file, the node would listen and share differently.
+  // The suggested command includes `--config`, because the node would listen and share differently without it.
   const start = (): string =>
     `${commandFor(world, dataFolder, 'start')}${flags.config === undefined ? '' : ` --config ${quoted(flags.config, world)}`}`
   const client = () => openClient(dataFolder, signal, world.terminal, start())
   return { world, out, dataFolder, signal, client }
 }
 
-/** @param ended - hears the exit code; `opened` gets the output as soon as the flags are known */
+/**
+ * @param onOutput - receives the output as soon as the flags are parsed
+ * @param onExitCode - receives the exit code
+ */
 export function runnerFor(
-  world: ProcessContext,
-  opened: (out: Output) => void,
-  ended: (code: number) => void
+  proc: ProcessContext,
+  onOutput: (out: Output) => void,
+  onExitCode: (code: number) => void
 ): Runner {
   return <Args extends unknown[]>(action: CommandAction<Args>, options: { stream?: boolean } = {}) =>
     async (...given) => {
-      // commander gives the arguments, the flags of the command, the command itself.
+      // commander passes the arguments, the command's flags and the command itself.
       const command = given.pop() as Command
       const flags = command.optsWithGlobals<CommonFlags>()
-      const file = flags.config ?? world.env.P2PNODE_CONFIG
-      // Only here: few commands have one, and it takes a parser.
-      world.config = file
-        ? await (await import('./config/config-file.ts')).readConfig(file, world)
-        : undefined
-      const context = { ...contextOf(world, flags), configFile: file || undefined }
+      const file = flags.config ?? proc.env.P2PNODE_CONFIG
+      // Imported lazily, because few invocations have a config file and reading one loads a parser.
+      proc.config = file ? await (await import('./config/config-file.ts')).readConfig(file, proc) : undefined
+      const context = { ...contextOf(proc, flags), configFile: file || undefined }
       context.out.streaming = options.stream === true
-      opened(context.out)
-      ended((await action(context, ...(given as Args))) ?? EXIT.done)
+      onOutput(context.out)
+      onExitCode((await action(context, ...(given as Args))) ?? EXIT.done)
     }
 }

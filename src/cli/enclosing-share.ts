@@ -8,7 +8,7 @@ import type { ApiClient } from '../client/client.ts'
 import type { Share } from '../node/api/api.ts'
 import { isInside } from '../node/share/share-refusals.ts'
 
-/** @param output - absolute; it need not exist */
+/** @param output - an absolute path, which need not exist */
 export async function enclosingShare(node: ApiClient, output: string): Promise<Share | undefined> {
   let existing = output
   while (!existsSync(existing) && dirname(existing) !== existing) existing = dirname(existing)

@@ -8,15 +8,17 @@ import type { NodeApi } from '../node/api/api.ts'
 
 /** V8 reads these flags at each collection, so they apply to a running process. */
 const HUB_FLAGS = ['--semi-space-growth-factor=1', '--optimize-for-size']
-/** Only a public node has more. The flags raise CPU time by up to a third. */
+/**
+ * A node with more neighbours than this is a hub, which only a public node becomes. `HUB_FLAGS` raise CPU time by up to a third.
+ */
 const HUB_NEIGHBOURS = 32
 const HUB_GROWTH_PERCENT = 20
-/** A lower limit costs a download a tenth more CPU time. */
+/** The default heap growth limit. A lower one costs a download 10% more CPU time. */
 const GROWTH_PERCENT = 80
-/** A share with so many files gets the lower limit while it is scanned. */
+/** While a share with at least this many files is scanned, the lower heap growth limit applies. */
 const LARGE_SHARE_FILES = 2_000
 
-/** The flags hold for the whole process, so the library leaves them to its host. Ends when `signal` aborts. */
+/** Tunes the V8 heap flags until `signal` aborts. The flags are process-wide, so the library leaves them to its host program. */
 export async function tuneHeap(node: NodeApi, signal: AbortSignal): Promise<void> {
   const whileScanning = new Map<string, Disposable>()
   const onShare = (id: string, isScanning: boolean): void => {
@@ -27,7 +29,7 @@ export async function tuneHeap(node: NodeApi, signal: AbortSignal): Promise<void
   }
   let neighbours = 0
   limitHeapGrowth(GROWTH_PERCENT)
-  // The limit with which the command was started would override that of each worker thread.
+  // Clears the semi-space limit from the command line, which would override each worker thread's own limit.
   setFlagsFromString('--max-semi-space-size=0')
   for await (const { event } of node.events({ signal, sinceId: 0 })) {
     if (event.type === 'share:updated') {

@@ -1,9 +1,9 @@
 /**
- * The help of the program as a whole: one screen by default, and every command with `help --all`.
+ * The top-level help: one screen by default, and every command with `help --all`.
  */
 import { Command } from 'commander'
 
-const EVERYDAY: ReadonlyArray<[usage: string, summary: string]> = [
+const COMMON_COMMANDS: ReadonlyArray<[usage: string, summary: string]> = [
   ['start', 'run a node (default); --bootstrap ADDR connects to a peer'],
   ['open', 'open the web interface'],
   ['share PATH', 'share a folder or file; undo with "unshare PATH"'],
@@ -44,9 +44,9 @@ export const TOPICS: ReadonlyMap<string, string> = new Map([
   ]
 ])
 
-/** Call it after all other commands are added. */
+/** Adds the `help` command. Must be called after all other commands are added. */
 export function addHelpCommand(program: Command, write: (text: string) => void): void {
-  const everything = program.helpInformation.bind(program)
+  const fullHelp = program.helpInformation.bind(program)
   program.helpInformation = () => topicText(program.args[0]) ?? overview(program)
   program
     .command('help [command...]')
@@ -56,7 +56,7 @@ export function addHelpCommand(program: Command, write: (text: string) => void):
       const topic = topicText(words[0])
       if (topic !== undefined) write(topic)
       else if (all && words.length === 0)
-        write(`${everything()}\nHelp topics: ${[...TOPICS.keys()].join(', ')}\n`)
+        write(`${fullHelp()}\nHelp topics: ${[...TOPICS.keys()].join(', ')}\n`)
       else words.reduce(subcommand, program).outputHelp()
     })
 }
@@ -65,7 +65,7 @@ function topicText(word = ''): string | undefined {
   return TOPICS.has(word) ? `${TOPICS.get(word)}\n` : undefined
 }
 
-/** Words after a command without subcommands are ignored. */
+/** Returns the named subcommand, or `parent` itself if it has no subcommands, so that extra words are ignored. */
 function subcommand(parent: Command, name: string): Command {
   if (parent.commands.length === 0) return parent
   const found = parent.commands.find(each => [each.name(), ...each.aliases()].includes(name))
@@ -82,7 +82,7 @@ function overview(program: Command): string {
   const options = program.createHelp().visibleOptions(program)
   return [
     'Usage: p2pnode [options] [command]\n\n',
-    ...EVERYDAY.map(row),
+    ...COMMON_COMMANDS.map(row),
     row(['help --all', 'list every command; for details, use "help COMMAND"']),
     'Options:\n',
     ...options.map(({ flags, description }) => row([flags, description]))

@@ -1,5 +1,5 @@
 /**
- * Asks before a whole home folder is shared, or a folder that it lies in: most people who type that mean less.
+ * Prompts for confirmation before sharing the home folder or one of its ancestors, because most users intend to share less.
  */
 
 import { firstHoldingHome, holdsHome } from '../adapters/system/home-folder.ts'
@@ -14,14 +14,16 @@ import { t } from './language/language.ts'
 import { safe } from './render/safe-text.ts'
 import { count } from './render/units.ts'
 
-/** How long the files are counted at most, ms: nobody waits for all of a large disk to be asked. */
+/** The time limit for counting files, in ms, so that a large disk does not delay the prompt. */
 const COUNT_MS = 10_000
 
 export { holdsHome }
 
 /**
- * @param body - what the node is asked to share
- * @throws CliError `bad-input` when nobody is there to ask, `interrupted` when the answer is no
+ * Shows the size of the share and prompts for confirmation.
+ *
+ * @param body - the share request
+ * @throws CliError `bad-input` if the session is not interactive, `interrupted` if the user declines
  */
 export async function askAboutHome(
   context: Context,
@@ -30,21 +32,21 @@ export async function askAboutHome(
 ): Promise<void> {
   const path = safe(body.path)
   const size = await sizeOf(node, body)
-  const what = t`${path} contains your entire home folder (${size})`
+  const warning = t`${path} contains your entire home folder (${size})`
   const list = `p2pnode share --dry-run ${quoted(path, context.world)}`
-  const refusal = t`${what}. To share it, add --yes. To list the files, run: ${list}`
+  const refusal = t`${warning}. To share it, add --yes. To list the files, run: ${list}`
   await confirm(
     context,
-    context.out.pasteable(`${what}\nto list the files, run: ${list}\nshare all of it?`),
+    context.out.pasteable(`${warning}\nto list the files, run: ${list}\nshare all of it?`),
     refusal
   )
 }
 
 /**
- * The same question for commands that select their files by other rules than `share`.
+ * Shows the same prompt for commands that select their files by other rules than `share`.
  *
- * @returns whether a path holds the home folder and the user has agreed
- * @throws as `askAboutHome`
+ * @returns whether a path contains the home folder and the user has agreed
+ * @throws the same errors as `confirmHomeShare`
  */
 export async function confirmHome(
   context: Context,
@@ -53,8 +55,8 @@ export async function confirmHome(
 ): Promise<boolean> {
   const path = await firstHoldingHome(paths, context.world.home)
   if (path === undefined) return false
-  const what = `${safe(path)} contains your entire home folder`
-  await confirm(context, `${what}\n${verb} all of it?`, `${what}. To ${verb} it, add --yes`)
+  const warning = `${safe(path)} contains your entire home folder`
+  await confirm(context, `${warning}\n${verb} all of it?`, `${warning}. To ${verb} it, add --yes`)
   return true
 }
 
@@ -66,7 +68,7 @@ async function confirm({ world, out }: Context, question: string, refusal: strin
 }
 
 async function sizeOf(node: ApiClient, body: Parsed<'POST /shares/preview', 'body'>): Promise<string> {
-  const until = performance.now() + COUNT_MS
+  const deadline = performance.now() + COUNT_MS
   let files = 0
   let bytes = 0
   const sum = (): string => `${count(files, 'file')}, ${formatBytes(bytes)}`
@@ -74,7 +76,7 @@ async function sizeOf(node: ApiClient, body: Parsed<'POST /shares/preview', 'bod
     if (event.type !== 'file') continue
     files++
     bytes += event.size
-    if (performance.now() > until) return t`more than ${sum()}`
+    if (performance.now() > deadline) return t`more than ${sum()}`
   }
   return sum()
 }

@@ -1,5 +1,5 @@
 /**
- * How this program is called where it was started: what it prints for people to type must work as it stands.
+ * Works out how to invoke this program from the user's shell, so that suggested commands can be run exactly as printed.
  */
 import { existsSync, readFileSync, realpathSync } from 'node:fs'
 import { delimiter, isAbsolute, join, relative, sep } from 'node:path'
@@ -9,47 +9,47 @@ import { isInside } from '../node/share/share-refusals.ts'
 import { defaultDataFolder } from './input/paths.ts'
 import type { ProcessContext } from './process-context.ts'
 
-/** bin/p2pnode, two folders up from src/cli and from dist/program alike. */
+/** The path of bin/p2pnode, which is two folders up from both src/cli and dist/program. */
 export const PROGRAM = fileURLToPath(new URL('../../bin/p2pnode', import.meta.url))
 
 const COMMAND = new RegExp(`p2pnode(?= (?:${COMMAND_NAME}|--help))`, 'g')
-/** What precedes a suggested command on its line: an introduction, or another command and a conjunction. */
+/** Matches the text before a suggested command on its line: an introduction, or another command and a conjunction. */
 const INTRODUCTION = /(?:: |[`(]|^ +|\b(?:run|ejecuta) |(?:: |[`(]|run )p2pnode .*(?:[,;]| or| and| then) )$/
-/** Earlier in its clause, these words make a command one for somebody else. */
-const FOR_OTHERS =
+/** Matches words earlier in the clause which show that a command is meant for another user or machine. */
+const FOR_OTHER_USER =
   /\b(?:they (?:\w+ )*run|ask (?:the|them|its|an?) |other (?:computer|machine|device)|pide|ejecut[ae]n|otro equipo)[^;]*$/i
 
-type Place = Pick<ProcessContext, 'env' | 'cwd' | 'platform' | 'home'>
+type ShellContext = Pick<ProcessContext, 'env' | 'cwd' | 'platform' | 'home'>
 
-/** In a portable archive, the script that runs this program with the Node beside it. */
+/** Returns the launcher script of a portable archive, which uses the bundled Node. Undefined outside an archive. */
 export function archiveCommand(program = PROGRAM): string | undefined {
   const [node, script] = process.platform === 'win32' ? ['node.exe', 'p2pnode.cmd'] : ['node', 'p2pnode']
   const root = join(program, '..', '..')
   return existsSync(join(root, node)) ? join(root, '..', script) : undefined
 }
 
-/** `p2pnode` where the shell finds it, `npx p2pnode` in a project that has it installed, else its path. */
-export function invocation(place: Place, program = PROGRAM): string {
-  const { env, cwd, platform } = place
-  // The Dockerfile sets the name of its image, and Docker the host name.
+/** Returns `p2pnode` if it is in PATH, `npx p2pnode` in a project that has it installed, or else the program's path. */
+export function invocation(shell: ShellContext, program = PROGRAM): string {
+  const { env, cwd, platform } = shell
+  // The Dockerfile sets P2PNODE_IMAGE, and Docker sets HOSTNAME.
   if (env.P2PNODE_IMAGE) return `docker exec ${env.HOSTNAME} bin/p2pnode`
   const isWindows = platform === 'win32'
   const script = archiveCommand(program)
   const inPath = shellFolders(env)
     .map(folder => join(folder, isWindows ? 'p2pnode.cmd' : 'p2pnode'))
     .find(existsSync)
-  // Beside an archive, the one in PATH may be an older installation.
+  // When running from an archive, the `p2pnode` in PATH may be an older installation.
   if (inPath !== undefined && (script === undefined || realpathSync(inPath) === script)) return 'p2pnode'
   const project = /^(.*)[\\/]node_modules[\\/]/.exec(program)?.[1]
   if (project !== undefined) {
     const fetched = npxPackage(project)
-    if (fetched !== undefined) return `npx ${quoted(fetched, place)}`
+    if (fetched !== undefined) return `npx ${quoted(fetched, shell)}`
     if (isInside(project, cwd)) return 'npx p2pnode'
   }
   const file = script ?? program
   const path = isInside(cwd, file) ? relative(cwd, file) : file
   const separator = isWindows ? '\\' : '/'
-  const word = quoted((path.includes(sep) ? path : `.${sep}${path}`).replaceAll(sep, separator), place)
+  const word = quoted((path.includes(sep) ? path : `.${sep}${path}`).replaceAll(sep, separator), shell)
   // PowerShell treats a quoted first word as a string, not as a command.
   if (!isWindows || !/^["']/.test(word)) return word
   return script === undefined ? `node ${word}` : isPowerShell(env) ? `& ${word}` : word
@@ -62,7 +62,7 @@ export function invocation(place: Place, program = PROGRAM): string {
  */
 export function withInvocation(
   text: string,
-  place: Place,
+  shell: ShellContext,
   dataFolder?: string,
   names: readonly string[] = []
 ): string {
@@ -73,49 +73,49 @@ export function withInvocation(
       const start = text.lastIndexOf(each, at)
       return start >= 0 && at < start + each.length
     })
-    // A quoted `p2pnode send` names the sender's process, and is no suggestion.
+    // A quoted `p2pnode send` refers to the sender's process and is not a suggestion.
     const isSender = before.endsWith('`') && rest.startsWith('p2pnode send')
-    if (isInName || isSender || !INTRODUCTION.test(before) || FOR_OTHERS.test(before)) return name
-    // The end of a command is not marked in a message, so the flag comes first.
+    if (isInName || isSender || !INTRODUCTION.test(before) || FOR_OTHER_USER.test(before)) return name
+    // A message does not mark where a command ends, so `--data` goes directly after the program name.
     return (
-      invocation(place) +
-      (dataFolder === undefined || rest.includes(' --data ') ? '' : dataFlag(place, dataFolder))
+      invocation(shell) +
+      (dataFolder === undefined || rest.includes(' --data ') ? '' : dataFlag(shell, dataFolder))
     )
   })
 }
 
-/** A command for the node of a data folder. */
-export function commandFor(world: Place, dataFolder: string, words: string): string {
-  return `${invocation(world)} ${words}${dataFlag(world, dataFolder)}`
+/** Returns a command line that targets the node of `dataFolder`. */
+export function commandFor(shell: ShellContext, dataFolder: string, words: string): string {
+  return `${invocation(shell)} ${words}${dataFlag(shell, dataFolder)}`
 }
 
-/** Empty for the usual data folder. */
-function dataFlag(world: Place, dataFolder: string): string {
-  const { env, home } = world
-  const isUsual = env.P2PNODE_IMAGE
+/** Returns the `--data` flag, or an empty string for the default data folder. */
+function dataFlag(shell: ShellContext, dataFolder: string): string {
+  const { env, home } = shell
+  const isDefault = env.P2PNODE_IMAGE
     ? dataFolder === env.P2PNODE_DATA
-    : home !== '' && dataFolder === defaultDataFolder(world)
-  return isUsual ? '' : ` --data ${quoted(dataFolder, world)}`
+    : home !== '' && dataFolder === defaultDataFolder(shell)
+  return isDefault ? '' : ` --data ${quoted(dataFolder, shell)}`
 }
 
-/** The PATH of the user's shell: npm adds folders of its own to that of what it runs. */
+/** Returns the PATH folders of the user's shell, without the node_modules/.bin folders that npm adds. */
 export function shellFolders(env: ProcessContext['env']): string[] {
   return (env.PATH ?? '')
     .split(delimiter)
     .filter(folder => isAbsolute(folder) && !/[\\/]node_modules[\\/]\.bin[\\/]?$/.test(folder))
 }
 
-/** What npx was told to fetch, when `project` is a folder that npx made for it. */
+/** Returns the package that npx fetched, if `project` is a folder that npx created for it. */
 function npxPackage(project: string): string | undefined {
   try {
     return JSON.parse(readFileSync(join(project, 'package.json'), 'utf8'))._npx?.packages?.[0]
   } catch {
-    // No package.json, or none that anybody can read: npx did not make it.
+    // package.json is missing or unreadable, so npx did not create the folder.
     return undefined
   }
 }
 
-export function quoted(path: string, { platform, env }: Place): string {
+export function quoted(path: string, { platform, env }: ShellContext): string {
   if (/^[\w./~+@:\\-]+$/.test(path)) return path
   if (platform !== 'win32') return `'${path.replaceAll("'", "'\\''")}'`
   // Double quotes work in both shells, except that PowerShell expands $ and ` in them.
@@ -123,7 +123,7 @@ export function quoted(path: string, { platform, env }: Place): string {
   return `"${path.replace(/\\+$/, '$&$&')}"`
 }
 
-/** PowerShell adds this folder to its module path. */
+/** Detects PowerShell by the folder that it adds to its module path. */
 function isPowerShell(env: ProcessContext['env']): boolean {
   return /\\Documents\\(Windows)?PowerShell\\Modules/i.test(env.PSModulePath ?? '')
 }

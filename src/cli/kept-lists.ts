@@ -1,5 +1,5 @@
 /**
- * Whether a command uses the kept lists of a group's offline members, and what it says about them.
+ * Decides whether a command uses the kept lists of a group's offline members, and formats those members for output.
  */
 import type { OfflineMember } from '../node/api/search-shapes.ts'
 import { peerName } from '../typed/peer-name.ts'
@@ -8,7 +8,7 @@ import { t } from './language/language.ts'
 import { presenceText } from './render/presence.ts'
 import { safe } from './render/safe-text.ts'
 
-/** A terminal uses them by default, if the running node has them. */
+/** Whether to use kept lists. They are the default for text output to a terminal, if the running node supports them. */
 export async function usesKeptLists(
   { client, out, world }: Context,
   route: 'GET /search' | 'GET /browse/:peer',

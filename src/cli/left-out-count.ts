@@ -1,5 +1,5 @@
 /**
- * Tells the user of `share` how many files the new shares leave out.
+ * Reports how many files the shares created by `share` leave out.
  */
 import type { ApiClient } from '../client/client.ts'
 import { errorReport } from '../client/errors.ts'
@@ -10,7 +10,7 @@ import { t } from './language/language.ts'
 import { safe } from './render/safe-text.ts'
 import { count } from './render/units.ts'
 
-/** How long the command counts at most, with and without `--wait`, ms. */
+/** The time limit for counting, with and without `--wait`, in ms. */
 const COUNT_MS = { waiting: 10_000, brief: 2_000 }
 
 /** Counts the lines that `share --dry-run` would list as ignored or refused. A folder counts once. */
@@ -21,10 +21,10 @@ export async function noteLeftOut(
   isWaiting: boolean
 ): Promise<void> {
   if (out.json || out.quiet) return
-  const until = performance.now() + COUNT_MS[isWaiting ? 'waiting' : 'brief']
+  const deadline = performance.now() + COUNT_MS[isWaiting ? 'waiting' : 'brief']
   for (const { path } of shares.filter(({ reshared }) => !reshared)) {
     try {
-      const { leftOut, isWhole } = await countLeftOut(node, path, until)
+      const { leftOut, isWhole } = await countLeftOut(node, path, deadline)
       const files = count(leftOut, 'file or folder', 'files or folders')
       const list = `p2pnode share --dry-run ${quoted(safe(path), world)}`
       if (!isWhole) out.note(t`left out ${files} so far; for the full list: ${list}`)
@@ -39,14 +39,14 @@ export async function noteLeftOut(
 async function countLeftOut(
   node: ApiClient,
   path: string,
-  until: number
+  deadline: number
 ): Promise<{ leftOut: number; isWhole: boolean }> {
   let leftOut = 0
   let seen = 0
   for await (const { type } of node.events('POST /shares/preview', { body: { path } })) {
     if (type === 'ignored' || type === 'refused') leftOut++
     // A small share is always counted in full.
-    if (++seen % 100 === 0 && performance.now() > until) return { leftOut, isWhole: false }
+    if (++seen % 100 === 0 && performance.now() > deadline) return { leftOut, isWhole: false }
   }
   return { leftOut, isWhole: true }
 }

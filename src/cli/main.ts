@@ -1,5 +1,5 @@
 /**
- * p2pnode, the program: reads the command line, does it, ends with an exit code of docs/reference/scripting.md.
+ * The p2pnode entry point: parses the command line, runs the command and returns an exit code from docs/reference/scripting.md.
  */
 import { debuglog } from 'node:util'
 import { CommanderError } from 'commander'
@@ -13,7 +13,7 @@ import { Output } from './output.ts'
 import { currentProcessContext, type ProcessContext } from './process-context.ts'
 import { buildProgram } from './program.ts'
 
-/** A second signal ends at once, but only so much later, ms: the first may come from the terminal and from a parent. */
+/** A second signal exits immediately, but only this many ms after the first, which both the terminal and a parent may deliver. */
 const SECOND_SIGNAL_AFTER_MS = 1_000
 
 /** @param argv - arguments without node and script */
@@ -28,59 +28,60 @@ export async function main(argv: readonly string[]): Promise<number> {
     interrupt.abort()
   }
   process.on('SIGINT', onSignal).on('SIGTERM', onSignal)
-  // The terminal has gone. Node undoes what `nohup` did against this signal, but nohup leaves no output on a terminal.
+  // SIGHUP means that the terminal closed. Node resets the ignore that `nohup` sets, so detect nohup by the output not being a
+  // terminal.
   process.on('SIGHUP', () => {
     if (process.stdout.isTTY || process.stderr.isTTY) onSignal()
   })
-  const world = currentProcessContext(interrupt.signal)
+  const proc = currentProcessContext(interrupt.signal)
   const outputLost = Promise.withResolvers<number>()
   process.stdout.on('error', error => {
-    if (world.outlivesOutput) return
-    // Nobody reads any more: `p2pnode search … | head -1`.
+    if (proc.outlivesOutput) return
+    // EPIPE means that the reader has exited, as in `p2pnode search … | head -1`.
     outputLost.resolve((error as NodeJS.ErrnoException).code === 'EPIPE' ? EXIT.done : EXIT.disk)
     // The command ends as after Ctrl-C, but without a message.
-    world.stderr = { write: text => debuglog('p2pnode')('after the output closed: %s', text) }
+    proc.stderr = { write: text => debuglog('p2pnode')('after the output closed: %s', text) }
     interrupt.abort()
   })
-  // What is said beside the results may go unheard.
+  // Failed writes to stderr are ignored, because it carries no results.
   process.stderr.on('error', () => undefined)
-  const words = world.platform === 'win32' ? restoreTrailingBackslashes(argv) : argv
-  return await Promise.race([outputLost.promise, run(words, world)])
+  const words = proc.platform === 'win32' ? restoreTrailingBackslashes(argv) : argv
+  return await Promise.race([outputLost.promise, run(words, proc)])
 }
 
-/** The program in a given world, which it leaves as it was. */
-export async function run(argv: readonly string[], world: ProcessContext): Promise<number> {
-  let out = new Output(world, {
+/** Runs the program in the given process context, prints any error and returns the exit code. */
+export async function run(argv: readonly string[], proc: ProcessContext): Promise<number> {
+  let out = new Output(proc, {
     json: asksForJson(argv),
     quiet: false,
     verbose: false,
     dataFolder: typedDataFolder(argv)
   })
   try {
-    return await perform(argv, world, opened => {
-      out = opened
+    return await perform(argv, proc, output => {
+      out = output
     })
   } catch (error) {
-    return fail(error, out, world)
+    return fail(error, out, proc)
   }
 }
 
 /**
- * Does what a command line says; gives the exit code, and throws what went wrong.
+ * Runs a command line and returns its exit code. Errors are thrown, not printed.
  *
- * @param opened - gets the output as soon as the flags are known
+ * @param onOutput - receives the output as soon as the flags are parsed
  */
 export async function perform(
   argv: readonly string[],
-  world: ProcessContext,
-  opened: (out: Output) => void = () => undefined
+  proc: ProcessContext,
+  onOutput: (out: Output) => void = () => undefined
 ): Promise<number> {
   let code: number = EXIT.done
-  const runner = runnerFor(world, opened, ended => {
-    code = ended
+  const runner = runnerFor(proc, onOutput, exitCode => {
+    code = exitCode
   })
   try {
-    await buildProgram(world, runner).parseAsync(normaliseArgv(argv), { from: 'user' })
+    await buildProgram(proc, runner).parseAsync(normaliseArgv(argv), { from: 'user' })
     return code
   } catch (error) {
     if (error instanceof CommanderError && error.exitCode === 0) return EXIT.done
@@ -88,15 +89,15 @@ export async function perform(
   }
 }
 
-function fail(error: unknown, out: Output, world: ProcessContext): number {
+function fail(error: unknown, out: Output, proc: ProcessContext): number {
   const isExplained = error instanceof CliError && error.code === 'interrupted'
-  const cause = world.signal.aborted && !isExplained ? new CliError('interrupted', 'interrupted') : error
+  const cause = proc.signal.aborted && !isExplained ? new CliError('interrupted', 'interrupted') : error
   const report = errorReport(cause)
   out.error(report, cause)
   return exitCodeOf(report.code)
 }
 
-/** For the hints of a command line that cannot be parsed. */
+/** Extracts `--data` from the raw arguments, for the hints that are printed when parsing fails. */
 function typedDataFolder(argv: readonly string[]): string | undefined {
   return argv
     .map((word, i) => (word === '--data' ? argv[i + 1] : /^--data=(.+)/s.exec(word)?.[1]))

@@ -1,5 +1,5 @@
 /**
- * Text inside HTML or XML.
+ * Escapes and unescapes text in HTML or XML.
  */
 
 export function escapeMarkup(text: string): string {

@@ -16,17 +16,17 @@ import { PROGRAM } from './invocation.ts'
 import { formatDuration } from './render/units.ts'
 
 const POLL_MS = 100
-/** On such a disk, a node cannot even log why it exits. */
+/** Below this much free space a disk counts as full, and a node may be unable to log why it exits. */
 const FULL_BELOW_BYTES = 1024 * 1024
-/** A node exits within 5 s. */
-const STOP_WITHIN_MS = 15_000
+/** The timeout for stopping a node, which normally exits within 5 s. */
+const STOP_TIMEOUT_MS = 15_000
 
 export function logPath(dataFolder: string): string {
   return inData(dataFolder, 'node.log')
 }
 
 /**
- * Resolves when the node is ready.
+ * Starts a detached node and resolves when it is ready.
  *
  * @param args - the flags of `start`
  * @throws CliError with the reason from the node's log
@@ -43,7 +43,7 @@ export async function spawnNode(
     cwd: dataFolder,
     detached: true,
     env: { ...ALLOCATOR, ...process.env, ...variables },
-    // What ends the program itself, such as a lack of memory, is in the log, too.
+    // stderr also goes to the log, to capture fatal errors such as running out of memory.
     stdio: ['ignore', 'ignore', log.fd],
     windowsHide: true,
     signal
@@ -54,7 +54,7 @@ export async function spawnNode(
   })
   while ((await readApiFile(dataFolder).catch(() => undefined))?.pid !== node.pid) {
     if (failure !== undefined) throw failure
-    if (node.exitCode !== null || node.signalCode !== null) throw complaint(path, size, node.exitCode)
+    if (node.exitCode !== null || node.signalCode !== null) throw startupError(path, size, node.exitCode)
     await delay(POLL_MS)
   }
   node.unref()
@@ -63,7 +63,7 @@ export async function spawnNode(
 export async function runningNode(context: { client(): Promise<ApiClient> }): Promise<ApiClient | undefined> {
   try {
     const client = await context.client()
-    // One that was killed has left its address.
+    // A killed node leaves its API address behind, so check that it responds.
     await client.ask('GET /status')
     return client
   } catch (error) {
@@ -82,17 +82,17 @@ export async function stopNode(node: ApiClient, signal: AbortSignal): Promise<vo
 }
 
 export async function waitForExit(node: ApiClient, signal: AbortSignal): Promise<void> {
-  for (const end = Date.now() + STOP_WITHIN_MS; Date.now() < end; ) {
+  for (const end = Date.now() + STOP_TIMEOUT_MS; Date.now() < end; ) {
     try {
       await node.ask('GET /status')
     } catch (error) {
       signal.throwIfAborted()
-      // Any other answer comes from a node that is half way out.
+      // Any other error comes from a node that is still shutting down.
       if (error instanceof CliError && error.code === 'not-running') return
     }
     await delay(POLL_MS, undefined, { signal })
   }
-  throw new CliError('unexpected', `the node did not stop within ${formatDuration(STOP_WITHIN_MS)}`)
+  throw new CliError('unexpected', `the node did not stop within ${formatDuration(STOP_TIMEOUT_MS)}`)
 }
 
 async function openLog(dataFolder: string, path: string) {
@@ -105,12 +105,12 @@ async function openLog(dataFolder: string, path: string) {
   }
 }
 
-/** Why a node did not start: what it has written to its log since that had the size `from`. */
-function complaint(path: string, from: number, code: number | null): CliError {
-  const said = readFileSync(path).subarray(from).toString()
-  const [, reason = ''] = /^p2pnode: ([\s\S]+)$/m.exec(said.replace(/^[\d-]{10} [\d:]{8} /gm, '')) ?? []
+/** Builds the error for a node that failed to start, from its log output after byte offset `from`. */
+function startupError(path: string, from: number, code: number | null): CliError {
+  const logged = readFileSync(path).subarray(from).toString()
+  const [, reason = ''] = /^p2pnode: ([\s\S]+)$/m.exec(logged.replace(/^[\d-]{10} [\d:]{8} /gm, '')) ?? []
   const kind = { [EXIT.usage]: 'conflict', [EXIT.disk]: 'disk' }[code ?? EXIT.unexpected] ?? 'unexpected'
-  if (said === '' && freeBytes(statfsSync(path)) < FULL_BELOW_BYTES)
+  if (logged === '' && freeBytes(statfsSync(path)) < FULL_BELOW_BYTES)
     return new CliError(
       'disk',
       `the disk containing the data folder ${dirname(path)} is full; free some space`

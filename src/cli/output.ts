@@ -1,5 +1,5 @@
 /**
- * Where a command's words go: results on stdout, everything else on stderr; JSON or for people.
+ * Command output, as JSON or human-readable text. Results go to stdout, everything else to stderr.
  */
 
 import type { ErrorReport } from '../client/errors.ts'
@@ -15,7 +15,7 @@ export interface OutputOptions {
   json: boolean
   quiet: boolean
   verbose: boolean
-  /** Suggested commands are for its node. */
+  /** The data folder that suggested commands refer to. */
   dataFolder?: string | undefined
 }
 
@@ -23,80 +23,80 @@ export class Output {
   readonly json: boolean
   readonly quiet: boolean
   readonly verbose: boolean
-  readonly #world: ProcessContext
+  readonly #proc: ProcessContext
   readonly #dataFolder: string | undefined
-  /** The command prints a stream, which ends in `done` or `error`. */
+  /** Whether the command prints a stream that ends in `done` or `error`. */
   streaming = false
 
-  constructor(world: ProcessContext, { json, quiet, verbose, dataFolder }: OutputOptions) {
-    this.#world = world
+  constructor(proc: ProcessContext, { json, quiet, verbose, dataFolder }: OutputOptions) {
+    this.#proc = proc
     this.#dataFolder = dataFolder
     this.json = json
     this.quiet = quiet
     this.verbose = verbose
   }
 
-  /** The answer: as one line of JSON, or as `text` makes it. `text` gives safe text with its line ends. */
+  /** Prints a result as one line of JSON, or else as `text()`, which must return sanitised text with its line endings. */
   result(value: unknown, text: () => string): void {
-    const { stdout } = this.#world
+    const { stdout } = this.#proc
     // A script that reads a pipe gets the same text on every machine.
     stdout.write(this.json ? jsonLine(value) : stdout.isTTY ? this.pasteable(text(), namesIn(value)) : text())
   }
 
-  /** The text with its suggested commands in the form that works here. */
+  /** Rewrites the suggested commands in `text` so that they work in the user's shell. */
   pasteable(text: string, names?: readonly string[]): string {
-    return withInvocation(text, this.#world, this.#dataFolder, names)
+    return withInvocation(text, this.#proc, this.#dataFolder, names)
   }
 
-  /** A result whose text is a table that fits the terminal. */
+  /** Prints a result whose text form is a table fitted to the terminal. */
   table<Row>(value: unknown, rows: readonly Row[], columns: readonly Column<Row>[]): void {
-    this.result(value, () => table(rows, columns, this.#world.stdout))
+    this.result(value, () => table(rows, columns, this.#proc.stdout))
   }
 
-  /** One object of a stream; for people nothing. */
+  /** Prints one event of a stream in JSON mode. Does nothing in text mode. */
   event(value: { type: string }): void {
-    if (this.json) this.#world.stdout.write(jsonLine(value))
+    if (this.json) this.#proc.stdout.write(jsonLine(value))
   }
 
-  /** A remark for people that is no result. Safe text, without its line end. */
+  /** Prints a note to stderr, except with `--json` or `--quiet`. `text` must be sanitised and have no final newline. */
   note(text: string): void {
-    if (!this.json && !this.quiet) this.#say(`${text}\n`)
+    if (!this.json && !this.quiet) this.#writeStderr(`${text}\n`)
   }
 
   /** Like `note`, but also printed with `--quiet`. */
   warn(text: string): void {
-    if (!this.json) this.#say(`${t('warning')}: ${text}\n`)
+    if (!this.json) this.#writeStderr(`${t('warning')}: ${text}\n`)
   }
 
-  /** A line of the node's log, which is JSON. */
+  /** Prints a line of the node's log, given as JSON. */
   log(line: string): void {
-    if (this.json) this.#world.stderr.write(line)
-    else this.#say(logLine(line, this.verbose))
+    if (this.json) this.#proc.stderr.write(line)
+    else this.#writeStderr(logLine(line, this.verbose))
   }
 
-  /** @param error - what `report` was made from, for its stack */
+  /** @param error - the error behind `report`, whose stack is printed with `--verbose` */
   error(report: ErrorReport, error?: unknown): void {
     if (this.json) {
       const line = withoutInvitations(jsonLine(report))
-      if (this.streaming) this.#world.stdout.write(line)
-      this.#world.stderr.write(line)
+      if (this.streaming) this.#proc.stdout.write(line)
+      this.#proc.stderr.write(line)
       return
     }
-    // Messages of the node are English; in another language the reason stands before them.
+    // The node's messages are in English, so in other languages the translated reason is prepended.
     const reason = t(report.code)
     const message = reason === report.code ? report.message : `${reason}: ${report.message}`
-    this.#say(`p2pnode: ${message.split('\n').map(safe).join('\n')}\n`)
+    this.#writeStderr(`p2pnode: ${message.split('\n').map(safe).join('\n')}\n`)
     if (this.verbose && error instanceof Error)
-      this.#world.stderr.write(withoutInvitations(`${error.stack}\n`))
+      this.#proc.stderr.write(withoutInvitations(`${error.stack}\n`))
   }
 
-  /** Messages repeat what was typed, which may be an invitation. */
-  #say(text: string): void {
-    this.#world.stderr.write(this.pasteable(withoutInvitations(text)))
+  /** Writes to stderr with invitations redacted, because messages may echo the user's input. */
+  #writeStderr(text: string): void {
+    this.#proc.stderr.write(this.pasteable(withoutInvitations(text)))
   }
 }
 
-/** The names and paths in a result that could be mistaken for a command. */
+/** Returns the names and paths in a result that could be mistaken for a command. */
 function namesIn(value: unknown): string[] {
   if (typeof value !== 'object' || value === null) return []
   return Object.entries(value).flatMap(([key, each]) =>

@@ -1,5 +1,6 @@
 /**
- * The node for a command that does not need one to run: that of the data folder, or one for as long as the command takes.
+ * Provides a node for commands that work without a running one: the data folder's node, or a temporary node for the duration of
+ * the command.
  */
 
 import { existsSync } from 'node:fs'
@@ -19,25 +20,25 @@ import { collect } from './input/values.ts'
 import { t } from './language/language.ts'
 import { isStopped, runningNode } from './node-process.ts'
 
-/** How long another process may hold the data folder without answering, while its node starts or stops, ms. */
+/** How long another process may lock the data folder without responding, while its node starts or stops, in ms. */
 const HANDOVER_MS = 10_000
 const RETRY_MS = 100
 
 export type OwnNodeFlags = Pick<StartFlags, 'bootstrap' | 'lan' | 'listen' | 'relay' | 'rendezvous'> & {
   outside?: boolean | undefined
-  /** The code is one for the Internet, which works in a group too. */
+  /** Whether the code is an Internet code, which also works in a group. */
   isInternet?: boolean
 }
 
-/** A data folder, and how to run a node on it. */
-interface Place {
+/** A command context for a data folder, and the option overrides for running a node on it. */
+interface NodeSetup {
   context: Context
   overrides: Partial<DaemonOptions>
 }
 
 export interface CommandNode extends AsyncDisposable {
   client: ApiClient
-  /** The node ends with this command, with another command, or when the user stops it. */
+  /** Determines when the node stops: with this command, with another command, or when the user stops it. */
   owner: 'this-command' | 'other-command' | 'user'
 }
 
@@ -70,11 +71,11 @@ export function addOwnNodeOptions(command: Command): Command {
 }
 
 /**
- * Runs `work` on the node of the data folder. When that node ends with another command, this command takes over the data
- * folder and runs `work` again, so `work` must be able to resume.
+ * Runs `work` on the data folder's node. If that node stops with another command, this command takes over the data folder and
+ * runs `work` again, so `work` must be resumable.
  *
- * @param saves - where `work` saves files; without `output`, in the downloads folder
- * @throws CliError for a wrong flag, `interrupted`, and when no node can be started
+ * @param saves - where `work` saves files; the downloads folder if `output` is undefined
+ * @throws CliError for an invalid flag, on interruption (`interrupted`), or if no node can be started
  */
 export async function withNode<T>(
   context: Context,
@@ -82,9 +83,9 @@ export async function withNode<T>(
   work: (node: CommandNode) => Promise<T>,
   saves?: { output?: string | undefined }
 ): Promise<T> {
-  const place = flags.outside === true ? await outsidePlace(context, flags, saves) : undefined
+  const setup = flags.outside === true ? await outsideSetup(context, flags, saves) : undefined
   for (;;) {
-    await using node = await nodeOfDataFolder(place?.context ?? context, flags, place?.overrides)
+    await using node = await nodeOfDataFolder(setup?.context ?? context, flags, setup?.overrides)
     try {
       if (node.owner !== 'this-command') await applyFlags(context, flags, node.client)
       return await work(node)
@@ -97,23 +98,27 @@ export async function withNode<T>(
   }
 }
 
-/** A node that lasts as long as this command needs it: a code cannot move to another node. @throws as `withNode` */
+/**
+ * Returns a node that runs for as long as this command needs it, because a code cannot move to another node.
+ *
+ * @throws the same errors as `withNode`
+ */
 export async function nodeForSend(context: Context, flags: OwnNodeFlags): Promise<CommandNode> {
-  const place = flags.outside === true ? await outsidePlace(context, flags) : undefined
-  if (place !== undefined) {
+  const setup = flags.outside === true ? await outsideSetup(context, flags) : undefined
+  if (setup !== undefined) {
     const folder = await scratchFolder()
     const options = daemonOptions(flags, context.dataFolder, context.world)
-    return await start(context, { ...options, ...place.overrides, data: folder.path }, folder)
+    return await start(context, { ...options, ...setup.overrides, data: folder.path }, folder)
   }
   const node = await nodeOfDataFolder(context, flags)
-  // A throwaway identity has no ticket.
+  // In a group, the other command's node is used, because a second node's throwaway identity would have no ticket.
   if (node.owner === 'other-command' && !(await isInGroup(context, node.client)))
-    return await startBeside(context, flags, node.client)
+    return await startSecondNode(context, flags, node.client)
   if (node.owner !== 'this-command') await applyFlags(context, flags, node.client)
   return node
 }
 
-/** The DHT that this command names. It also applies when a running node does the work. */
+/** Returns the DHT addresses specified for this command. They also apply when an already running node does the work. */
 export function rendezvousOf({ dataFolder, world }: Context, flags: OwnNodeFlags): { rendezvous?: string[] } {
   const { rendezvous } = daemonOptions(flags, dataFolder, world)
   return rendezvous.length === 0 ? {} : { rendezvous }
@@ -136,14 +141,14 @@ async function isInGroup({ dataFolder }: Context, client: ApiClient): Promise<bo
 }
 
 /**
- * A node in the open network, with its own identity and no shares. Its data folder lasts, so that a download can resume.
- * Undefined when the user's node is in the open network anyway.
+ * Returns the setup for a node in the open network, with its own identity and no shares. Its data folder is persistent, so that a
+ * download can resume. Undefined if the user's node is already in the open network.
  */
-async function outsidePlace(
+async function outsideSetup(
   context: Context,
   flags: OwnNodeFlags,
   saves?: { output?: string | undefined }
-): Promise<Place | undefined> {
+): Promise<NodeSetup | undefined> {
   const { dataFolder, world, signal } = context
   await using main = await nodeOfDataFolder(context, flags)
   const { group, downloads, nickname, addresses } = await main.client.ask('GET /status')
@@ -155,7 +160,7 @@ async function outsidePlace(
     context: { ...context, dataFolder: data, client: () => openClient(data, signal, world.terminal) },
     overrides: {
       ...TEMPORARY,
-      ...besideOptions(listen, main.owner === 'this-command' ? [] : addresses),
+      ...secondNodeOptions(listen, main.owner === 'this-command' ? [] : addresses),
       mainData: dataFolder,
       downloads,
       name: nickname
@@ -163,7 +168,9 @@ async function outsidePlace(
   }
 }
 
-/** The user's node learns that these files are private only when they are complete. */
+/**
+ * Refuses an output path inside a share, because the user's node learns that the files are private only once they are complete.
+ */
 async function refuseShared(main: ApiClient, output: string): Promise<void> {
   const share = await enclosingShare(main, output)
   if (share === undefined) return
@@ -171,8 +178,8 @@ async function refuseShared(main: ApiClient, output: string): Promise<void> {
   throw new CliError('bad-input', message, { field: 'output' })
 }
 
-/** @param taken - addresses of the node that is running already */
-function besideOptions(listen: string[] | undefined, taken: readonly string[]): Partial<DaemonOptions> {
+/** @param taken - the addresses of the node that is already running */
+function secondNodeOptions(listen: string[] | undefined, taken: readonly string[]): Partial<DaemonOptions> {
   return {
     listen: secondNodeListen(listen, taken),
     announce: [],
@@ -180,7 +187,7 @@ function besideOptions(listen: string[] | undefined, taken: readonly string[]): 
   }
 }
 
-/** The running node, or else an ordinary one with all its shares and values, which ends with the command. */
+/** Returns the running node, or else starts a regular node, with all its shares and values, that stops with the command. */
 export async function fullNode(context: Context, flags: StartFlags): Promise<CommandNode> {
   const node = await nodeOfDataFolder(context, flags, {})
   if (node.owner === 'user') await applyFlags(context, flags, node.client)
@@ -225,7 +232,7 @@ async function applyFlags(
     if (!address.endsWith(peerId)) await client.ask('POST /peers', { body: { address } })
 }
 
-/** @param scratch - is deleted after the node has stopped, or has failed to start */
+/** @param scratch - a folder that is deleted after the node stops or fails to start */
 async function start(
   { out, signal }: Context,
   options: DaemonOptions,
@@ -245,24 +252,28 @@ async function start(
   return { client, owner: 'this-command', [Symbol.asyncDispose]: () => started.disposeAsync() }
 }
 
-/** Starts a second node with a throwaway identity, in the same network as the `first`. */
-async function startBeside(context: Context, flags: OwnNodeFlags, first: ApiClient): Promise<CommandNode> {
+/** Starts a second node with a throwaway identity, in the same network as `first`. */
+async function startSecondNode(
+  context: Context,
+  flags: OwnNodeFlags,
+  first: ApiClient
+): Promise<CommandNode> {
   const { dataFolder, world } = context
   const options = daemonOptions(flags, dataFolder, world)
   const { own, dialed } = await addressesOf(first)
   const folder = await scratchFolder()
-  const beside: DaemonOptions = {
+  const secondOptions: DaemonOptions = {
     ...options,
     ...TEMPORARY,
     data: folder.path,
     mainData: dataFolder,
     bootstrap: [...new Set([...options.bootstrap, ...own.slice(0, 1), ...dialed])],
-    ...besideOptions(options.listen, own)
+    ...secondNodeOptions(options.listen, own)
   }
-  return await start(context, beside, folder)
+  return await start(context, secondOptions, folder)
 }
 
-/** Where a node listens, and the peers that it has dialed. None when it has just stopped. */
+/** Returns a node's own addresses and those of the peers it has dialed directly. Both are empty if the node has just stopped. */
 async function addressesOf(node: ApiClient): Promise<{ own: string[]; dialed: string[] }> {
   try {
     const { addresses } = await node.ask('GET /status')

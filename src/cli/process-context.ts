@@ -1,5 +1,5 @@
 /**
- * Everything a command sees of the process it runs in; tests hand in their own.
+ * A command's view of the process that it runs in. Tests supply their own.
  */
 import { fstatSync } from 'node:fs'
 import { homedir } from 'node:os'
@@ -7,16 +7,16 @@ import { isatty } from 'node:tty'
 import { CliError } from '../client/errors.ts'
 
 export interface Screen {
-  /** @param done - called when it has gone out, or cannot */
+  /** @param done - called when the write has completed or failed */
   write(text: string | Uint8Array, done?: (error?: Error | null) => void): unknown
   isTTY?: boolean
   columns?: number
   rows?: number
-  /** Nothing is rewritten on it: somebody types below. */
+  /** Whether printed lines must not be redrawn, because the user is typing below them. */
   keepsLines?: boolean
 }
 
-/** A value, and the place to name when it is wrong. */
+/** A setting's value, and the source to name in an error message if the value is invalid. */
 export interface Setting {
   field: string
   value: string | string[]
@@ -24,24 +24,24 @@ export interface Setting {
 
 export interface ProcessContext {
   env: Readonly<Record<string, string | undefined>>
-  /** What the file of --config says, by the variable that means the same. */
+  /** The settings from the --config file, keyed by the equivalent environment variable. */
   config?: ReadonlyMap<string, Setting> | undefined
-  /** @throws CliError when it was deleted */
+  /** @throws CliError if the working directory was deleted */
   readonly cwd: string
   platform: NodeJS.Platform
-  /** The user's home folder; empty when the system knows none. */
+  /** The user's home folder; empty if the system reports none. */
   home: string
   stdout: Screen
   stderr: Screen
-  /** Only the console reads it. */
+  /** Standard input, for commands that prompt or read piped data. */
   readonly stdin: NodeJS.ReadableStream & { isTTY?: boolean }
-  /** A name for the terminal that it runs in; undefined in none. */
+  /** An identifier of the process's terminal; undefined without a terminal. */
   readonly terminal?: string | undefined
   /** Aborts when the user wants the command to end. */
   signal: AbortSignal
-  /** Hears the row of each hit as it is printed. */
+  /** Called with the row number of each search hit as it is printed. */
   onHit?: (row: number) => void
-  /** Set by a node: it goes on when nobody reads what it prints, or the disk under that is full. */
+  /** Whether the command continues after stdout fails, e.g. on a closed pipe or a full disk. Set by commands that run a node. */
   outlivesOutput?: boolean
 }
 
@@ -56,7 +56,7 @@ export function currentProcessContext(signal: AbortSignal): ProcessContext {
     home: homeFolder(),
     stdout,
     stderr,
-    // Looking at it opens it, which no other command needs.
+    // A getter, because accessing process.stdin opens it, which most commands do not need.
     get stdin() {
       return process.stdin
     },
@@ -67,7 +67,10 @@ export function currentProcessContext(signal: AbortSignal): ProcessContext {
   }
 }
 
-/** The device behind a standard stream tells terminals apart. Windows has none; its newer terminal names each tab. */
+/**
+ * Identifies the terminal by the device behind a standard stream. Windows has no such device, but Windows Terminal gives each tab
+ * an id.
+ */
 function terminalName(env: ProcessContext['env']): string | undefined {
   const stream = [0, 1, 2].find(isatty)
   const device = stream === undefined ? 0 : fstatSync(stream).rdev
@@ -82,7 +85,7 @@ function workingFolder(): string {
   }
 }
 
-/** A container may run us as a user id that the system does not know, without HOME. */
+/** Returns the home folder, or '' if there is none, e.g. in a container that runs an unknown user id without HOME. */
 function homeFolder(): string {
   try {
     return homedir()

@@ -1,5 +1,5 @@
 /**
- * The command line as a whole: the common flags, and the commands of each group.
+ * Builds the commander program: the common flags and all command groups.
  */
 
 import { Command, type CommanderError } from 'commander'
@@ -38,7 +38,7 @@ import type { Runner } from './context.ts'
 import { addHelpCommand, TOPICS } from './help.ts'
 import type { ProcessContext } from './process-context.ts'
 
-export function buildProgram(world: ProcessContext, run: Runner): Command {
+export function buildProgram(proc: ProcessContext, run: Runner): Command {
   const program = new Command('p2pnode')
     .description('Share, find and fetch files with nobody in the middle.')
     .version(packageVersion())
@@ -49,10 +49,10 @@ export function buildProgram(world: ProcessContext, run: Runner): Command {
     .option('--verbose', 'print details, including stack traces')
     .configureHelp({ showGlobalOptions: true })
     .configureOutput({
-      writeOut: text => world.stdout.write(text),
-      // What is wrong is thrown, and printed in one place.
+      writeOut: text => proc.stdout.write(text),
+      // Errors are thrown instead, and printed centrally.
       writeErr: () => undefined,
-      getOutHelpWidth: () => world.stdout.columns ?? 100
+      getOutHelpWidth: () => proc.stdout.columns ?? 100
     })
   const groups: [heading: string, ...add: ((program: Command, run: Runner) => void)[]][] = [
     [
@@ -86,13 +86,13 @@ export function buildProgram(world: ProcessContext, run: Runner): Command {
     program.commandsGroup(heading)
     for (const add of added) add(program, run)
   }
-  addHelpCommand(program, text => world.stdout.write(text))
-  complainAs(program, program.name())
+  addHelpCommand(program, text => proc.stdout.write(text))
+  throwUsageErrors(program, program.name())
   return program
 }
 
-/** What people try for a command that is spelt quite differently: commander suggests only near spellings. */
-const MEANT: Readonly<Record<string, string>> = {
+/** Synonyms that users try for each command. commander itself suggests only similar spellings. */
+const SYNONYMS: Readonly<Record<string, string>> = {
   '--version': 'version -v',
   shares: 'ls list files dir',
   share: 'add upload publish offer serve',
@@ -114,37 +114,37 @@ const MEANT: Readonly<Record<string, string>> = {
   console: 'menu shell'
 }
 
-/** Has every command throw its complaints with the way to its own help. */
-function complainAs(command: Command, path: string): void {
+/** Makes a command and its subcommands throw usage errors that point to their own help. */
+function throwUsageErrors(command: Command, path: string): void {
   command.exitOverride(error => {
     throw error.exitCode === 0 ? error : usageError(error, command, path)
   })
-  for (const inner of command.commands) complainAs(inner, `${path} ${inner.name()}`)
+  for (const inner of command.commands) throwUsageErrors(inner, `${path} ${inner.name()}`)
 }
 
-/** A complaint of commander's in our words: without its prefix, with the flag as field. */
+/** Converts a commander error to a CliError, without commander's prefix and with the offending flag or argument as `field`. */
 function usageError(error: CommanderError, command: Command, path: string): CliError {
-  const message = complaint(error, command)
+  const message = usageMessage(error, command)
   const word = /^unknown (?:command|option) '(.*)'$/m.exec(message)?.[1]
-  const meant = Object.keys(MEANT).find(right => MEANT[right]?.split(' ').includes(word ?? ''))
-  const isMeant = command.parent === null && meant !== undefined
-  const guess = isMeant ? `${message.split('\n')[0]}\n(Did you mean ${meant}?)` : message
+  const suggestion = Object.keys(SYNONYMS).find(name => SYNONYMS[name]?.split(' ').includes(word ?? ''))
+  const hasSuggestion = command.parent === null && suggestion !== undefined
+  const guess = hasSuggestion ? `${message.split('\n')[0]}\n(Did you mean ${suggestion}?)` : message
   const topic = command.parent === null ? TOPICS.get(word ?? '') : undefined
-  const told = topic === undefined ? guess : `${message.split('\n')[0]}\n${topic}`
+  const fullMessage = topic === undefined ? guess : `${message.split('\n')[0]}\n${topic}`
   // Only the start of the quoted option is its name: the rest can be a value, or a pasted secret.
   const field =
     /option '(?:-\w, )?--([\w-]+)/.exec(message)?.[1] ??
     /missing required argument '([\w-]+)'/.exec(message)?.[1]
-  return new CliError('usage', `${told}\nhelp: ${path} --help`, { field, cause: error })
+  return new CliError('usage', `${fullMessage}\nhelp: ${path} --help`, { field, cause: error })
 }
 
-function complaint({ code, message }: CommanderError, command: Command): string {
+function usageMessage({ code, message }: CommanderError, command: Command): string {
   const { args, parent, registeredArguments } = command
-  // `help` with a command that does not exist.
+  // `help` was given a command that does not exist.
   if (code === 'commander.help') return `unknown command '${args[1]}'`
   if (code !== 'commander.excessArguments') return message.replace(/^error: /, '')
   const rest = args.slice(registeredArguments.length).join(' ')
-  // `value 12` is read as `value ls 12`, since `value` alone lists them.
+  // `value 12` is parsed as `value ls 12`, because `ls` is the default subcommand.
   if (command.name() === 'ls' && parent?.commands.some(each => each.name() === 'add'))
     return `unknown command '${rest}'\n(Did you mean ${parent?.name()} add ${rest}?)`
   return `unexpected argument '${rest}'`

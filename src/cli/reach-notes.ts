@@ -1,5 +1,5 @@
 /**
- * What stands between this node and others, said where it matters.
+ * Notes on this node's reachability, printed by the commands that it affects.
  */
 import { joinAddresses } from '../base/join-addresses.ts'
 import type { ApiClient } from '../client/client.ts'
@@ -8,13 +8,13 @@ import { t } from './language/language.ts'
 import type { Output } from './output.ts'
 import { safe } from './render/safe-text.ts'
 
-/** By default a relay forwards 64 MiB a day for one network. A file that takes a large part of that is better fetched directly. */
+/** The download size from which a relay is worth a note. By default a relay forwards only 64 MiB a day for one network. */
 const LARGE_BYTES = 16 * 1024 * 1024
 
-/** For who is about to give a link away: it leads nowhere for those elsewhere. */
+/** Warns a user who is about to hand out a link if it does not work from other networks. */
 export async function noteOnlyLan(node: ApiClient, out: Output, addresses: readonly string[]): Promise<void> {
   const { reach, group } = await node.ask('GET /status')
-  // A node of version 0.1.0 does not report its reach.
+  // A node of version 0.1.0 does not report its reachability.
   if (addresses.length === 0 || reach === undefined || reach.by === 'rendezvous') return
   const { elsewhere, lan, loopback } = joinAddresses(addresses)
   const isLoopbackOnly = loopback !== undefined && lan === undefined && elsewhere === undefined
@@ -29,21 +29,21 @@ export async function noteOnlyLan(node: ApiClient, out: Output, addresses: reado
     )
 }
 
-/** Without its bootstrap node, a sender cannot be found from other networks. */
+/** Returns a warning if a bootstrap node is unreachable, because a sender then cannot be found from other networks. */
 export async function bootstrapWarning(node: ApiClient): Promise<string | undefined> {
   const { unreachedBootstrap, advice } = (await node.ask('GET /status')).reach
   if (unreachedBootstrap === undefined) return undefined
-  // The node knows what stops a WebSocket, such as a proxy that requires a password.
+  // The node's advice names what blocks a WebSocket, such as a proxy that requires a password.
   if (advice && unreachedBootstrap.some(address => /\/wss?(\/|$)/.test(address))) return safe(advice)
   return t`cannot reach the bootstrap address ${safe(unreachedBootstrap.join(', '))} yet, so a receiver on another network may not find you; check that the address is correct, the node is running, and its firewall allows connections`
 }
 
-/** @returns whether the way of the download is known, so that there is nothing more to say */
+/** Prints a note if a large download has only relayed sources. Returns true once the check is done and need not be repeated. */
 export async function noteRelayed(node: ApiClient, out: Output, download: Download): Promise<boolean> {
   const { size, state, sources } = download
   if (size === null || state !== 'downloading' || sources.length === 0) return false
   if (size < LARGE_BYTES) return true
-  const { reach, peers } = await look(node)
+  const { reach, peers } = await fetchReachAndPeers(node)
   const isRelayed = (peerId: string) => peers.some(peer => peer.peerId === peerId && peer.path === 'relayed')
   if (reach?.advice != null && sources.every(({ peerId }) => isRelayed(peerId)))
     out.note(
@@ -52,7 +52,9 @@ export async function noteRelayed(node: ApiClient, out: Output, download: Downlo
   return true
 }
 
-async function look(node: ApiClient): Promise<{ reach: Status['reach'] | undefined; peers: Peer[] }> {
+async function fetchReachAndPeers(
+  node: ApiClient
+): Promise<{ reach: Status['reach'] | undefined; peers: Peer[] }> {
   const { reach } = await node.ask('GET /status')
   const { peers } = await node.ask('GET /peers')
   return { reach, peers }

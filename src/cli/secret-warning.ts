@@ -1,5 +1,5 @@
 /**
- * A file or folder that is named by itself is shared even if it looks like a secret, so its owner gets a warning.
+ * Warns the user when an explicitly named file or folder looks like a secret, because it is shared anyway.
  */
 
 import { basename, sep } from 'node:path'
@@ -11,7 +11,7 @@ import { quoted } from './invocation.ts'
 import { t } from './language/language.ts'
 import { safe } from './render/safe-text.ts'
 
-/** What kind of secret a path seems to be. Undefined for a path that cannot be read: the node reports it. */
+/** Returns the kind of secret that a path appears to be. Undefined if it is none, or is unreadable, which the node reports. */
 export async function secretAt(path: string): Promise<string | undefined> {
   const stats = await stat(path).catch(() => undefined)
   if (stats === undefined) return undefined

@@ -1,5 +1,5 @@
 /**
- * Notes on content that stays available when the user may believe that it does not.
+ * Warnings about content that remains available when the user may expect otherwise.
  */
 import { realPathOrOriginal } from '../adapters/system/home-folder.ts'
 import { type ApiClient, openClient } from '../client/client.ts'
@@ -13,17 +13,17 @@ import { safe } from './render/safe-text.ts'
 /** How long an interrupted command waits for the list of shares, ms. */
 const LAST_REQUEST_MS = 2_000
 
-/** Undefined from a node of an earlier version, from a temporary node, and for an account without that right. */
-export async function ifAvailable<T>(answer: Promise<T>): Promise<T | undefined> {
+/** Returns the response, or undefined if the node is too old for the request, is temporary, or denies the account permission. */
+export async function ifAvailable<T>(response: Promise<T>): Promise<T | undefined> {
   try {
-    return await answer
+    return await response
   } catch (error) {
     if (['not-found', 'forbidden', 'conflict'].includes(errorReport(error).code)) return undefined
     throw error
   }
 }
 
-/** Warns about the unencrypted puts that overlap these shares. @returns whether there are any */
+/** Warns about the unencrypted puts that overlap these shares. Returns whether there are any. */
 export async function warnOfCopies(
   { out }: Context,
   node: ApiClient,
@@ -45,7 +45,7 @@ export async function warnOfCopies(
   return puts.length > 0
 }
 
-/** After a withdrawal in a group. */
+/** Warns if no group member has yet received the withdrawal of a share's files. */
 export function warnIfStillListed({ out }: Context, { isStillListed }: Share): void {
   if (isStillListed)
     out.warn(
@@ -53,7 +53,7 @@ export function warnIfStillListed({ out }: Context, { isStillListed }: Share): v
     )
 }
 
-/** After Ctrl-C: names the shares that contain these paths. It uses its own client, because that of the command is aborted. */
+/** Warns after Ctrl-C about the shares that contain these paths. Opens a new client, because the command's client is aborted. */
 export async function warnStillShared({ out, dataFolder }: Context, paths: readonly string[]): Promise<void> {
   try {
     const node = await openClient(dataFolder, AbortSignal.timeout(LAST_REQUEST_MS))

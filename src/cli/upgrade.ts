@@ -1,5 +1,5 @@
 /**
- * A running node that is older than this program or whose own program is gone, and its replacement.
+ * Detects and replaces a running node that is older than this program, or whose installation was moved or deleted.
  */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
@@ -18,15 +18,15 @@ const UNKNOWN_FLAGS =
   'the older version does not record all its flags; a restart keeps the node name, folders and limits, but can lose flags such as --listen, --no-lan and --no-reshare'
 
 export interface OlderNode {
-  /** Says why it needs a restart. */
+  /** A message that explains why the node needs a restart. */
   summary: string
-  /** Says what a restart would lose, if anything. */
+  /** A message about what a restart would lose, if anything. */
   caveat: string | undefined
-  /** Its program was moved, deleted or replaced, so it cannot restart itself. */
+  /** Whether the node's program was moved, deleted or replaced, so that the node cannot restart itself. */
   isOrphan: boolean
 }
 
-/** Undefined if no node is running, it needs no restart, or it ends with a command. */
+/** Describes the running node if it needs a restart. Undefined if no node is running, it is up to date, or it is temporary. */
 export async function olderNode(context: Context): Promise<OlderNode | undefined> {
   const version = (await (await runningNode(context))?.ask('GET /status'))?.version
   const { temporary, program } = (await readApiFile(context.dataFolder)) ?? {}
@@ -39,7 +39,7 @@ export async function olderNode(context: Context): Promise<OlderNode | undefined
     summary: isOlder(version)
       ? `the running node is version ${safe(version)}, and this program is version ${packageVersion()}`
       : `the node was started from ${safe(program ?? '')}, which has been moved or replaced; the node needs a restart`,
-    caveat: (await howItRuns(context)).args ? undefined : UNKNOWN_FLAGS,
+    caveat: (await launchDetails(context)).args ? undefined : UNKNOWN_FLAGS,
     isOrphan
   }
 }
@@ -56,7 +56,11 @@ export async function warnOfOlderNode(context: Context): Promise<void> {
   context.out.warn(lines.flat().join('\n'))
 }
 
-/** Stops the running node, and starts this program in its place. @param isConfirmed - also if its flags are unknown */
+/**
+ * Stops the running node and starts this program instead.
+ *
+ * @param isConfirmed - whether to proceed even if the running node's flags are unknown
+ */
 export async function upgradeNode(context: Context, isConfirmed: boolean): Promise<void> {
   const { dataFolder, signal } = context
   const node = await context.client()
@@ -69,7 +73,7 @@ export async function upgradeNode(context: Context, isConfirmed: boolean): Promi
       'the running node was started by a send or get command, and stops when that command ends'
     )
   const service = new LoginService(context)
-  const { args, isService } = await howItRuns(context)
+  const { args, isService } = await launchDetails(context)
   if (args === undefined && !isConfirmed)
     throw new CliError(
       'conflict',
@@ -83,7 +87,9 @@ export async function upgradeNode(context: Context, isConfirmed: boolean): Promi
   await (isService ? service.start() : spawnNode(context, flags, variables))
 }
 
-/** Version 0.2.0 reports the value of each setting that can be saved, also when a flag has set it. */
+/**
+ * Reconstructs the node's flags from its settings. Version 0.2.0 reports every setting that can be saved, even if a flag set it.
+ */
 async function reportedFlags(node: ApiClient): Promise<string[]> {
   if (!(await node.supports('GET /settings'))) return flagsInStatus(await node.ask('GET /status'))
   const { settings } = await node.ask('GET /settings')
@@ -94,7 +100,7 @@ async function reportedFlags(node: ApiClient): Promise<string[]> {
   })
 }
 
-/** Version 0.1.0 reports only these. */
+/** Reconstructs flags from the status, which has the only settings that version 0.1.0 reports. */
 function flagsInStatus({ nickname, downloads, rates }: Status): string[] {
   return Object.entries({
     name: nickname,
@@ -105,7 +111,7 @@ function flagsInStatus({ nickname, downloads, rates }: Status): string[] {
   }).flatMap(([name, value]) => (value == null ? [] : `--${name}=${value}`))
 }
 
-async function howItRuns(context: Context): Promise<{ args: string[] | undefined; isService: boolean }> {
+async function launchDetails(context: Context): Promise<{ args: string[] | undefined; isService: boolean }> {
   const service = new LoginService(context)
   const entry = await service.ownEntry()
   // On Windows the service is an ordinary background node.

@@ -1,6 +1,6 @@
 /**
- * A message or a question for a user who started the program without a terminal. A browser is the one way to show it that every
- * user of the page has. It is served on loopback, so it needs no writable folder.
+ * Shows a message or prompt in the browser to a user who started the program without a terminal. Every user of the web interface
+ * has a browser. The notice is served on loopback, so it needs no writable folder.
  */
 import { once } from 'node:events'
 import type { AddressInfo } from 'node:net'
@@ -24,7 +24,11 @@ export interface Notice {
   choices?: readonly string[]
 }
 
-/** Resolves when it was shown or, if it has choices, answered. @returns the index of the choice; undefined without an answer */
+/**
+ * Resolves when the notice has been shown or, if it has choices, answered.
+ *
+ * @returns the index of the choice; undefined without an answer
+ */
 export async function showNotice(
   { world, signal }: Pick<Context, 'world' | 'signal'>,
   { title, text, choices = [] }: Notice
@@ -34,7 +38,7 @@ export async function showNotice(
   const buttons = choices.map(
     (label, i) => `<button formaction="${path}/${i}">${escapeMarkup(label)}</button>`
   )
-  // Loaded only here: short commands start faster without it.
+  // Imported lazily, so that short commands start faster.
   const { createServer } = await import('node:http')
   const server = createServer(({ method, url }, response) => {
     const choice = method === 'POST' ? choices.findIndex((_, i) => url === `${path}/${i}`) : -1

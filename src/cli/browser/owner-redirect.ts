@@ -16,7 +16,7 @@ const ESTABLISHED = '01'
 
 export interface OwnerRedirect extends Disposable {
   url: string
-  /** Resolves to true once it was followed, or to false when `signal` aborts. */
+  /** Resolves to true once the redirect has been followed, or to false when `signal` aborts. */
   followed(signal: AbortSignal): Promise<boolean>
 }
 
@@ -24,7 +24,7 @@ export async function ownerRedirect(target: string, uid: number): Promise<OwnerR
   const path = `/${Buffer.from(crypto.getRandomValues(new Uint8Array(16))).toString('hex')}`
   const { promise, resolve } = Promise.withResolvers<boolean>()
   let isUsed = false
-  // Loaded only here: short commands start faster without it.
+  // Imported lazily, so that short commands start faster.
   const { createServer } = await import('node:http')
   const server = createServer((request, response) => {
     const refuse = (reason: string): void =>
@@ -52,7 +52,7 @@ export async function ownerRedirect(target: string, uid: number): Promise<OwnerR
   }
 }
 
-/** The uid of the other end of a loopback connection. Columns: see proc_net(5). */
+/** Returns the uid that owns the other end of a loopback connection. See proc_net(5) for the columns. */
 async function ownerOf({
   remoteAddress,
   remotePort = 0,

@@ -31,7 +31,7 @@ export async function startInBackground(context: Context, options: DaemonOptions
   return EXIT.done
 }
 
-/** What a node in another process would print when it is ready. */
+/** Fetches the information that a node in another process would print when it is ready. */
 export async function readyNode({ client, dataFolder }: Context): Promise<ReadyNode> {
   const node = await client()
   const { peerId, nickname, addresses, group } = await node.ask('GET /status')
@@ -39,7 +39,7 @@ export async function readyNode({ client, dataFolder }: Context): Promise<ReadyN
   return { ready: { peerId, nickname, addresses, api: node.url, data: dataFolder }, shares, group }
 }
 
-/** The warnings of a node that logs elsewhere, except those that `explainLan` prints. */
+/** Returns the warnings of a node that does not log to this terminal, except those that `explainLan` prints. */
 export async function startWarnings({ client }: Context): Promise<string[]> {
   const node = await client()
   const { warnings } = await node.ask('GET /status')

@@ -1,5 +1,5 @@
 /**
- * block, unblock, blocks.
+ * The `block`, `unblock` and `blocks` commands.
  */
 import type { Command } from 'commander'
 import type { Block } from '../../node/api/api.ts'

@@ -16,13 +16,13 @@ import type { Screen } from '../process-context.ts'
 import { jsonLine, safe, shortenMiddle } from '../render/safe-text.ts'
 import { pad } from '../render/table.ts'
 
-/** A terminal shows more files than this one folder at a time. */
+/** Above this many files, a terminal shows one folder at a time. */
 const MAX_SHOWN_FILES = 1_000
-/** A shorter JSON list is printed whole or not at all. */
+/** Entries buffered per write. A shorter JSON list is printed completely or not at all. */
 const JSON_CHUNK = 10_000
-/** Of a CIDv1 with sha2-256. */
+/** The width of a CIDv1 with sha2-256. */
 const CID_COLUMNS = 59
-const LEAST_PATH_COLUMNS = 16
+const MIN_PATH_COLUMNS = 16
 
 type EntryCells = readonly [row: string, size: string, modified: string, cid: string, path: string]
 
@@ -66,7 +66,7 @@ interface Printer {
   end(summary: BrowseSummary): void
 }
 
-/** One object on one line. After a failure it stays unclosed, so that no program takes it for the whole list. */
+/** Prints one JSON object on one line. A failure leaves it unclosed, so that no program mistakes it for the complete list. */
 function jsonPrinter(screen: Screen): Printer {
   const parts = ['{"entries":[']
   let count = 0
@@ -104,12 +104,14 @@ function rowPrinter(screen: Screen): Printer {
   }
 }
 
-/** On a terminal without the cid, for which the row's number will do, and in one line. */
+/**
+ * Formats an entry. On a terminal, the path is shortened to fit the line and the cid is omitted, because the row number suffices.
+ */
 function entryRow([row, size, modified, cid, path]: EntryCells, { isTTY, columns = 0 }: Screen): string {
-  const begin = `${pad(row, 5, true)}  ${pad(size, 8, true)}  ${pad(modified, 10)}  `
-  if (isTTY !== true) return `${begin}${pad(safe(cid), CID_COLUMNS)}  ${safe(path)}\n`
-  const room = columns === 0 ? Infinity : Math.max(columns - 1 - begin.length, LEAST_PATH_COLUMNS)
-  return `${begin}${shortenMiddle(safe(path), room)}\n`
+  const prefix = `${pad(row, 5, true)}  ${pad(size, 8, true)}  ${pad(modified, 10)}  `
+  if (isTTY !== true) return `${prefix}${pad(safe(cid), CID_COLUMNS)}  ${safe(path)}\n`
+  const width = columns === 0 ? Infinity : Math.max(columns - 1 - prefix.length, MIN_PATH_COLUMNS)
+  return `${prefix}${shortenMiddle(safe(path), width)}\n`
 }
 
 function day(ms: number): string {

@@ -13,7 +13,7 @@ import { t } from '../language/language.ts'
 import { type OwnNodeFlags, rendezvousOf, withNode } from '../own-node.ts'
 import type { Screen } from '../process-context.ts'
 
-/** Silence of a sender after which the user is told, ms. */
+/** How long a sender may be silent before the user is notified, in ms. */
 export const SENDER_SILENCE_MS = 8_000
 
 export async function cat(
@@ -63,7 +63,7 @@ async function* bytesOf(
   const isSecret = query.confirm === false
   let named = target
   const onTag = (etag = ''): void => {
-    // A row or a name may mean something else by the second request.
+    // Resumes by cid, because a row number or name may refer to another file by the second request.
     if (!isSecret && !/^(p2pe?|download):/i.test(target)) named = /^"(\w+)"$/.exec(etag)?.[1] ?? named
   }
   for (let at = start, before = -1; ; ) {
@@ -74,14 +74,14 @@ async function* bytesOf(
       }
       return
     } catch (error) {
-      // A second request either resumes, or makes the node say what is wrong.
+      // A second request either resumes the transfer or returns the actual error.
       if (!(error instanceof CliError) || error.code !== 'cut' || at === before) throw error
       before = at
     }
   }
 }
 
-/** Resolves when the screen has taken it, so that no more is asked for than is read. */
+/** Resolves when the write completes, so that a slow reader applies backpressure to the download. */
 function printed(screen: Screen, bytes: Uint8Array): Promise<void> {
   const { promise, resolve, reject } = Promise.withResolvers<void>()
   screen.write(bytes, error => (error == null ? resolve() : reject(error)))

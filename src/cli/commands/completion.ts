@@ -1,5 +1,5 @@
 /**
- * completion: a script for the user's shell, made of the same definitions as the help.
+ * completion: generates a shell completion script from the same command definitions as the help.
  */
 import type { Command } from 'commander'
 import { parseChoice } from '../../node/api/typed-values.ts'

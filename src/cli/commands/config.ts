@@ -23,7 +23,7 @@ import { runningNode } from '../node-process.ts'
 import { safe } from '../render/safe-text.ts'
 import { pairs, table } from '../render/table.ts'
 
-/** Settings that are shown with their effect, not with their value. */
+/** Formatters for the settings that are shown by their effective value instead of their raw value. */
 const EFFECTS: Partial<Record<SettingKey, (options: DaemonOptions) => unknown>> = {
   listen: ({ listen }) => listen ?? 'TCP 4801, or a free port',
   pledgeFor: ({ pledge }) => pledge && (pledge.forAll ? 'all' : ['lan', ...pledge.peers]),

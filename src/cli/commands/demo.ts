@@ -1,12 +1,12 @@
 /**
- * demo: a few real nodes, each a process of its own, that share, search and fetch before the user's eyes.
+ * demo: runs a few real nodes, each in its own process, that share, search and download while the user watches.
  */
 import type { Command } from 'commander'
 import type { Context, Runner } from '../context.ts'
 import { parseInteger } from '../input/values.ts'
 
 const DEFAULT_NODES = 5
-/** A node takes about 130 MB. */
+/** Each node uses about 130 MB of memory. */
 const MAX_NODES = 64
 
 export function addDemoCommand(program: Command, run: Runner): void {

@@ -1,5 +1,5 @@
 /**
- * dht, ring: how this node and others are placed in the key space of the DHT.
+ * dht, ring: show the positions of this node and its peers in the DHT key space.
  */
 
 import type { Command } from 'commander'
@@ -11,7 +11,7 @@ import { peerName } from '../../typed/peer-name.ts'
 import type { Context, Runner } from '../context.ts'
 import { table } from '../render/table.ts'
 
-/** Digits of an id that are shown. */
+/** The number of digits shown of each id. */
 const ID_DIGITS = 16
 
 export function addDhtCommands(program: Command, run: Runner): void {
@@ -25,7 +25,7 @@ export function addDhtCommands(program: Command, run: Runner): void {
     .description('look up the peers closest to a PeerId, a cid or any text')
     .action(
       run((context, key: string) =>
-        askPeers(context, node => node.ask('GET /dht/closest', { query: { key } }))
+        queryPeers(context, node => node.ask('GET /dht/closest', { query: { key } }))
       )
     )
   dht
@@ -33,7 +33,7 @@ export function addDhtCommands(program: Command, run: Runner): void {
     .description('look up the providers of a cid')
     .action(
       run((context, cid: string) =>
-        askPeers(context, node => node.ask('GET /dht/providers', { query: { cid } }))
+        queryPeers(context, node => node.ask('GET /dht/providers', { query: { cid } }))
       )
     )
   program
@@ -48,8 +48,8 @@ async function showTable(context: Context) {
   return await show(context, found, found.peers)
 }
 
-async function askPeers(context: Context, ask: (node: ApiClient) => Promise<{ peers: DhtPeer[] }>) {
-  const found = await ask(await context.client())
+async function queryPeers(context: Context, request: (node: ApiClient) => Promise<{ peers: DhtPeer[] }>) {
+  const found = await request(await context.client())
   await show(context, found, found.peers)
   return found.peers.length === 0 ? EXIT.nothingFound : EXIT.done
 }

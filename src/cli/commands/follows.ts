@@ -1,5 +1,5 @@
 /**
- * Folders that stay up to date: follow, follows, unfollow.
+ * The commands that keep a local copy of a folder up to date: `follow`, `follows` and `unfollow`.
  */
 
 import { existsSync } from 'node:fs'
@@ -100,10 +100,10 @@ async function list(
     throw badInput('keep', 'use --resolve PATH together with --keep mine or --keep theirs')
   const node = await client()
   if (resolve !== undefined && keep !== undefined) {
-    const here = typedPath('--resolve', resolve, world)
-    const isFollowed = (await node.ask('GET /follows')).follows.some(({ path }) => here.startsWith(path))
+    const localPath = typedPath('--resolve', resolve, world)
+    const isFollowed = (await node.ask('GET /follows')).follows.some(({ path }) => localPath.startsWith(path))
     await node.ask('POST /follows/resolve', {
-      body: { path: isFollowed && existsSync(here) ? here : resolve, keep }
+      body: { path: isFollowed && existsSync(localPath) ? localPath : resolve, keep }
     })
     out.note(
       `kept ${keep === 'mine' ? 'your' : "the author's"} version; any discarded version is in .p2pnode-trash in the followed folder`
@@ -142,11 +142,11 @@ function followText(follow: Follow): string {
     .join('')
 }
 
-/** Its state comes first. The lines are not yet safe to print. */
+/** Returns the detail lines of a follow, beginning with its state. The lines are not sanitised for printing. */
 export function followDetails(follow: Follow): string[] {
   const { author, obstacle, conflicts, skipped, renamed } = follow
   const { edited = [], waiting = [], unavailable = [], extra = [], kept = [] } = follow
-  const some = (lines: string[], unlisted = 0): string[] => {
+  const capped = (lines: string[], unlisted = 0): string[] => {
     const more = lines.length + unlisted - MAX_SHOWN_PATHS
     const isCapped = unlisted === 0 && lines.length >= MAX_LISTED_DIFFERENCES
     return more > 0
@@ -159,7 +159,7 @@ export function followDetails(follow: Follow): string[] {
     ...(follow.only ? [`only files that match: ${follow.only.join(', ')}`] : []),
     ...(follow.keepDeleted ? ['files that the author deletes are kept'] : []),
     ...(obstacle === null ? [] : [OBSTACLES[obstacle] + (obstacle === 'blocked' ? ` ${author.peerId}` : '')]),
-    ...some(
+    ...capped(
       conflicts.map(
         ({ path, savedAs }) =>
           `conflict: your ${path} was kept; ${savedAs === null ? "the author's folder has no such file" : `the author's version is ${savedAs}`}`
@@ -168,10 +168,12 @@ export function followDetails(follow: Follow): string[] {
     ...(conflicts.length > 0
       ? ['to resolve a conflict: p2pnode follows --resolve PATH --keep mine (or --keep theirs)']
       : []),
-    ...some(edited.map(path => `edited here: ${path}`)),
-    ...some(waiting.map(({ path, message }) => `waiting: ${path}: ${message}`)),
-    ...some(unavailable.map(path => `kept, because it is temporarily unavailable from the author: ${path}`)),
-    ...some(
+    ...capped(edited.map(path => `edited here: ${path}`)),
+    ...capped(waiting.map(({ path, message }) => `waiting: ${path}: ${message}`)),
+    ...capped(
+      unavailable.map(path => `kept, because it is temporarily unavailable from the author: ${path}`)
+    ),
+    ...capped(
       kept.map(path => `kept, because the author may have lost it in a restore: ${path}`),
       follow.moreKept
     ),
@@ -180,9 +182,9 @@ export function followDetails(follow: Follow): string[] {
           `to discard the ${count(kept.length + (follow.moreKept ?? 0), 'kept file')}: p2pnode follows --resolve "${shellSafeName(follow.path, 'PATH')}" --keep theirs`
         ]
       : []),
-    ...some(extra.map(path => `not in the author's folder: ${path}`)),
-    ...some(skipped.map(path => `skipped: ${path}`)),
-    ...some(
+    ...capped(extra.map(path => `not in the author's folder: ${path}`)),
+    ...capped(skipped.map(path => `skipped: ${path}`)),
+    ...capped(
       renamed.map(
         ({ name, path }) =>
           `renamed: ${name} is not a portable name or clashes with another name; saved as ${path}`

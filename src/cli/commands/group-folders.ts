@@ -1,5 +1,5 @@
 /**
- * Folders that every member adds to: group folder ls, create, join, leave and move.
+ * The commands for folders that every member adds to: `group folder ls`, `create`, `join`, `leave` and `move`.
  */
 
 import { existsSync } from 'node:fs'
@@ -52,7 +52,7 @@ export function addGroupFolderCommands(group: Command, run: Runner): void {
     .action(run(move))
 }
 
-function placeOf({ world }: Context, { output, yes }: GroupFolderLocation): GroupFolderLocation {
+function locationOf({ world }: Context, { output, yes }: GroupFolderLocation): GroupFolderLocation {
   return { output: output === undefined ? undefined : typedOutput('--output', output, world), yes }
 }
 
@@ -61,7 +61,7 @@ async function create(
   name: string,
   flags: GroupFolderLocation & { inbox?: boolean }
 ): Promise<void> {
-  const body = { name, inbox: flags.inbox, ...placeOf(context, flags) }
+  const body = { name, inbox: flags.inbox, ...locationOf(context, flags) }
   const folder = await (await context.client()).ask('POST /group/folders', { body })
   printJoined(context, 'created', folder)
   context.out.note(
@@ -70,7 +70,7 @@ async function create(
 }
 
 async function join(context: Context, id: string, flags: GroupFolderLocation): Promise<void> {
-  const request = { params: { id }, body: placeOf(context, flags) }
+  const request = { params: { id }, body: locationOf(context, flags) }
   printJoined(context, 'joined', await (await context.client()).ask('POST /group/folders/:id/join', request))
 }
 
@@ -141,7 +141,7 @@ function purposeText({ own, isInbox, creator }: GroupFolder): string {
   return `add your files to ${own.path}; ${isInbox ? `only ${peerName(creator)} receives` : 'all members receive'} them`
 }
 
-function folderText(folder: GroupFolder, world: Context['world']): string {
+function folderText(folder: GroupFolder, proc: Context['world']): string {
   const { name, isInbox, creator, path, members, strays, problem } = folder
   const id = shortFolderId(folder)
   const title = `${id}  ${name}, ${isInbox ? 'an inbox of' : 'created by'} ${peerName(creator)}`
@@ -154,7 +154,7 @@ function folderText(folder: GroupFolder, world: Context['world']): string {
           ...(folder.own?.share && folder.own.kept && !problem
             ? [keptByFollowersText(folder.own.share, folder.own.kept)]
             : []),
-          ...handInLines(folder, world),
+          ...handInLines(folder, proc),
           ...members.flatMap(memberLines),
           ...strays.slice(0, MAX_SHOWN_STRAYS).map(stray => `not shared: ${stray}`),
           ...(strays.length === 0
@@ -166,11 +166,11 @@ function folderText(folder: GroupFolder, world: Context['world']): string {
   return [title, ...lines.map(line => `  ${line}`)].map(line => `${safe(line)}\n`).join('')
 }
 
-function handInLines({ handIns = [], creator, own }: GroupFolder, world: Context['world']): string[] {
+function handInLines({ handIns = [], creator, own }: GroupFolder, proc: Context['world']): string[] {
   if (own === null || handIns.length === 0) return []
   const text = ({ path, state, message = '' }: HandIn): string =>
     state === 'withheld'
-      ? `not handed in: ${path}: ${message.replace(/PATH$/, () => quoted(joinPath(own.path, path), world))}`
+      ? `not handed in: ${path}: ${message.replace(/PATH$/, () => quoted(joinPath(own.path, path), proc))}`
       : `${state === 'received' ? 'received' : 'not yet received'}: ${path}`
   const received = handIns.filter(({ state }) => state === 'received').length
   return [
@@ -185,14 +185,14 @@ function handInLines({ handIns = [], creator, own }: GroupFolder, world: Context
 
 function memberLines(member: GroupFolder['members'][number]): string[] {
   const { state, path, follow, problem } = member
-  const who = `${path === null ? '' : `${basename(path)}/ `}from ${peerName(member)}`
+  const label = `${path === null ? '' : `${basename(path)}/ `}from ${peerName(member)}`
   if (state !== 'joined')
     return [
-      `${who}: ${state === 'left' ? 'this member has left' : 'this member was removed'}; the files are kept`
+      `${label}: ${state === 'left' ? 'this member has left' : 'this member was removed'}; the files are kept`
     ]
-  if (follow === null) return [`${who}: waiting${problem ? `: ${problem.message}` : ''}`]
+  if (follow === null) return [`${label}: waiting${problem ? `: ${problem.message}` : ''}`]
   if (follow.obstacle === 'unavailable' && follow.asOf === null && follow.pending === null)
-    return [`${who}: no files yet`]
+    return [`${label}: no files yet`]
   const [first, ...details] = followDetails({ ...follow, extra: [] })
-  return [`${who}: ${first}`, ...details.map(line => `  ${line}`)]
+  return [`${label}: ${first}`, ...details.map(line => `  ${line}`)]
 }

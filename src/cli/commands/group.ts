@@ -130,7 +130,7 @@ async function create(
     throw new CliError('usage', '--rendezvous requires --internet', { field: 'rendezvous' })
   const body = { name, force, ...(internet && { internet, ...rendezvousOf(context, flags) }) }
   const node = await context.client()
-  const group = await switching(context, node.ask('POST /group', { body }))
+  const group = await awaitNetworkChange(context, node.ask('POST /group', { body }))
   context.out.result(
     group,
     () => `${t`created the group ${safe(group.name)}; this node has left the open network`}\n`
@@ -207,7 +207,7 @@ async function join(context: Context, words: string[], { force }: SwitchFlags): 
   noteShares(context, shares)
   if (values.length > 0)
     out.note(t`members can include your values in aggregates such as sums: ${safe(values.join(', '))}`)
-  const group = await switching(context, node.ask('POST /group/join', { body: { link, force } }))
+  const group = await awaitNetworkChange(context, node.ask('POST /group/join', { body: { link, force } }))
   out.result(group, () => `${t`joined the group ${safe(group.name)}`}\n`)
   if (group.replacedInvitation)
     out.warn(
@@ -224,8 +224,8 @@ async function join(context: Context, words: string[], { force }: SwitchFlags): 
   await notePaused(context)
 }
 
-/** Ctrl-C ends only the wait: the node does not abandon a change of network. */
-async function switching<T>({ out, signal }: Context, request: Promise<T>): Promise<T> {
+/** Awaits a request that changes the network. Ctrl-C ends only the wait, because the node does not abandon the change. */
+async function awaitNetworkChange<T>({ out, signal }: Context, request: Promise<T>): Promise<T> {
   try {
     return await request
   } catch (error) {
@@ -235,7 +235,7 @@ async function switching<T>({ out, signal }: Context, request: Promise<T>): Prom
   }
 }
 
-/** From a terminal one line; from a pipe everything, since the link may be wrapped. */
+/** Reads one line from a terminal, or all input from a pipe, where the link may be wrapped. */
 async function readLink({ world, out }: Context): Promise<string> {
   const { readPaste } = await import('../input/pasted.ts')
   if (world.stdin.isTTY) out.note(t`paste the invitation, then press Enter`)
@@ -380,7 +380,7 @@ async function restore(context: Context, typed: string, flags: RestoreFlags): Pr
           options,
           logTo(out)
         )
-      : await switching(context, node.ask('POST /group/restore', { body: { path, ...options } }))
+      : await awaitNetworkChange(context, node.ask('POST /group/restore', { body: { path, ...options } }))
   out.result(
     restored,
     () => `${t`restored the group ${safe(restored.name)}; this node is ${restored.peerId}`}\n`
@@ -409,7 +409,7 @@ async function restore(context: Context, typed: string, flags: RestoreFlags): Pr
   else await notePaused(context)
 }
 
-/** For work on the data folder of a stopped node. */
+/** Returns a logger that prints to `out`, for operations on the data folder of a stopped node. */
 function logTo(out: Context['out']): Log {
   const text = (...parts: unknown[]): string =>
     safe(
@@ -427,7 +427,7 @@ async function leave(context: Context, { force }: SwitchFlags): Promise<void> {
   const { out } = context
   if (force === true && (await runningNode(context)) === undefined) return await leaveStopped(context)
   const node = await context.client()
-  const group = await switching(context, node.ask('POST /group/leave', { body: { force } }))
+  const group = await awaitNetworkChange(context, node.ask('POST /group/leave', { body: { force } }))
   out.result(
     group,
     () =>
@@ -447,7 +447,7 @@ function warnStillListed({ out }: Context): void {
   )
 }
 
-/** The way out for a node that cannot start because its group file is damaged. */
+/** Leaves the group without a running node, for a node that cannot start because its group file is damaged. */
 async function leaveStopped(context: Context): Promise<void> {
   const { dataFolder, out } = context
   const { GroupStorage } = await import('../../daemon/core/group-storage.ts')

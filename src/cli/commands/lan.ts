@@ -24,7 +24,7 @@ export function addLanCommands(program: Command, run: Runner): void {
     .action(run((context: Context, subnet?: string) => change(context, 'forget', subnet)))
 }
 
-/** For commands that depend on the LAN: names the networks trusted since `startedAt`, and what is withheld. */
+/** Prints the networks trusted since `startedAt` and the node's LAN warnings, for commands that depend on the LAN. */
 export async function explainLan({ client, out }: Context, startedAt: number): Promise<void> {
   const { networks = [], warnings = [] } = (await ifAvailable((await client()).ask('GET /lan'))) ?? {}
   for (const { subnet, since = 0 } of networks)

@@ -1,5 +1,5 @@
 /**
- * leave: gives others what would go with this node, then stops it.
+ * leave: replicates the content that would become unavailable without this node, then stops the node.
  */
 
 import type { Command } from 'commander'
@@ -67,7 +67,7 @@ async function leave(context: Context, flags: LeaveFlags) {
 
 async function handOver({ client, out, world }: Context, body: HandOverRequest): Promise<Outcome> {
   const node = await client()
-  // A node of version 0.1.0 has nothing that was put.
+  // A node of version 0.1.0 has no puts to hand over.
   if (body.allShares !== true && !(await node.supports('POST /hand-over'))) return NOTHING
   const progress = await commandProgress<Described>({ out, world }, ({ text }) => text)
   let last: HandOverEvent | undefined
@@ -79,7 +79,7 @@ async function handOver({ client, out, world }: Context, body: HandOverRequest):
       if (last === undefined && event.files > 0)
         out.note(`to hand over: ${count(event.files, 'file')}, ${formatBytes(event.bytes)}`)
       last = event
-      progress.show(shownOf(event))
+      progress.show(describeProgress(event))
     }
   } finally {
     progress.stop()
@@ -91,7 +91,7 @@ async function handOver({ client, out, world }: Context, body: HandOverRequest):
   return last
 }
 
-function shownOf(event: HandOverEvent): Described {
+function describeProgress(event: HandOverEvent): Described {
   const { files, filesDone, bytes, bytesDone, etaS, type } = event
   const reason = event.type === 'progress' && event.reason !== undefined ? `, ${safe(event.reason)}` : ''
   const left = etaS === null ? '' : `, ${formatDuration(etaS * 1_000)} left`

@@ -1,5 +1,5 @@
 /**
- * link: something shared, for others to fetch.
+ * link: prints a download link for a shared file or folder.
  */
 import { sep } from 'node:path'
 import type { Command } from 'commander'
@@ -15,7 +15,7 @@ import { safe } from '../render/safe-text.ts'
 import { ifAvailable } from '../still-public.ts'
 import { pathOf } from './shares.ts'
 
-/** Files of one name that are listed to choose from. */
+/** The maximum number of paths listed when several files have the same name. */
 const MAX_NAMED = 5
 
 export function addLinkCommand(program: Command, run: Runner): void {
@@ -29,9 +29,9 @@ async function link({ client, out, world }: Context, typed: string) {
   const target = typed === '-' ? await pasted(world) : typed
   const node = await client()
   await refuseUnsharedSecret(node, target, world)
-  const place = (await cidIn(target)) ?? (await pathOf(node, target, world))
-  const view = await linkTo(node, place).catch(error => linkToNamed(node, target, error))
-  // A node that has run since before an update knows the old form only.
+  const cidOrPath = (await cidIn(target)) ?? (await pathOf(node, target, world))
+  const view = await linkTo(node, cidOrPath).catch(error => linkToNamed(node, target, error))
+  // An older node that is still running after an update returns only the old link format.
   const { plainLink = view.link } = view
   out.result(view, () => `${safe(plainLink)}\n`)
   if (view.unavailable !== undefined)
@@ -50,28 +50,28 @@ async function link({ client, out, world }: Context, typed: string) {
   else out.note('the terminal is too small for a QR code of this link')
 }
 
-/** Refuses a code, a key or an invitation without repeating it, unless something shared has that name. */
-async function refuseUnsharedSecret(node: ApiClient, target: string, world: ProcessContext): Promise<void> {
+/** Refuses a code, key or invitation without echoing it, unless a shared file or folder has that name. */
+async function refuseUnsharedSecret(node: ApiClient, target: string, proc: ProcessContext): Promise<void> {
   const { parseText } = await import('../../typed/parse-target.ts')
   if (!['code', 'encrypted', 'invitation', 'fragment'].includes(parseText(target).kind)) return
-  const place = await pathOf(node, target, world)
+  const localPath = await pathOf(node, target, proc)
   const { shares } = await node.ask('GET /shares')
-  if (shares.some(({ path }) => place === path || place.startsWith(path + sep))) return
+  if (shares.some(({ path }) => localPath === path || localPath.startsWith(path + sep))) return
   const { entries } = await node.ask('GET /entries')
   if (entries.some(({ name, path }) => name === target || path === target)) return
   const { refuseSecrets } = await import('../../node/secrets.ts')
   refuseSecrets('target', target)
 }
 
-async function pasted(world: ProcessContext): Promise<string> {
+async function pasted(proc: ProcessContext): Promise<string> {
   const { readPaste } = await import('../input/pasted.ts')
-  if (world.stdin.isTTY === true) world.stderr.write('name or link: ')
-  const text = (await readPaste(world)).trim()
+  if (proc.stdin.isTTY === true) proc.stderr.write('name or link: ')
+  const text = (await readPaste(proc)).trim()
   if (text === '') throw new CliError('usage', 'standard input is empty; specify a name, a path or a link')
   return text
 }
 
-/** The cid of a link, of an address of IPFS, or the text itself; undefined for what names a share or a file. */
+/** Returns the cid in a link, an IPFS URL or a bare cid; undefined for other text, such as a share or file name. */
 async function cidIn(text: string): Promise<string | undefined> {
   const { readPasted } = await import('../../content/index.ts')
   try {
@@ -81,7 +81,7 @@ async function cidIn(text: string): Promise<string | undefined> {
   }
 }
 
-/** As much of a link as a code may need to hold: all, or one address and no name, or what it leads to alone. */
+/** Returns shorter forms of a link for a small QR code, both without the name: with one address, and with none. */
 async function shorterLinks(text: string): Promise<string[]> {
   const { formatPlainLink, readPasted } = await import('../../content/index.ts')
   const { name: _, ...link } = readPasted(text)
@@ -92,13 +92,17 @@ async function linkTo(node: ApiClient, target: string): Promise<LinkView> {
   return await node.ask('GET /link', { query: { target } })
 }
 
-/** A file that lies somewhere in the shares, by its name alone. @throws `error` when there is none */
+/**
+ * Returns the link of a file anywhere in the shares, found by name.
+ *
+ * @throws `error` if there is no such file
+ */
 async function linkToNamed(node: ApiClient, name: string, error: unknown): Promise<LinkView> {
   if (!(error instanceof CliError) || error.code !== 'not-found') throw error
   const { entries } = await node.ask('GET /entries')
   const named = entries.filter(entry => entry.name === name || entry.path === name)
   const [cid, another] = new Set(named.map(entry => entry.cid))
-  // It may still be a row, or PEER/PATH.
+  // The name may still be a search result number or PEER/PATH.
   if (cid === undefined)
     return await linkTo(node, name).catch(cause => {
       throw cause instanceof CliError && cause.code === 'bad-input' ? error : cause

@@ -1,5 +1,5 @@
 /**
- * The node itself: id, status, stats, doctor, events, stop.
+ * Commands about the node itself: `id`, `status`, `stats`, `doctor`, `events`, `restart` and `stop`.
  */
 
 import type { Command } from 'commander'
@@ -49,8 +49,8 @@ async function id({ client, out }: Context) {
 
 async function status(context: Context) {
   const { client, out } = context
-  const it = await (await client()).ask('GET /status')
-  out.result(it, () => statusText(it, Date.now()))
+  const nodeStatus = await (await client()).ask('GET /status')
+  out.result(nodeStatus, () => statusText(nodeStatus, Date.now()))
   await warnOfOlderNode(context)
 }
 
@@ -60,7 +60,7 @@ function completeness({ complete, partial }: Status['catalogue']): string {
   return t`incomplete: each search also queries ${count(partial, 'peer')} with no cached file list`
 }
 
-/** @param reach - undefined from a node of version 0.1.0 */
+/** @param reach - undefined for a node of version 0.1.0 */
 function reachRows(reach: Status['reach'] | undefined): [name: string, value: string][] {
   if (reach === undefined) return []
   const { detail, mappedPort, advice } = reach
@@ -70,29 +70,29 @@ function reachRows(reach: Status['reach'] | undefined): [name: string, value: st
   return rows
 }
 
-function statusText(it: Status, now: number): string {
-  const { shares, catalogue } = it
+function statusText(nodeStatus: Status, now: number): string {
+  const { shares, catalogue } = nodeStatus
   const hashing = shares.pending > 0 ? t`, ${count(shares.pending, 'file')} to hash` : ''
   const rows: [name: string, value: string][] = [
     [
       'node',
-      t`${peerName(it)}, version ${it.version}, up for ${formatDuration(Math.max(0, now - it.startedAt))}`
+      t`${peerName(nodeStatus)}, version ${nodeStatus.version}, up for ${formatDuration(Math.max(0, now - nodeStatus.startedAt))}`
     ],
-    ['id', it.peerId],
-    ['network', networkName(it.group)],
-    ...it.addresses.map(address => ['address', address] as [string, string]),
-    ['peers', t`${it.peers} connected (${count(it.neighbours, 'neighbour')})`],
-    ...reachRows(it.reach),
-    ['dht', t(it.dht)],
-    ['limits', ratesText(it.rates) || t`none`],
+    ['id', nodeStatus.peerId],
+    ['network', networkName(nodeStatus.group)],
+    ...nodeStatus.addresses.map(address => ['address', address] as [string, string]),
+    ['peers', t`${nodeStatus.peers} connected (${count(nodeStatus.neighbours, 'neighbour')})`],
+    ...reachRows(nodeStatus.reach),
+    ['dht', t(nodeStatus.dht)],
+    ['limits', ratesText(nodeStatus.rates) || t`none`],
     ['shares', `${shares.count}, ${count(shares.files, 'file')}, ${formatBytes(shares.bytes)}${hashing}`],
     [
       'catalogue',
       t`${count(catalogue.entries, 'entry', 'entries')}, from this node and ${count(catalogue.providers, 'peer')}, ${completeness(catalogue)}`
     ],
-    ['data', it.data],
-    ['downloads', it.downloads],
-    ...it.warnings.map(warning => ['warning', warning] as [string, string])
+    ['data', nodeStatus.data],
+    ['downloads', nodeStatus.downloads],
+    ...nodeStatus.warnings.map(warning => ['warning', warning] as [string, string])
   ]
   return pairs(rows.map(([name, value]) => [t(name), value]))
 }

@@ -1,5 +1,5 @@
 /**
- * offers: answers what members of the group send to this device.
+ * offers: lists, accepts and declines the transfer offers that group members send to this device.
  */
 import { setTimeout as wait } from 'node:timers/promises'
 import type { Command } from 'commander'
@@ -32,7 +32,7 @@ export function addOfferCommands(program: Command, run: Runner): void {
   offers
     .command('ask <device>')
     .description('stop automatically accepting offers from a device')
-    .action(run(askAgain))
+    .action(run(stopAutoAccept))
 }
 
 async function list({ client, out }: Context): Promise<void> {
@@ -89,7 +89,7 @@ async function decline({ client, out }: Context, id: string): Promise<void> {
   out.result(offer, () => `${t`declined ${safe(offer.name)}`}\n`)
 }
 
-async function askAgain({ client, out }: Context, id: string): Promise<void> {
+async function stopAutoAccept({ client, out }: Context, id: string): Promise<void> {
   const device = await (await client()).ask('DELETE /offers/senders/:id', { params: { id } })
   out.result(device, () => `${t`offers from ${safe(peerName(device))} now wait for your answer`}\n`)
 }

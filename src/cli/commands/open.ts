@@ -1,5 +1,5 @@
 /**
- * open: the node's page in the browser of whoever may control the node.
+ * open: opens the node's web interface in the browser of a user who may control the node.
  */
 
 import { existsSync } from 'node:fs'
@@ -28,13 +28,13 @@ import { olderNode, upgradeNode, warnOfOlderNode } from '../upgrade.ts'
 const FILE = 'open.html'
 /** The lifetime of a login code, ms. */
 const BROWSER_WAIT_MS = 60_000
-/** While another process holds the data folder, and its node does not respond. */
+/** The maximum number of start attempts while another process locks the data folder and its node does not respond. */
 const MAX_STARTS = 6
 const RETRY_MS = 1_000
 
 interface OpenFlags {
   print?: boolean
-  /** There is no terminal: questions and failures appear in the browser. */
+  /** Whether the program was started without a terminal, so that prompts and errors appear in the browser. */
   desktop?: boolean
 }
 
@@ -56,12 +56,13 @@ async function open(context: Context, flags: OpenFlags): Promise<number> {
   if (!flags.print && !out.json && (await runningNode(context)) === undefined) await startNode(context, flags)
   else await (flags.desktop ? offerUpgrade(context) : warnOfOlderNode(context))
   const node = await client()
-  // A node that has run since before an update says the code alone.
+  // An older node that is still running after an update returns only the code, without a URL.
   const given = await node.ask('POST /login/codes')
   const url = `${given.url ?? node.url}/#${given.code}`
   const opens = flags.print !== true
   using redirect = opens && usesSnaps(world) ? await ownerRedirect(url, process.getuid?.() ?? -1) : undefined
-  const isOpen = opens && (await showInBrowser(redirect?.url ?? (await pageTo(url, dataFolder)), world))
+  const isOpen =
+    opens && (await showInBrowser(redirect?.url ?? (await writeRedirectPage(url, dataFolder)), world))
   out.result({ url, opened: isOpen }, () => `${safe(url)}\n`)
   out.note(
     isOpen
@@ -72,7 +73,7 @@ async function open(context: Context, flags: OpenFlags): Promise<number> {
   return EXIT.done
 }
 
-/** With the flags and the proxy of the service, if this data folder has one. */
+/** Starts a background node, with the flags and proxy settings of the login service if this data folder has one. */
 async function startNode(context: Context, flags: OpenFlags): Promise<void> {
   const { out, dataFolder, world, signal } = context
   out.note('starting a node in the background')
@@ -81,12 +82,12 @@ async function startNode(context: Context, flags: OpenFlags): Promise<void> {
   const options = daemonOptions({}, dataFolder, world)
   const args = entry?.args ?? startArguments(options)
   const variables = startVariables(options)
-  // An agent's file does not hold the variables of settings. If the agent fails, the start below reports why.
+  // A launchd agent's file does not include setting variables. If the agent fails, the start below reports why.
   if (flags.desktop && world.platform === 'darwin' && Object.keys(variables).length === 0)
     await startSessionAgent(context, args, () => runningNode(context)).catch((error: Error) =>
       out.warn(`launchd did not start the node: ${safe(error.message)}`)
     )
-  // After two double clicks, or at login, another process is starting the node. After Ctrl-C, it is stopping.
+  // Retries, because another process may be starting the node (a second double click, or login) or stopping it (Ctrl-C).
   for (let attempt = 1; (await runningNode(context)) === undefined; attempt++)
     await spawnNode(context, args, { ...(await service.nodeVariables()), ...variables }).catch(error => {
       const isTaken = /another node.* uses the data folder/.test(errorReport(error).message)
@@ -114,14 +115,14 @@ async function offerUpgrade(context: Context): Promise<void> {
   if (choice === 0) await upgradeNode(context, true)
 }
 
-/** A browser that is a snap can read neither hidden folders nor /tmp. snapd keeps the data of each snap in `~/snap`. */
+/** Whether the browser may be a snap, which cannot read hidden folders or /tmp. snapd stores each snap's data in `~/snap`. */
 function usesSnaps({ platform, home, env }: ProcessContext): boolean {
   const hasSnaps = existsSync(join(home, 'snap')) || /\/snap\/bin(:|$)/.test(env.PATH ?? '')
   return platform === 'linux' && hasSnaps && existsSync(SOCKET_TABLE)
 }
 
-/** Other users of this machine see the arguments of a command, so the code stands in a file that only its owner can read. */
-async function pageTo(url: string, dataFolder: string): Promise<string> {
+/** Writes a redirect page that only its owner can read, because other users could see the login code in a command's arguments. */
+async function writeRedirectPage(url: string, dataFolder: string): Promise<string> {
   const path = inData(dataFolder, FILE)
   const link = escapeMarkup(url)
   await rm(path, { force: true })

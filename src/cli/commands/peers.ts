@@ -1,5 +1,5 @@
 /**
- * Other nodes: peers, connect, disconnect, browse.
+ * Commands about other nodes: `peers`, `connect`, `disconnect` and `browse`.
  */
 
 import type { Command } from 'commander'
@@ -75,7 +75,7 @@ async function peers({ client, out, world }: Context) {
     )
 }
 
-/** The devices of the group without a connection; undefined in the open network. */
+/** Returns the group's devices that are not connected; undefined in the open network. */
 async function otherMembers(
   node: ApiClient,
   connected: readonly Peer[]
@@ -89,11 +89,11 @@ async function otherMembers(
   )
 }
 
-/** Without the PeerId, which has a column: the line is long enough. */
+/** Formats a peer's address without the PeerId, which has its own column. */
 function addressText({ direction, address, peerId }: Peer): string {
   const id = `/p2p/${peerId}`
-  const place = address.endsWith(id) ? address.slice(0, -id.length) : address
-  return direction === 'inbound' ? t`from ${place}` : t`to ${place}`
+  const endpoint = address.endsWith(id) ? address.slice(0, -id.length) : address
+  return direction === 'inbound' ? t`from ${endpoint}` : t`to ${endpoint}`
 }
 
 async function connect({ client, out, signal }: Context, address: string) {

@@ -1,5 +1,5 @@
 /**
- * put: shares something, and has other nodes keep copies, so that it stays when this node goes.
+ * put: shares a file or folder and has other nodes store replicas, so that it stays available while this node is offline.
  */
 
 import { basename } from 'node:path'
@@ -24,8 +24,8 @@ import { secretAt } from '../secret-warning.ts'
 import { warnStillShared } from '../still-public.ts'
 import { explainLan } from './lan.ts'
 
-/** For nodes that report no reason. */
-const NO_ROOM = 'no other connected node has space (nodes offer space with: p2pnode start --pledge SIZE)'
+/** The fallback for a node that reports no reason for missing replicas. */
+const NO_SPACE = 'no other connected node has space (nodes offer space with: p2pnode start --pledge SIZE)'
 
 export function addPutCommand(program: Command, run: Runner): void {
   program
@@ -77,16 +77,16 @@ async function put(
       if (event.type === 'done') progress.stop()
       if (orderedCid === undefined) for (const warning of event.warnings ?? []) out.warn(safe(warning))
       orderedCid = event.cid
-      // The node keeps copying after Ctrl-C, so a key is printed before the wait.
+      // The node keeps replicating after Ctrl-C, so an encrypted link, which contains the key, is printed before waiting.
       if (!hasPrintedLink && event.link !== undefined && (event.type === 'done' || flags.encrypt === true)) {
         world.stdout.write(`${event.link}\n`)
         hasPrintedLink = true
       }
       if (event.type === 'progress') {
-        progress.show(shownOf({ ...event, ...plainName }))
+        progress.show(describeProgress({ ...event, ...plainName }))
         continue
       }
-      out.note(placesText({ ...event, ...plainName }))
+      out.note(holdersText({ ...event, ...plainName }))
       if (event.isOriginalPublic === true)
         out.warn(
           'the unencrypted file is still shared with everyone; move it out of its share, or use: p2pnode unshare PATH'
@@ -112,13 +112,13 @@ async function put(
   throw new CliError('not-running', 'the node stopped; it resumes copying when it starts again')
 }
 
-function shownOf({ name, size, wanted, copies, holders, state, reason }: Replica): Described {
+function describeProgress({ name, size, wanted, copies, holders, state, reason }: Replica): Described {
   const bytesDone = holders.reduce((sum, { bytes }) => sum + bytes, 0)
   const text = `${copies} of ${wanted} copies, ${formatBytes(bytesDone)} of ${formatBytes(size * wanted)}${reason === undefined ? '' : `, ${safe(reason)}`}`
   return { name, size: size * wanted, bytesDone, state: reason ?? state, text }
 }
 
-function placesText({ name, wanted, copies, holders, reason = NO_ROOM }: Replica): string {
+function holdersText({ name, wanted, copies, holders, reason = NO_SPACE }: Replica): string {
   const names = holders.filter(({ state }) => state === 'here').map(peerName)
   const where = names.length === 0 ? '' : `: ${names.map(safe).join(', ')}`
   const done = `${safe(name)} has ${count(copies, 'copy', 'copies')} elsewhere${where}`

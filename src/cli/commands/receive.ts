@@ -17,10 +17,10 @@ import { safe } from '../render/safe-text.ts'
 import { percent } from '../render/units.ts'
 import { showAddress } from './send.ts'
 
-/** Accepted, so that `send` and `receive` can be given the same flags. They apply only to codes. */
+/** Flags that apply only to codes. They are accepted so that `send` and `receive` can be given the same flags. */
 const CODE_FLAGS = ['outside', 'rendezvous']
 
-interface Shown {
+interface UploadProgress {
   isPaused: boolean
   name: string
   size: number | null
@@ -56,15 +56,15 @@ async function receive(context: Context, dir: string | undefined, flags: OwnNode
   if (flags.outside === true || flags.rendezvous !== undefined)
     context.out.note(t`the receive command does not use a code, so --outside and --rendezvous have no effect`)
   const totals = { files: 0, bytes: 0, refused: 0 }
-  // The files are recorded as private in the data folder, so a node with a throwaway one will not do.
-  await withNode(context, { ...flags, outside: false }, node => follow(context, node, body, totals))
+  // The files are recorded as private in the data folder, so a node with a temporary data folder cannot be used.
+  await withNode(context, { ...flags, outside: false }, node => receiveUploads(context, node, body, totals))
   const done = { type: 'done', ...totals }
   context.out.event(done)
   context.out.note(t`files received: ${totals.files} (${formatBytes(totals.bytes)})`)
 }
 
-/** Returns at Ctrl-C, unless that cuts an upload. */
-async function follow(
+/** Receives uploads until Ctrl-C. Throws if that interrupts an upload. */
+async function receiveUploads(
   context: Context,
   { client }: CommandNode,
   body: { folder?: string },
@@ -124,7 +124,7 @@ async function showReady(
   )
 }
 
-function progressText({ size, bytesDone, isPaused }: Shown): string {
+function progressText({ size, bytesDone, isPaused }: UploadProgress): string {
   if (isPaused) return t`connection lost at ${formatBytes(bytesDone)}; waiting for the phone`
   if (size === null) return formatBytes(bytesDone)
   return `${percent(bytesDone, size)}, ${t`${formatBytes(bytesDone)} of ${formatBytes(size)}`}`

@@ -1,5 +1,5 @@
 /**
- * replicas: what other nodes keep for this one, and this one for them.
+ * replicas: lists, drops and restores this node's replicas on other nodes, and manages those it stores for them.
  */
 
 import { basename } from 'node:path'
@@ -50,12 +50,12 @@ async function replicas(
     const dropped = await node.ask('DELETE /replicas/:target', { params: { target: flags.drop } })
     const size = dropped.replicas.reduce((sum, each) => sum + each.size, 0)
     out.result(dropped, () => `dropped ${count(dropped.replicas.length, 'file')}, ${formatBytes(size)}\n`)
-    const away = dropped.replicas.flatMap(({ isOwn, holders }) =>
+    const offlineHolders = dropped.replicas.flatMap(({ isOwn, holders }) =>
       holders.filter(({ state }) => isOwn && state === 'away')
     )
     if (dropped.replicas.some(({ isOwn }) => isOwn))
       out.note('dropping copies does not unshare the original; to unshare it: p2pnode unshare PATH')
-    for (const holder of away)
+    for (const holder of offlineHolders)
       out.note(`${safe(peerName(holder))} is offline; it deletes its copy when it reconnects`)
     return EXIT.done
   }
@@ -69,7 +69,7 @@ async function replicas(
 }
 
 function fileLines({ replicas, pledge }: Replicas, screen: Screen): string {
-  const room =
+  const spaceLine =
     pledge === null
       ? ''
       : `space for others: ${formatBytes(pledge.used)} of ${formatBytes(pledge.size)} used, ${formatBytes(Math.max(0, pledge.size - pledge.used))} free, for ${pledge.forAll ? 'everybody' : 'trusted LANs and named nodes'}\n`
@@ -82,14 +82,14 @@ function fileLines({ replicas, pledge }: Replicas, screen: Screen): string {
     { title: 'VERSION', of: versionOf },
     { title: 'CID', of: ({ cid }: Replica) => cid }
   ]
-  return room + (replicas.length === 0 ? '' : table(replicas, columns, screen))
+  return spaceLine + (replicas.length === 0 ? '' : table(replicas, columns, screen))
 }
 
 function holderLines(replicas: readonly Replica[], now: number): string {
   return replicas
     .map(each => {
-      const whose = each.isOwn ? 'yours' : `of ${safe(authorName(each))}, kept here`
-      const head = `${safe(nameOf(each))}, ${whose}: ${each.copies} of ${each.wanted} copies, ${each.state}\n${detailLines(each)}`
+      const ownership = each.isOwn ? 'yours' : `of ${safe(authorName(each))}, kept here`
+      const head = `${safe(nameOf(each))}, ${ownership}: ${each.copies} of ${each.wanted} copies, ${each.state}\n${detailLines(each)}`
       return (
         head +
         table(each.holders, [
@@ -135,10 +135,10 @@ function nameOf({ name, path, isEncrypted }: Replica): string {
   return isEncrypted === true ? `${basename(path ?? name)} (encrypted)` : name
 }
 
-/** In local time, such as `2026-03-01 14:05:09 old`. */
+/** Formats the time of the put in local time, with its status, e.g. `2026-03-01 14:05:09 old`. */
 function versionOf({ putAt, isOld, hasChanged }: Replica): string {
   if (putAt === undefined) return ''
-  // Swedish dates have the ISO order.
+  // The Swedish locale formats dates in ISO order.
   const date = new Date(putAt).toLocaleString('sv')
   if (isOld === true) return `${date} old`
   return hasChanged === true ? `${date} outdated` : date

@@ -13,7 +13,7 @@ import { savedNotes } from '../render/saved-notes.ts'
 import { explainSlowStart } from '../render/slow-start.ts'
 import { count } from '../render/units.ts'
 
-type Of<Type> = Extract<RestoreEvent, { type: Type }>
+type RestoreEventOf<Type> = Extract<RestoreEvent, { type: Type }>
 
 export async function restore(context: Context, typed: string): Promise<number> {
   const { client, out, world } = context
@@ -30,17 +30,17 @@ export async function restore(context: Context, typed: string): Promise<number> 
       continue
     }
     progress.stop()
-    if (event.type === 'done') return conclude(context, event)
+    if (event.type === 'done') return printSummary(context, event)
     if (!out.json) report(context, event)
   }
   throw new CliError('not-running', 'the node stopped; run the same command again to resume')
 }
 
-function progressText({ state, bytesDone, size }: Of<'progress'>): string {
+function progressText({ state, bytesDone, size }: RestoreEventOf<'progress'>): string {
   return `${state}, ${formatBytes(bytesDone)} of ${formatBytes(size)}`
 }
 
-function report({ out, world }: Context, event: Of<'restored' | 'failed'>): void {
+function report({ out, world }: Context, event: RestoreEventOf<'restored' | 'failed'>): void {
   if (event.type === 'failed') {
     world.stderr.write(
       out.pasteable(`not restored: ${safe(event.name)} (${event.cid}): ${safe(event.reason)}\n`)
@@ -51,7 +51,7 @@ function report({ out, world }: Context, event: Of<'restored' | 'failed'>): void
   for (const note of savedNotes(event)) out.note(note)
 }
 
-function conclude({ out }: Context, { restored, failed, unlisted }: Of<'done'>): number {
+function printSummary({ out }: Context, { restored, failed, unlisted }: RestoreEventOf<'done'>): number {
   for (const peer of unlisted)
     out.note(`${peer} did not send its list of copies, so some files may be missing`)
   if (restored + failed === 0) {

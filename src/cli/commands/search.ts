@@ -46,10 +46,10 @@ export interface SearchFlags {
 
 type SearchDone = Extract<SearchEvent, { type: 'done' }>
 
-/** The longest that a search without results is extended for similar names. */
+/** The time limit of the extra prefix search that follows a search without results, in ms. */
 const SIMILAR_MS = 3_000
-/** `holid*`, and not `ext:*.jpg`. */
-const BEGINNING = /[\p{L}\p{N}\p{M}]\*(?:\s|$)/u
+/** Matches a prefix term such as `holid*`, but not `ext:*.jpg`. */
+const PREFIX_TERM = /[\p{L}\p{N}\p{M}]\*(?:\s|$)/u
 const SHORT_PREFIX = /(?:^|\s)[\p{sc=Latin}\p{sc=Cyrillic}\p{N}]{1,2}\*(?:\s|$)/u
 const HELP = `
   words          every word must appear in the name, path or shared tags
@@ -87,7 +87,7 @@ export function addSearchCommands(program: Command, run: Runner): void {
     .action(run(search, { stream: true }))
 }
 
-/** @throws CliError naming the flag that is wrong */
+/** @throws CliError naming the invalid flag */
 export function searchRequest(text: string, flags: SearchFlags): SearchQuery {
   const { more, from, ttl, strategy, wide, limit, timeout } = flags
   if (text === '' && more !== true)
@@ -120,9 +120,9 @@ async function search(context: Context, words: string[], flags: SearchFlags) {
     query: { ...request, ...(!out.json && foldersFor(world.stdout)) }
   })
   const found = new Map<string, string | null>()
-  for await (const event of out.json ? events : shown(events, world.stdout, request)) {
+  for await (const event of out.json ? events : printHits(events, world.stdout, request)) {
     out.event(event)
-    noteRows(world, event)
+    reportRows(world, event)
     if (event.type === 'hit') for (const { peerId, nickname } of event.providers) found.set(peerId, nickname)
     if (event.type !== 'done') continue
     if (flags.explain === true && !out.json) {
@@ -134,20 +134,20 @@ async function search(context: Context, words: string[], flags: SearchFlags) {
       const node = await client()
       const { peerId, nickname } = await node.ask('GET /status')
       const names = new Map([...found, ...(await nicknames(node)), [peerId, nickname]])
-      await draw(svg, peerId, names, text, event)
+      await saveFloodSvg(svg, peerId, names, text, event)
     }
     return event.hits === 0 ? EXIT.nothingFound : EXIT.done
   }
   throw new CliError('not-running', 'the node stopped during the search')
 }
 
-/** The notes after the hits. The last line says what was searched. */
+/** Prints the notes that follow the hits. The last line reports the search's coverage. */
 async function explainEnd(context: Context, request: SearchQuery, done: SearchDone): Promise<void> {
   const { client, out } = context
   const { text = '', after, ttl, strategy = 'auto' } = request
   const { hits, gaps = [], elapsedMs } = done
   const isEmpty = hits === 0 && after === undefined
-  // Prefixes of a withheld text would be sent.
+  // No prefix search if the query was withheld from peers, because it would send them prefixes of that text.
   const prefixes =
     isEmpty && !gaps.some(({ reason }) => reason === 'withheld') ? asPrefixQuery(text) : undefined
   const similar = prefixes === undefined ? undefined : await showSimilar(context, request, prefixes)
@@ -157,7 +157,7 @@ async function explainEnd(context: Context, request: SearchQuery, done: SearchDo
   else if (hits === 0) out.note(t`nothing found in ${formatDuration(elapsedMs)}`)
   else out.note(t`${count(hits, 'hit')} in ${formatDuration(elapsedMs)}; download one with: p2pnode get ROW`)
   if (done.suggestions !== undefined) out.note(t`did you mean: ${done.suggestions.map(safe).join(' | ')}`)
-  if (done.wholeWordsOnly && (hits === 0 || BEGINNING.test(text)))
+  if (done.wholeWordsOnly && (hits === 0 || PREFIX_TERM.test(text)))
     out.note(t`most nodes in this network match whole words only: type the complete words`)
   if (text.includes('\ufffd')) out.note('\ufffd replaces characters that were not valid UTF-8; retype them')
   if (SHORT_PREFIX.test(text))
@@ -170,7 +170,7 @@ async function explainEnd(context: Context, request: SearchQuery, done: SearchDo
   if ('coverage' in done) out.note(coverageLine(similar ?? done, request))
 }
 
-/** Lists the matches for the beginnings of the words, on stderr: scripts that read stdout still see no result. */
+/** Runs a prefix search and lists its matches on stderr, so that scripts reading stdout still see no result. */
 async function showSimilar(
   { client, out, world }: Context,
   request: SearchQuery,
@@ -191,24 +191,24 @@ async function showSimilar(
   const events = await Array.fromAsync((await client()).events('GET /search', { query }))
   if (!events.some(({ type }) => type === 'hit')) return undefined
   out.note(t`nothing matches ${safe(request.text ?? '')}; showing results for ${safe(text)}:`)
-  for await (const event of shown(events, world.stderr, request)) noteRows(world, event)
+  for await (const event of printHits(events, world.stderr, request)) reportRows(world, event)
   return events.find(event => event.type === 'done')
 }
 
-function noteRows({ onHit }: Context['world'], event: SearchEvent): void {
+function reportRows({ onHit }: Context['world'], event: SearchEvent): void {
   if (event.type === 'hit') onHit?.(event.row)
   if (event.type !== 'done') return
   for (const each of event.rows ?? [])
     for (const { row } of [...(each.isRepeated ? [] : [each]), ...(each.matches ?? [])]) if (row) onHit?.(row)
 }
 
-/** A node without `rows` still understands `group`. */
+/** Returns the folder grouping options. `group` is also sent, for older nodes that do not support `rows`. */
 function foldersFor({ isTTY }: Screen): Pick<SearchQuery, 'group' | 'folders' | 'rows'> {
   return isTTY === true ? { group: true, rows: true } : { folders: true }
 }
 
-/** The same events. Their hits are printed once, at the end, or earlier if there are too many to keep. */
-async function* shown(
+/** Passes the events through and prints their hits once, at the end, or earlier if there are too many to buffer. */
+async function* printHits(
   events: AsyncIterable<SearchEvent> | SearchEvent[],
   screen: Screen,
   { all }: SearchQuery
@@ -218,13 +218,13 @@ async function* shown(
   using waiting = new WaitingLine(screen)
   const print = ({ folders = [], gaps = [], offlineMembers = [] }: Partial<SearchDone> = {}): void => {
     const results = { hits: [...hits.values()], folders }
-    const away = [
+    const offlinePeers = [
       ...offlineMembers,
       ...gaps.flatMap(({ reason, peers }) => (reason === 'unreachable' ? peers : []))
     ]
     const view = {
       columns: screen.columns ?? 0,
-      offline: new Set(away.map(({ peerId }) => peerId))
+      offline: new Set(offlinePeers.map(({ peerId }) => peerId))
     }
     const lines = rows
       ? terminalLines(rows, view)
@@ -240,7 +240,7 @@ async function* shown(
       if (event.type === 'done') print(event)
       else if (event.type === 'hit' || hits.has(event.row)) hits.set(event.row, event)
       if (all && hits.size >= MAX_LISTED_ROWS) {
-        // The node builds no rows from so many hits.
+        // The node builds no result rows for this many hits.
         rows = undefined
         print()
       }
@@ -254,10 +254,14 @@ async function* shown(
   }
 }
 
-/** @throws CliError when there was no flood, or the file cannot be written */
-async function draw(
+/**
+ * Saves a diagram of the flood as SVG.
+ *
+ * @throws CliError if there was no flood, or the file cannot be written
+ */
+async function saveFloodSvg(
   file: string,
-  asker: string,
+  origin: string,
   names: ReadonlyMap<string, string | null>,
   text: string,
   { stages }: SearchDone
@@ -270,7 +274,7 @@ async function draw(
     )
   }
   try {
-    await writeFile(file, floodSvg(asker, text, visits, names))
+    await writeFile(file, floodSvg(origin, text, visits, names))
   } catch (error) {
     throw new CliError('disk', `cannot write ${file}: ${(error as Error).message}`, { cause: error })
   }

@@ -1,5 +1,5 @@
 /**
- * send: hands files, folders or text to whoever gets them with a code.
+ * send: transfers files, folders or text to a receiver who has the code, or to a group member.
  */
 
 import { isUtf8 } from 'node:buffer'
@@ -35,11 +35,11 @@ import { qrCode } from '../render/qr-code.ts'
 import { safe } from '../render/safe-text.ts'
 import { formatRate, percent } from '../render/units.ts'
 
-/** What comes out of a pipe is text up to this size, bytes, if it can be. */
+/** Piped input up to this many bytes is sent as a text file if it is valid UTF-8. */
 const MAX_TEXT_BYTES = 1024 * 1024
-/** A scan that takes longer is mentioned, ms. */
+/** The delay after which a slow scan is reported, in ms. */
 const SLOW_SCAN_MS = 3_000
-/** Time that a new node gets to connect to its bootstrap addresses, ms. */
+/** The time that a new node gets to connect to its bootstrap addresses, in ms. */
 const BOOTSTRAP_MS = 4_000
 
 interface SendFlags extends OwnNodeFlags {
@@ -86,10 +86,10 @@ async function send(context: Context, typed: string[], flags: SendFlags) {
     throw new CliError('usage', 'sending to a group member cannot be combined with --outside', {
       field: 'outside'
     })
-  const across = internet && { internet, ...rendezvousOf(context, flags) }
+  const internetOptions = internet && { internet, ...rendezvousOf(context, flags) }
   await using node = await nodeForSend(context, internet ? { ...flags, outside: false } : flags)
   using progress = await commandProgress<Described>({ out, world }, ({ text }) => text)
-  const news = new News(note => {
+  const notes = new SendNotes(note => {
     progress.stop()
     out.note(note)
   })
@@ -119,13 +119,13 @@ async function send(context: Context, typed: string[], flags: SendFlags) {
         ...(to !== undefined && { to }),
         ...(web && { web }),
         ...(withSecrets && { secrets: true }),
-        ...across
+        ...internetOptions
       }
     })) {
       out.event(event)
       if (event.type === 'code') {
         clearTimeout(slowScan)
-        showExceptions(context, event)
+        showSkippedAndRenamed(context, event)
         if (to !== undefined) continue
         if (!out.json && !web) world.stdout.write(`${event.command}\n`)
         if (event.rendezvous !== undefined) noteDht(context, event.rendezvous)
@@ -141,14 +141,14 @@ async function send(context: Context, typed: string[], flags: SendFlags) {
         await showAddress(context, event.url)
         continue
       }
-      news.tell(event)
+      notes.tell(event)
       if (event.offer?.state === 'needs-code' && !hasShownCode) {
         hasShownCode = true
         world.stdout.write(`p2pnode get ${event.code}\n`)
       }
       hasSentAll = event.receivers.some(({ hasAll }) => hasAll)
       if (event.type === 'done') return EXIT.done
-      progress.show(shownOf(event, flags))
+      progress.show(describeProgress(event, flags))
     }
   } catch (error) {
     // Ctrl-C is the normal end of --keep, and of the wait for a browser's second request.
@@ -162,7 +162,10 @@ async function send(context: Context, typed: string[], flags: SendFlags) {
   )
 }
 
-/** A separate line: scripts and the page read everything after `get` on the first one as the code. */
+/**
+ * Prints the bootstrap flags on a separate line, because scripts and the web interface read everything after `get` on the first
+ * line as the code.
+ */
 function noteBootstrap({ out, world }: Context, command: string, { bootstrap }: SendFlags): void {
   const flags = [bootstrap ?? []].flat().map(address => ` --bootstrap ${quoted(String(address), world)}`)
   if (flags.length > 0)
@@ -177,8 +180,8 @@ function noteDht({ out }: Context, nodes: readonly string[]): void {
   )
 }
 
-/** Printed even with --quiet: the user may delete the originals afterwards. */
-function showExceptions(
+/** Lists the files that were skipped or renamed, even with --quiet, because the user may delete the originals afterwards. */
+function showSkippedAndRenamed(
   { out, world }: Context,
   { errors = [], renamed = [] }: Extract<SendEvent, { type: 'code' }>
 ): void {
@@ -198,8 +201,8 @@ export async function showAddress({ out, world }: Context, url: string): Promise
   out.note(t`the transfer is not encrypted: anyone on this network can intercept it`)
 }
 
-/** The one to whom it goes now, or what is waited for. */
-function shownOf(
+/** Describes the progress of the current receiver, or else what the send is waiting for. */
+function describeProgress(
   { name, size, state, hashing, isPaused, receivers, offer }: SendProgress,
   { keep, web }: SendFlags
 ): Described {
@@ -221,18 +224,18 @@ function shownOf(
 }
 
 function offerText(offer: NonNullable<SendProgress['offer']>): string {
-  const who = safe(peerName(offer))
+  const peerLabel = safe(peerName(offer))
   switch (offer.state) {
     case 'offline':
-      return t`${who} is offline or unreachable; waiting for a connection`
+      return t`${peerLabel} is offline or unreachable; waiting for a connection`
     case 'busy':
-      return t`${who} cannot receive another offer yet; waiting`
+      return t`${peerLabel} cannot receive another offer yet; waiting`
     case 'pending':
-      return t`waiting for ${who} to accept; they can use the web interface or run: p2pnode offers`
+      return t`waiting for ${peerLabel} to accept; they can use the web interface or run: p2pnode offers`
     case 'needs-code':
       return t`waiting for the receiver`
     default:
-      return t`connecting to ${who}`
+      return t`connecting to ${peerLabel}`
   }
 }
 
@@ -240,51 +243,55 @@ function nameOf(receiver: SendProgress['receivers'][number]): string {
   return receiver.isBrowser ? t`a browser at ${receiver.peerId}` : peerName(receiver)
 }
 
-/** Simultaneous receivers from which a share is suggested. */
-const CROWD = 3
+/** The number of concurrent receivers from which a share is suggested instead. */
+const MANY_RECEIVERS = 3
 
-/** Tells each thing once. */
-class News {
+/** Prints notes about a send's progress, each only once. */
+class SendNotes {
   readonly #note: (text: string) => void
-  readonly #told = new Set<string>()
+  readonly #printed = new Set<string>()
 
   constructor(note: (text: string) => void) {
     this.#note = note
   }
 
   tell({ name, errors, receivers, wrongCodes, offer, obstacle }: SendProgress): void {
-    if (obstacle !== undefined) this.#once(safe(obstacle.message))
+    if (obstacle !== undefined) this.#printOnce(safe(obstacle.message))
     if (offer?.state === 'needs-code')
-      this.#once(
+      this.#printOnce(
         t`${safe(peerName(offer))} runs an older version of p2pnode; run this command on that device:`
       )
     if (wrongCodes > 0)
-      this.#once(t`wrong codes tried: ${wrongCodes}; the code expires after 5 wrong attempts`)
-    if (receivers.filter(({ hasAll, isThere }) => isThere && !hasAll).length >= CROWD)
-      this.#once(
+      this.#printOnce(t`wrong codes tried: ${wrongCodes}; the code expires after 5 wrong attempts`)
+    if (receivers.filter(({ hasAll, isThere }) => isThere && !hasAll).length >= MANY_RECEIVERS)
+      this.#printOnce(
         t`each receiver downloads a separate copy from you; with several receivers, a share is faster but makes the files public: p2pnode share PATH`
       )
     const except = errors.length > 0 ? t` (except the items listed above)` : ''
     for (const receiver of receivers) {
       const { hasAll, isBrowser, isThere, problem, warning } = receiver
-      const who = safe(nameOf(receiver))
-      if (warning !== undefined) this.#once(`${who}: ${safe(warning)}`)
-      if (hasAll && isBrowser) this.#once(t`${safe(name)} was sent to ${who}` + except)
-      else if (hasAll) this.#once(t`${safe(name)} was received by ${who}` + except)
-      else if (problem !== undefined) this.#once(`${who}: ${safe(problem)}`)
+      const peerLabel = safe(nameOf(receiver))
+      if (warning !== undefined) this.#printOnce(`${peerLabel}: ${safe(warning)}`)
+      if (hasAll && isBrowser) this.#printOnce(t`${safe(name)} was sent to ${peerLabel}` + except)
+      else if (hasAll) this.#printOnce(t`${safe(name)} was received by ${peerLabel}` + except)
+      else if (problem !== undefined) this.#printOnce(`${peerLabel}: ${safe(problem)}`)
       else if (!isThere && !isBrowser && !offer)
-        this.#once(t`${who} disconnected; they can resume with the same code`)
+        this.#printOnce(t`${peerLabel} disconnected; they can resume with the same code`)
     }
   }
 
-  #once(text: string): void {
-    if (this.#told.has(text)) return
-    this.#told.add(text)
+  #printOnce(text: string): void {
+    if (this.#printed.has(text)) return
+    this.#printed.add(text)
     this.#note(text)
   }
 }
 
-/** What comes out of a pipe, as a file that goes with the command. @throws CliError when there is none */
+/**
+ * Saves standard input to a temporary file that is deleted on disposal.
+ *
+ * @throws CliError if standard input is a terminal or is empty
+ */
 async function pipedFile({ out, world, signal }: Context): Promise<{ path: string } & AsyncDisposable> {
   const { stdin } = world
   if (stdin.isTTY === true) throw new CliError('usage', 'specify a file or folder to send', { field: 'path' })

@@ -1,5 +1,5 @@
 /**
- * service: the node starts whenever its user logs in.
+ * service: starts the node whenever its user logs in.
  */
 import type { Command } from 'commander'
 import { CliError } from '../../client/errors.ts'
@@ -39,7 +39,7 @@ export function addServiceCommands(program: Command, run: Runner): void {
     .command('status', { isDefault: true })
     .description('show whether the service is installed and running (the default)')
     .action(run(status))
-  // The command in the Run key of Windows.
+  // The command that the Windows Run registry key executes.
   service.command('run', { hidden: true }).action(run(atLogin))
 }
 

@@ -1,5 +1,5 @@
 /**
- * What this node offers: share, unshare, shares, scan.
+ * The commands that manage this node's shares: `share`, `unshare`, `shares` and `scan`.
  */
 
 import { existsSync } from 'node:fs'
@@ -37,12 +37,12 @@ import { warnIfSecret } from '../secret-warning.ts'
 import { ifAvailable, warnIfStillListed, warnOfCopies, warnStillShared } from '../still-public.ts'
 import { explainLan } from './lan.ts'
 
-/** Pause between two looks at a running scan, ms. */
-const LOOK_EVERY_MS = 500
-/** Peers that the FOR column names; it counts the rest. */
+/** The polling interval during a scan, in ms. */
+const POLL_MS = 500
+/** The number of peers named in the FOR column; the rest are only counted. */
 const NAMED_PEERS = 3
 
-/** Of the connected peers, by PeerId. */
+/** The nicknames of the connected peers, by PeerId. */
 type Nicknames = ReadonlyMap<string, string | null>
 
 interface ShareFlags {
@@ -116,26 +116,30 @@ export function addShareCommands(program: Command, run: Runner): void {
     .action(run(scan, { stream: true }))
 }
 
-/** Who may see a share. @throws CliError for `all` or `lan` among peers, and for a peer that nobody can tell */
+/**
+ * Parses the `--to` values into an audience.
+ *
+ * @throws CliError if `all` or `lan` is combined with another value, or a peer name is unknown or ambiguous
+ */
 function audience(to: readonly string[], known: Nicknames): Audience {
-  const names = to.flatMap(who => who.split(','))
+  const names = to.flatMap(value => value.split(','))
   if (names.length === 1 && (names[0] === 'all' || names[0] === 'lan')) return names[0]
   const group = names.find(name => name === 'all' || name === 'lan')
   if (group !== undefined)
     throw new CliError('bad-input', `--to ${group} cannot be combined with another --to`, { field: 'to' })
-  return names.map(name => (PEER_ID.test(name) ? name : peerCalled(name, known)))
+  return names.map(name => (PEER_ID.test(name) ? name : resolvePeer(name, known)))
 }
 
-/** PeerIds that match `nick~7f3k`, `~7f3k` or `nick`. */
-function peersCalled(name: string, known: Nicknames): string[] {
+/** Returns the PeerIds that match `nick~7f3k`, `~7f3k` or `nick`. */
+function findPeers(name: string, known: Nicknames): string[] {
   const peers = [...known].map(([peerId, nickname]) => ({ peerId, nickname }))
   return peersNamed(name, peers).map(({ peerId }) => peerId)
 }
 
-function peerCalled(name: string, known: Nicknames): string {
+function resolvePeer(name: string, known: Nicknames): string {
   if (name === '')
     throw badValue('--to', name, 'all, lan, or a PeerId or name listed by `p2pnode peers`', 'bob~7f3k')
-  const [peer, ...others] = peersCalled(name, known)
+  const [peer, ...others] = findPeers(name, known)
   if (peer === undefined)
     throw new CliError(
       'bad-input',
@@ -154,18 +158,22 @@ function peerNames(peers: readonly string[], known: Nicknames): string[] {
   return peers.map(peerId => peerName({ peerId, nickname: known.get(peerId) ?? null }))
 }
 
-/** `share photos ben` must not publish the photos. @throws CliError when a missing path looks like an audience */
-function refuseForgottenTo(paths: readonly string[], known: Nicknames, world: ProcessContext): void {
+/**
+ * Catches a forgotten `--to`, so that `share photos ben` does not publish the photos.
+ *
+ * @throws CliError if a nonexistent path looks like an audience
+ */
+function refuseForgottenTo(paths: readonly string[], known: Nicknames, proc: ProcessContext): void {
   const isAudience = (word: string): boolean =>
-    /^(lan|to|all)$/i.test(word) || PEER_ID.test(word) || peersCalled(word, known).length > 0
+    /^(lan|to|all)$/i.test(word) || PEER_ID.test(word) || findPeers(word, known).length > 0
   const word = paths.find(
-    typed => typed.split(',').some(isAudience) && !existsSync(typedPath('path', typed, world))
+    typed => typed.split(',').some(isAudience) && !existsSync(typedPath('path', typed, proc))
   )
   if (word === undefined || paths.length === 1) return
-  const who = word.toLowerCase() === 'to' ? (paths[paths.indexOf(word) + 1] ?? 'WHO') : word
+  const audienceLabel = word.toLowerCase() === 'to' ? (paths[paths.indexOf(word) + 1] ?? 'WHO') : word
   throw new CliError(
     'bad-input',
-    t`nothing was shared: ${word} does not exist; to choose who gets a share, use --to, as in: p2pnode share PATH --to ${who}`,
+    t`nothing was shared: ${word} does not exist; to choose who gets a share, use --to, as in: p2pnode share PATH --to ${audienceLabel}`,
     { field: 'path', reason: 'path-missing' }
   )
 }
@@ -204,7 +212,7 @@ async function share(context: Context, paths: string[], flags: ShareFlags) {
         if (to === undefined || reasonOf(error) !== 'already-shared') throw error
         return (await changeAudience(context, node, { path, to, known, flags })) ?? Promise.reject(error)
       })
-      shared.push(flags.wait === true ? await hashed(context, node, share) : share)
+      shared.push(flags.wait === true ? await waitUntilHashed(context, node, share) : share)
       warnIfStillListed(context, share)
       if (flags.withSecrets !== true) await warnIfSecret(context, path)
     })
@@ -215,11 +223,11 @@ async function share(context: Context, paths: string[], flags: ShareFlags) {
     await noteLeftOut(context, node, shared, flags.wait === true)
     await warnOfMoved(context, node, shared)
     if (shared.length > 0 && to !== undefined && to !== 'all') {
-      const hasCopies = await warnOfCopies(context, node, shared)
-      const who = to === 'lan' ? t('peers on trusted LANs') : safe(peerNames(to, known).join(', '))
-      if (!hasCopies && !shared.some(({ remarks = [] }) => remarks.includes(ALSO_PUBLIC)))
+      const hasReplicas = await warnOfCopies(context, node, shared)
+      const audienceLabel = to === 'lan' ? t('peers on trusted LANs') : safe(peerNames(to, known).join(', '))
+      if (!hasReplicas && !shared.some(({ remarks = [] }) => remarks.includes(ALSO_PUBLIC)))
         out.note(
-          t`only ${who} can find and download these files, and only while connected to this node; to get a link: p2pnode link PATH`
+          t`only ${audienceLabel} can find and download these files, and only while connected to this node; to get a link: p2pnode link PATH`
         )
     }
     if (to === 'lan') await explainLan(context, startedAt)
@@ -266,7 +274,7 @@ async function move(
     }
     return await request()
   })
-  const shares = [flags.wait === true ? await hashed(context, node, moved) : moved]
+  const shares = [flags.wait === true ? await waitUntilHashed(context, node, moved) : moved]
   const known = await nicknames(node)
   out.result({ shares }, () => shareTable(shares, world.stdout, known))
   if (moved.configured)
@@ -274,7 +282,7 @@ async function move(
   return EXIT.done
 }
 
-/** Followers are bound to a share, and a moved folder is a new one. */
+/** Warns if a new share looks like a moved one, because followers stay bound to the old share. */
 async function warnOfMoved({ out }: Context, node: ApiClient, added: readonly Share[]): Promise<void> {
   const { shares = [] } = (await ifAvailable(node.ask('GET /shares'))) ?? {}
   for (const { id, path, state } of shares)
@@ -284,8 +292,8 @@ async function warnOfMoved({ out }: Context, node: ApiClient, added: readonly Sh
       )
 }
 
-/** The share when nothing of it is left to hash, or as it was when somebody did not want to wait so long. */
-async function hashed({ signal }: Context, node: ApiClient, share: Share): Promise<Share> {
+/** Waits until the share is fully hashed and returns it. Returns it unchanged if the user interrupts the wait. */
+async function waitUntilHashed({ signal }: Context, node: ApiClient, share: Share): Promise<Share> {
   try {
     const body = { id: share.id }
     const { shares } = await node.ask('POST /shares/scan', { body })
@@ -296,7 +304,7 @@ async function hashed({ signal }: Context, node: ApiClient, share: Share): Promi
   }
 }
 
-/** What sharing would do, a line for each thing as it is found. */
+/** Prints what sharing would do, one line per file as it is found. */
 async function preview(context: Context, node: ApiClient, paths: string[], included: object) {
   const { out, world } = context
   out.streaming = true
@@ -312,18 +320,18 @@ async function preview(context: Context, node: ApiClient, paths: string[], inclu
   })
 }
 
-/** Each by itself: one with which it cannot be done does not keep the others from it. */
+/** Runs `work` for each argument, continuing after a failure, and returns the exit code. */
 async function forEachOf(
   { out, world }: Context,
   given: string[],
-  work: (one: string) => Promise<void>
+  work: (arg: string) => Promise<void>
 ): Promise<number> {
   const typed = await expandWildcards(given, world)
   let failed = 0
   let code: number = EXIT.done
-  for (const one of typed) {
+  for (const arg of typed) {
     try {
-      await work(one)
+      await work(arg)
     } catch (error) {
       if (world.signal.aborted || typed.length === 1) throw error
       const report = errorReport(error)
@@ -382,12 +390,15 @@ async function unshare(context: Context, targets: string[]) {
   })
 }
 
-/** Where the share with this id or name lies; anything else is a path, and so is what lies in a share. */
-export async function pathOf(node: ApiClient, target: string, world: ProcessContext): Promise<string> {
+/**
+ * Resolves a share id or name to the share's path. Anything else is treated as a path, and a path inside a share takes precedence
+ * over a name.
+ */
+export async function pathOf(node: ApiClient, target: string, proc: ProcessContext): Promise<string> {
   const { shares } = await node.ask('GET /shares')
   const byId = shares.find(({ id }) => id === target)
   if (byId !== undefined) return byId.path
-  const path = typedPath('path', target, world)
+  const path = typedPath('path', target, proc)
   if (shares.some(share => path === share.path || path.startsWith(share.path + sep))) return path
   const download = shares.find(({ name, reshared }) => reshared && target.startsWith(`${name}/`))
   if (download && !existsSync(path)) return join(download.path, target.slice(download.name.length))
@@ -433,9 +444,9 @@ async function shares(context: Context, flags: SharesFlags) {
 
 type Confirmed = NonNullable<Share['confirmed']>
 
-/** @returns absolute paths */
-async function confirm(node: ApiClient, scope: true | string, world: ProcessContext): Promise<Confirmed> {
-  const body = scope === true ? undefined : { share: await pathOf(node, scope, world) }
+/** Confirms the withheld changes, and returns the absolute paths that were published or deleted. */
+async function confirm(node: ApiClient, scope: true | string, proc: ProcessContext): Promise<Confirmed> {
+  const body = scope === true ? undefined : { share: await pathOf(node, scope, proc) }
   const { shares } = await node.ask('POST /shares/confirm', { body })
   // Until its next scan, a share still lists those files as withheld.
   for (const { id, confirmed } of shares)
@@ -453,7 +464,7 @@ function confirmedText({ published, deleted }: Confirmed): string {
   return `${lines.join('\n') || t`no files were published or deleted`}\n`
 }
 
-/** The lists that are not empty. None from a node of an earlier version, or for an account that may not see them. */
+/** Returns the non-empty lists of other served content. Empty for an older node, or an account without permission. */
 async function alsoServed(node: ApiClient): Promise<Partial<Served>> {
   const served = (await ifAvailable(node.ask('GET /served'))) ?? {}
   return Object.fromEntries(Object.entries<unknown[]>(served).filter(([, list]) => list.length > 0))
@@ -498,20 +509,20 @@ async function scan(context: Context, target: string | undefined, flags: ScanFla
   out.result({ type: 'done', ...list }, () => shareTable(list.shares, world.stdout, known))
 }
 
-/** Waits for a request that scans, and reports each change of the shares meanwhile. */
+/** Awaits a request that triggers a scan, and reports each change to the shares in the meantime. */
 async function withProgress<Result>(
   { out }: Context,
   node: ApiClient,
   request: Promise<Result>,
   onChange?: (shares: Share[]) => void
 ): Promise<Result> {
-  const over = new AbortController()
+  const finished = new AbortController()
   const report = async (): Promise<void> => {
     for (let before = ''; ; ) {
-      await delay(LOOK_EVERY_MS, undefined, { signal: over.signal })
+      await delay(POLL_MS, undefined, { signal: finished.signal })
       const { shares } = await node.ask('GET /shares')
       const state = JSON.stringify(shares)
-      if (over.signal.aborted || state === before) continue
+      if (finished.signal.aborted || state === before) continue
       before = state
       onChange?.(shares)
       const pending = shares.reduce((sum, share) => sum + share.pending, 0)
@@ -521,10 +532,10 @@ async function withProgress<Result>(
       else if (names.length > 0) out.note(t`scanning ${safe(names.join(', '))}`)
     }
   }
-  // It fails when the scan is over or the node is gone; the request reports the latter.
+  // `report` rejects when the scan ends or the node stops; `request` reports the latter.
   const reported = Promise.allSettled([report()])
   return await request.finally(async () => {
-    over.abort()
+    finished.abort()
     await reported
   })
 }
@@ -532,8 +543,8 @@ async function withProgress<Result>(
 function audienceText({ to, reshared }: Share, known: Nicknames): string {
   const names = typeof to === 'string' ? [t(to)] : peerNames(to, known)
   const more = names.length > NAMED_PEERS ? ` +${names.length - NAMED_PEERS}` : ''
-  const who = names.slice(0, NAMED_PEERS).join(', ') + more
-  return reshared ? `${who} (${t('download')})` : who
+  const audienceLabel = names.slice(0, NAMED_PEERS).join(', ') + more
+  return reshared ? `${audienceLabel} (${t('download')})` : audienceLabel
 }
 
 function waitingText(root: string, { path, why, wasPublished }: WaitingFile, shown: string): string {
@@ -571,47 +582,47 @@ function shareTable(shares: readonly Share[], screen: Screen, known: Nicknames):
   const more = shares.reduce((sum, { moreErrors }) => sum + moreErrors, 0)
   const shown = (root: string, path: string): string =>
     shares.length > 1 && path ? join(root, path) : path || root
-  const told = shares.flatMap(({ path: root, name, files, reshared, errors }) =>
+  const notes = shares.flatMap(({ path: root, name, files, reshared, errors }) =>
     errors.map(({ path, message }) => {
       // A reshare of one file reports that file under its own name.
       const isRoot = reshared && files === 0 && path === name
       return `${t`not shared: ${safe(isRoot ? root : shown(root, path))}: ${safe(message)}`}\n`
     })
   )
-  if (more > 0) told.push(`${t`not shared: ${count(more, 'more file')}`}\n`)
+  if (more > 0) notes.push(`${t`not shared: ${count(more, 'more file')}`}\n`)
   for (const { path, moreErrors, reshared } of shares)
     if (moreErrors > 0 && !reshared)
-      told.push(`  ${t`to list all files of ${safe(path)}, run: p2pnode share --dry-run PATH`}\n`)
+      notes.push(`  ${t`to list all files of ${safe(path)}, run: p2pnode share --dry-run PATH`}\n`)
   for (const { id, name, errors, reshared, remarks = [] } of shares)
     if (
       !reshared &&
       !remarks.includes(MOVED_INTO_SHARE) &&
       errors.some(({ path, reason }) => path === '' && reason === 'path-missing')
     )
-      told.push(`${t`note: if you moved ${safe(name)}, run: p2pnode share --moved ${id} NEW_PATH`}\n`)
+      notes.push(`${t`note: if you moved ${safe(name)}, run: p2pnode share --moved ${id} NEW_PATH`}\n`)
   for (const { path, waiting = [], moreWaiting = 0 } of shares) {
-    for (const file of waiting) told.push(`${waitingText(path, file, shown(path, file.path))}\n`)
-    if (moreWaiting > 0) told.push(`${t`waiting: ${count(moreWaiting, 'more file')}`}\n`)
+    for (const file of waiting) notes.push(`${waitingText(path, file, shown(path, file.path))}\n`)
+    if (moreWaiting > 0) notes.push(`${t`waiting: ${count(moreWaiting, 'more file')}`}\n`)
   }
   for (const { path, warning } of shares)
-    if (warning !== null) told.push(`${t`warning: ${safe(path)}: ${safe(warning)}`}\n`)
+    if (warning !== null) notes.push(`${t`warning: ${safe(path)}: ${safe(warning)}`}\n`)
   for (const { path, includeReceived } of shares)
     if (includeReceived)
-      told.push(`${t`note: ${safe(path)}: ${t('it includes the files that you receive')}`}\n`)
+      notes.push(`${t`note: ${safe(path)}: ${t('it includes the files that you receive')}`}\n`)
   for (const { path, tags, suggestsTags } of shares) {
     if (tags)
-      told.push(`${t`note: ${safe(path)}: ${t('its music is searchable by artist, album and title')}`}\n`)
+      notes.push(`${t`note: ${safe(path)}: ${t('its music is searchable by artist, album and title')}`}\n`)
     if (suggestsTags)
-      told.push(
+      notes.push(
         `${t`note: this share is mostly music; to let peers find it by artist, album and title: p2pnode share --tags "${shellSafeName(safe(path), 'PATH')}"`}\n`
       )
   }
   for (const { id, path, kept } of shares)
-    if (kept) told.push(`${t`note: ${safe(path)}: ${keptByFollowersText(id, kept)}`}\n`)
-  // A node that runs since before an update may not know of any.
+    if (kept) notes.push(`${t`note: ${safe(path)}: ${keptByFollowersText(id, kept)}`}\n`)
+  // An older node that is still running after an update may not report remarks.
   for (const { path, remarks = [] } of shares)
-    for (const remark of remarks) told.push(`${t`note: ${safe(path)}: ${safe(remark)}`}\n`)
-  return lines + told.join('')
+    for (const remark of remarks) notes.push(`${t`note: ${safe(path)}: ${safe(remark)}`}\n`)
+  return lines + notes.join('')
 }
 
 export function keptByFollowersText(

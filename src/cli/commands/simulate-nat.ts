@@ -1,5 +1,5 @@
 /**
- * simulate --nat: its flag, and the tables of downloads and of the load on public nodes.
+ * simulate --nat: parses the flag, and renders the tables of downloads and of the load on public nodes.
  */
 import { badInput, badValue } from '../../node/api/errors.ts'
 import type { NatReport, SimReport } from '../../sim/index.ts'
@@ -7,7 +7,7 @@ import { parsePercent } from '../input/values.ts'
 import type { Screen } from '../process-context.ts'
 import { table } from '../render/table.ts'
 
-/** @returns the share of the nodes that are behind NAT; undefined without the flag */
+/** @returns the fraction of nodes that are behind NAT; undefined without the flag */
 export function natOf(flags: { nat?: string; topology?: string; replicas?: string }): number | undefined {
   const { nat, topology = 'random', replicas } = flags
   if (nat === undefined) return undefined
@@ -68,11 +68,11 @@ export function renderNat({ strategies }: SimReport, nat: NatReport, screen: Scr
     screen
   )
   const { mapping, punchable, symmetric } = nat.routers
-  const whole = (part: number): string => `${Math.round(100 * part)} %`
+  const roundedPercent = (part: number): string => `${Math.round(100 * part)} %`
   const totals = [
     `public nodes: ${count(nat.publicNodes)}, of which ${count(nat.fullServers)} have a full index`,
     `behind NAT: ${count(nat.guests)}, of which ${count(nat.guestsWithoutNeighbour)} have no neighbour and ${count(nat.guestsWithoutReservation)} no reservation`,
-    `assumed routers: ${whole(mapping)} port mapping, ${whole(punchable)} hole punching, ${whole(symmetric)} symmetric NAT`
+    `assumed routers: ${roundedPercent(mapping)} port mapping, ${roundedPercent(punchable)} hole punching, ${roundedPercent(symmetric)} symmetric NAT`
   ]
   return [fetches, loads, `${totals.join('\n')}\n`].join('\n')
 }

@@ -1,5 +1,5 @@
 /**
- * simulate --replicas: how long files last that nodes keep for one another.
+ * simulate --replicas: simulates how long replicated files survive.
  */
 import { setImmediate as rest } from 'node:timers/promises'
 import type { MonthReport } from '../../sim/replicas/month.ts'

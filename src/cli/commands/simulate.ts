@@ -1,5 +1,6 @@
 /**
- * simulate: the node's own search among thousands of virtual nodes, strategies side by side. Needs no node and no data.
+ * simulate: runs the node's real search code on thousands of virtual nodes and compares strategies. Needs no running node or
+ * data.
  */
 
 import { mkdir, writeFile } from 'node:fs/promises'
@@ -43,8 +44,8 @@ const MAX_SESSION_MS = 365 * 86_400_000
 const MAX_TOGETHER = 100
 const STRATEGY_NAMES = 'auto, wide, exhaustive, index, flood-1 to flood-7, or all'
 const DEFAULT_QUERIES = 100
-/** How long at most until Ctrl-C is heard, ms, a single query aside. */
-const REST_EVERY_MS = 50
+/** The interval between yields to the event loop, in ms, so that Ctrl-C is handled. A single query may take longer. */
+const YIELD_INTERVAL_MS = 50
 
 export function addSimulateCommand(program: Command, run: Runner): void {
   program
@@ -107,13 +108,13 @@ async function simulateCommand(context: Context, flags: SimulateFlags) {
 }
 
 function optionsOf(flags: SimulateFlags): SimulationOptions {
-  const whole = (
+  const integer = (
     field: string,
     value: string | undefined,
-    usual: number,
+    fallback: number,
     min: number,
     max: number
-  ): number => (value === undefined ? usual : parseInteger(field, value, { min, max }))
+  ): number => (value === undefined ? fallback : parseInteger(field, value, { min, max }))
   const percent = (field: string, value: string | undefined): number =>
     value === undefined ? 0 : parsePercent(field, value)
   const droppers = percent('--droppers', flags.droppers)
@@ -129,24 +130,24 @@ function optionsOf(flags: SimulateFlags): SimulationOptions {
     )
   }
   return {
-    nodes: whole('--nodes', flags.nodes, WORLD_DEFAULTS.nodes, 2, MAX_NODES),
-    seed: whole('--seed', flags.seed, WORLD_DEFAULTS.seed, 0, 2 ** 31 - 1),
-    together: whole('--together', flags.together, 1, 1, MAX_TOGETHER),
+    nodes: integer('--nodes', flags.nodes, WORLD_DEFAULTS.nodes, 2, MAX_NODES),
+    seed: integer('--seed', flags.seed, WORLD_DEFAULTS.seed, 0, 2 ** 31 - 1),
+    together: integer('--together', flags.together, 1, 1, MAX_TOGETHER),
     filesPerNode:
       flags.files === 'heavy'
         ? 'heavy'
-        : whole('--files', flags.files, WORLD_DEFAULTS.filesPerNode, 1, 1_000),
+        : integer('--files', flags.files, WORLD_DEFAULTS.filesPerNode, 1, 1_000),
     topology: parseChoice('--topology', flags.topology ?? WORLD_DEFAULTS.topology, TOPOLOGIES),
     sessionMs:
       flags.churn === undefined
         ? WORLD_DEFAULTS.sessionMs
         : parseDurationMs('--churn', flags.churn, MAX_SESSION_MS),
     strategies: strategiesOf(flags.strategies),
-    queries: whole('--queries', flags.queries, DEFAULT_QUERIES, 1, MAX_QUERIES),
+    queries: integer('--queries', flags.queries, DEFAULT_QUERIES, 1, MAX_QUERIES),
     floodQueries:
       flags.floodQueries === undefined
         ? undefined
-        : whole('--flood-queries', flags.floodQueries, 1, 1, MAX_QUERIES),
+        : integer('--flood-queries', flags.floodQueries, 1, 1, MAX_QUERIES),
     droppers,
     spammers,
     gang: flags.gang === true
@@ -171,19 +172,19 @@ async function runSimulation(
 ): Promise<SimReport> {
   const { simulate } = await import('../../sim/index.ts')
   const steps = simulate(options)
-  let restedAt = performance.now()
-  let told = ''
+  let yieldedAt = performance.now()
+  let lastNote = ''
   for (;;) {
     const step = steps.next()
     if (step.done === true) return step.value
     const { strategy, class: queryClass, of } = step.value
     const part = `${strategy}: ${of} queries of class ${queryClass}`
-    if (part !== told) note(part)
-    told = part
-    if (performance.now() - restedAt < REST_EVERY_MS) continue
+    if (part !== lastNote) note(part)
+    lastNote = part
+    if (performance.now() - yieldedAt < YIELD_INTERVAL_MS) continue
     await rest()
     signal.throwIfAborted()
-    restedAt = performance.now()
+    yieldedAt = performance.now()
   }
 }
 
@@ -224,7 +225,7 @@ function render({ strategies, libraries }: SimReport, screen: Screen): string {
   return `${table(rows, columns, screen)}\nfiles per sharing node: median ${median}, largest ${largest}\n`
 }
 
-/** Of parts of a whole: `87.5 %`, `56.5-100.0 %`. */
+/** Formats a fraction or a range of fractions as a percentage: `87.5 %`, `56.5-100.0 %`. */
 function percentText(parts: readonly number[] | null): string {
   return parts === null ? '-' : `${parts.map(part => (100 * part).toFixed(1)).join('-')} %`
 }

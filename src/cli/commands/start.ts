@@ -1,5 +1,5 @@
 /**
- * start: the node itself, until a signal, `stop` or `leave`.
+ * start: runs the node until a signal, `stop` or `leave`.
  */
 
 import { setTimeout as delay } from 'node:timers/promises'
@@ -24,13 +24,13 @@ import { LoginService } from '../service/login-service.ts'
 import { warnOfOlderNode } from '../upgrade.ts'
 import { startInBackground } from './background.ts'
 
-/** How long goodbye may take before the process ends anyway, ms: 5 s less the end of the process itself. */
-const STOP_WITHIN_MS = 4_500
+/** The shutdown timeout, in ms: 5 s minus the time that the process needs to exit. */
+const STOP_TIMEOUT_MS = 4_500
 /** Polling interval for a new public address, ms. */
 const ADDRESS_POLL_MS = 2_000
 
-/** Events that people are told while a node runs; the rest is seen with `p2pnode events`. */
-const TOLD = new Set([
+/** The events that are printed while a node runs. `p2pnode events` shows the rest. */
+const PRINTED_EVENTS = new Set([
   'neighbour:joined',
   'neighbour:left',
   'share:removed',
@@ -49,7 +49,7 @@ export function addStartCommand(program: Command, run: Runner): void {
     .description('run a node until Ctrl-C (the default command)')
     .option('--background', 'keep running after the terminal is closed; stop it with: p2pnode stop')
     .option('--yes', 'allow --share to include your entire home folder')
-    // What --background gives to the node that it starts.
+    // Hidden flags that --background passes to the node it starts.
     .addOption(new Option('--log-file <file>').hideHelp())
     .addOption(new Option('--shares-from-file').hideHelp())
   addStartOptions(command).action(run(start, { stream: true }))
@@ -67,7 +67,7 @@ async function start(context: Context, flags: RunFlags) {
   await warnOfSecrets(context, options.shares)
   try {
     if (flags.background === true) return await startInBackground(context, options)
-    // Loaded only here: the commands that ask a running node need none of it.
+    // Imported lazily, because commands that only query a running node do not need the daemon.
     const { runDaemon } = await import('../../daemon.ts')
     return await runNode(context, options, given => withLogin(context, given, runDaemon), flags)
   } catch (error) {
@@ -82,7 +82,7 @@ async function start(context: Context, flags: RunFlags) {
   }
 }
 
-/** Lets the node's page switch the start at login, and repairs that entry after an upgrade. */
+/** Starts the daemon with an API for toggling start at login, and repairs the login entry after an upgrade. */
 async function withLogin(
   context: Context,
   options: DaemonOptions,
@@ -98,7 +98,7 @@ async function withLogin(
   return daemon
 }
 
-/** Runs a node until it is told to end, by a signal or by `leave`. */
+/** Runs a node until it is stopped by a signal or by `leave`. */
 export async function runNode(
   context: Context,
   options: DaemonOptions,
@@ -128,14 +128,14 @@ export async function runNode(
     )
   using _bugs = logUncaughtErrors(out)
   using _address = out.json || out.quiet ? undefined : printPublicAddress(context, daemon)
-  const over = new AbortController()
-  const told = tellEvents(context, daemon, over.signal)
+  const stopped = new AbortController()
+  const eventsPrinted = printEvents(context, daemon, stopped.signal)
   const { tuneHeap } = await import('../heap-growth.ts')
-  tuneHeap(daemon.node, over.signal).catch(error => out.log(`heap limit: ${error}\n`))
+  tuneHeap(daemon.node, stopped.signal).catch(error => out.log(`heap limit: ${error}\n`))
   await Promise.race([daemon.closed, aborted(signal)])
   await stopWithTimeout(daemon)
-  over.abort()
-  await told
+  stopped.abort()
+  await eventsPrinted
   const failure = daemon.failure()
   if (failure !== undefined) throw failure
   out.event({ type: 'done' })
@@ -154,7 +154,7 @@ function printPublicAddress({ world }: Context, { node, ready }: RunningDaemon):
   return timer.unref()
 }
 
-/** What nobody caught is a bug of ours or of a library. It is told, and does not cost all others their node. */
+/** Logs uncaught errors, which are bugs in this program or a library, instead of letting them crash the node. */
 export function logUncaughtErrors(out: Context['out']): Disposable {
   const onBug = (error: unknown): void =>
     out.note(`internal error, please report it: ${error instanceof Error ? error.stack : error}`)
@@ -164,7 +164,10 @@ export function logUncaughtErrors(out: Context['out']): Disposable {
   }
 }
 
-/** A signal while the node is starting: it is stopped as soon as it stands, or left behind when that takes too long. */
+/**
+ * Awaits a starting node, or returns undefined if `signal` aborts. The node is then stopped as soon as it has started, or
+ * abandoned after a timeout.
+ */
 export async function interruptible(
   starting: Promise<RunningDaemon>,
   signal: AbortSignal
@@ -172,29 +175,30 @@ export async function interruptible(
   const running = await Promise.race([starting, aborted(signal)])
   if (running !== undefined && !signal.aborted) return running
   const late = starting.then(stopWithTimeout, () => undefined)
-  await Promise.race([late, delay(STOP_WITHIN_MS, undefined, { ref: false })])
+  await Promise.race([late, delay(STOP_TIMEOUT_MS, undefined, { ref: false })])
   return undefined
 }
 
 export async function stopWithTimeout(daemon: RunningDaemon): Promise<void> {
-  await Promise.race([daemon.stop(), delay(STOP_WITHIN_MS, undefined, { ref: false })])
+  await Promise.race([daemon.stop(), delay(STOP_TIMEOUT_MS, undefined, { ref: false })])
 }
 
-async function tellEvents(
+async function printEvents(
   { out, world }: Context,
   { node }: RunningDaemon,
   signal: AbortSignal
 ): Promise<void> {
   try {
-    // From the first on: a neighbour may have come before the node was ready.
+    // Replays from the first event, because a neighbour may have joined before the node was ready.
     for await (const { at, event } of node.events({ signal, sinceId: 0 })) {
       if (signal.aborted) return
-      const told: { type: string; at: number } = { ...event, at }
-      out.event(told)
-      if (!out.json && !out.quiet && TOLD.has(event.type)) world.stdout.write(`${eventLine(event)}\n`)
+      const stamped: { type: string; at: number } = { ...event, at }
+      out.event(stamped)
+      if (!out.json && !out.quiet && PRINTED_EVENTS.has(event.type))
+        world.stdout.write(`${eventLine(event)}\n`)
     }
   } catch (error) {
-    // The stream ends with the node; how it ends says nothing new.
+    // The stream ends with the node, so an error after the abort is not reported.
     if (!signal.aborted) out.note(`the event stream failed: ${(error as Error).message}`)
   }
 }

@@ -16,7 +16,7 @@ import { table } from '../render/table.ts'
 
 const TOPOLOGIES = { ring, line, star, complete }
 const SHAPES = Object.keys(TOPOLOGIES) as (keyof typeof TOPOLOGIES)[]
-/** A node takes about 130 MB, and the centre of a star accepts 32 neighbours. */
+/** Each node uses about 130 MB of memory, and the centre of a star accepts 32 neighbours. */
 const MAX_NODES = 32
 /** In a complete network, the last node opens a link to every other one. */
 const MAX_COMPLETE = MAX_CHOSEN_NEIGHBOURS + 1
@@ -51,7 +51,7 @@ async function testnet(context: Context, given: string, flags: { topology?: stri
   world.outlivesOutput = true
   out.note(`Starting ${count} ${count === 1 ? 'node' : 'nodes'} (${shape}) …`)
   {
-    // Deleted even if this process is killed.
+    // The scratch folder is deleted even if this process is killed.
     await using folder = await scratchFolder()
     await using net = await Testnet.start({
       nodes: count,
@@ -74,7 +74,7 @@ function listed({ index, peerId, address, api, data }: ProcessNode): ListedNode 
   return { name: `node${index}`, peerId, address, api, data }
 }
 
-/** The other nodes keep running when one is stopped or killed. */
+/** Reports a node that is stopped or killed. The other nodes keep running. */
 async function reportExit({ out, signal }: Context, node: ProcessNode): Promise<void> {
   const ending = await node.run.ended
   if (signal.aborted) return

@@ -1,5 +1,5 @@
 /**
- * Moving files: get, cat, downloads, pause, resume, cancel, uploads.
+ * The transfer commands: `get`, `cat`, `downloads`, `pause`, `resume`, `cancel` and `uploads`.
  */
 
 import { basename } from 'node:path'
@@ -36,9 +36,9 @@ import { savedNotes } from '../render/saved-notes.ts'
 import { count, formatDuration, formatRate, ratesText } from '../render/units.ts'
 import { cat, SENDER_SILENCE_MS } from './cat.ts'
 
-/** Uploads that are over, of which people see the last ones. */
-const SHOWN_OVER = 20
-/** The default of `--timeout`, which the node applies by itself only to a single target. */
+/** The number of most recent finished uploads shown in the table. */
+const MAX_SHOWN_FINISHED = 20
+/** The default `--timeout` for several rows. The node applies its own default only to a single target. */
 const ROW_TIMEOUT_MS = 30_000
 const RESTRICTED_LINK = /[+?&]restricted=1/
 
@@ -54,7 +54,7 @@ export interface GetFlags extends OwnNodeFlags {
 }
 
 export function addTransferCommands(program: Command, run: Runner): void {
-  const getting = program
+  const getCommand = program
     .command('get <target...>')
     .description('download by code, link, cid, name, PEER/PATH or search result numbers (3, 1-12)')
     .option('-o, --output <path>', 'destination path, or a folder to save into')
@@ -81,19 +81,19 @@ export function addTransferCommands(program: Command, run: Runner): void {
       '--timeout <t>',
       'how long to look for a source, such as 30s or 5m (default: 30s; 5m after a transfer by code has started)'
     )
-  addOwnNodeOptions(getting).action(run(get, { stream: true }))
-  const printing = program
+  addOwnNodeOptions(getCommand).action(run(get, { stream: true }))
+  const catCommand = program
     .command('cat <target...>')
     .description('print a file while it downloads; takes the same targets as get')
     .option('--timeout <t>', 'how long to wait for a source, such as 30s or 5m (default: 30s)')
-  addOwnNodeOptions(printing).action(run(print))
-  const listing = program.command('downloads').description('list downloads, including finished ones')
-  listing
+  addOwnNodeOptions(catCommand).action(run(print))
+  const downloadsCommand = program.command('downloads').description('list downloads, including finished ones')
+  downloadsCommand
     .command('ls', { isDefault: true })
     .alias('list')
     .description('list downloads in queue order')
     .action(run(downloads))
-  listing
+  downloadsCommand
     .command('clear')
     .description('hide finished downloads; their files are kept and remain shared')
     .action(run(clear))
@@ -113,15 +113,15 @@ export function addTransferCommands(program: Command, run: Runner): void {
   program.command('uploads').description('list what others are downloading from you').action(run(uploads))
 }
 
-/** @throws CliError naming the flag that is wrong */
-export function getRequest(target: string, flags: GetFlags, typist: PathContext): GetRequest {
+/** @throws CliError naming the invalid flag */
+export function getRequest(target: string, flags: GetFlags, pathContext: PathContext): GetRequest {
   const { output, onExists, only, sequential, timeout } = flags
   const request: GetRequest = { target }
   if (output === '-')
     throw new CliError('usage', '--output does not accept "-"; to print the file, use: p2pnode cat', {
       field: 'output'
     })
-  if (output !== undefined) request.output = typedOutput('--output', output, typist)
+  if (output !== undefined) request.output = typedOutput('--output', output, pathContext)
   if (onExists !== undefined) {
     request.onExists = parseChoice('--on-exists', onExists, ['rename', 'skip', 'overwrite', 'fail'])
   }
@@ -134,7 +134,7 @@ export function getRequest(target: string, flags: GetFlags, typist: PathContext)
   return request
 }
 
-/** The addresses of a pasted command join those of `--bootstrap`. */
+/** Parses the target. Bootstrap addresses in a pasted command are added to `flags.bootstrap`. */
 async function targetOf(
   words: string[],
   { world }: Context,
@@ -149,7 +149,7 @@ async function targetOf(
   if (bootstrap.length > 0)
     flags.bootstrap = [...(Array.isArray(flags.bootstrap) ? flags.bootstrap : []), ...bootstrap]
   if (rendezvous.length > 0) flags.rendezvous ??= rendezvous
-  // It needs no second node: the connection to its sender has an identity of its own.
+  // An Internet code needs no second node, because the connection to the sender has its own identity.
   if (isInternetCode) Object.assign(flags, { isInternet: true, outside: false })
   return { target: target.text, isSent: target.kind === 'code' }
 }
@@ -171,7 +171,7 @@ async function get(context: Context, words: string[], flags: GetFlags): Promise<
     ...getRequest(target, flags, context.world),
     ...(flags.isInternet && rendezvousOf(context, flags))
   }
-  // Both are handed to one person, who may not be running a node.
+  // A code or restricted link is given to one person, who may not be running a node.
   if (isSent || RESTRICTED_LINK.test(target))
     return await withNode(
       context,
@@ -190,7 +190,7 @@ async function get(context: Context, words: string[], flags: GetFlags): Promise<
   }
 }
 
-/** Queues all rows at once, then follows each download by its id. One that fails does not stop the rest. */
+/** Queues all rows in one batch, then follows each download by its id. A failed download does not stop the rest. */
 async function getRows(context: Context, rows: SelectedRow[], flags: GetFlags): Promise<number> {
   const { out, signal, world } = context
   // Two rows may have the same name, and the second would replace the first.
@@ -255,7 +255,7 @@ async function followRows(
 
 type Events = AsyncIterable<GetEvent> | GetEvent[]
 
-/** @param events - of a download that is already queued */
+/** @param events - the event stream of an already queued download; by default a new download is started */
 async function download(
   { out, signal, world }: Context,
   { client: node, owner }: Pick<CommandNode, 'client' | 'owner'>,
@@ -266,15 +266,15 @@ async function download(
   const share = body.output === undefined ? undefined : await enclosingShare(node, body.output)
   if (share?.includeReceived)
     out.warn(t`downloaded files will be shared with everyone who can read ${safe(share.path)}`)
-  const unanswered = code
+  const noResponseNote = code
     ? t`no answer yet: the sender may be offline, or still reading its files`
     : t`still searching: the owner may be offline, or still scanning its files`
-  using silence = setTimeout(() => out.note(unanswered), SENDER_SILENCE_MS)
+  using silence = setTimeout(() => out.note(noResponseNote), SENDER_SILENCE_MS)
   if (code) out.note(code === 'lan' ? t`looking for the sender` : t`looking for the sender through the DHT`)
   using progress = await commandProgress({ out, world }, progressText)
   let running: Extract<GetEvent, { type: 'progress' }> | undefined
-  let told: string | null = null
-  let isWayKnown = out.json || out.quiet
+  let reportedError: string | null = null
+  let isRelayChecked = out.json || out.quiet
   try {
     for await (const event of events) {
       clearTimeout(silence)
@@ -290,11 +290,11 @@ async function download(
         }
         running = event
         progress.show(event)
-        if (!isWayKnown) isWayKnown = await noteRelayed(node, out, event)
-        if (event.state !== 'paused' || event.error === null || event.error === told) continue
-        told = event.error
+        if (!isRelayChecked) isRelayChecked = await noteRelayed(node, out, event)
+        if (event.state !== 'paused' || event.error === null || event.error === reportedError) continue
+        reportedError = event.error
         progress.stop()
-        out.note(t`paused: ${safe(told)}; the download resumes once this is fixed`)
+        out.note(t`paused: ${safe(reportedError)}; the download resumes once this is fixed`)
       } else {
         progress.stop()
         noteResult({ out, world }, body, event)
@@ -316,7 +316,7 @@ async function download(
     if (owner !== 'user') {
       if (running !== undefined && running.bytesDone > 0 && (owner === 'this-command' || signal.aborted))
         out.note(t`partial download kept; run the same command to resume`)
-    } else if (running !== undefined && (signal.aborted || (await goesOn(node, running.id)))) {
+    } else if (running !== undefined && (signal.aborted || (await isStillActive(node, running.id)))) {
       out.note(t`the download continues in the background; see: p2pnode downloads`)
       out.note(t`cancel it with: p2pnode cancel ${running.id}`)
     } else if (running !== undefined && error instanceof CliError && error.code === 'not-running')
@@ -329,7 +329,7 @@ async function download(
   )
 }
 
-/** What differs from the request, or from a plain download. */
+/** Prints how the result differs from the request or from a plain download. */
 function noteResult(
   { out, world }: Pick<Context, 'out' | 'world'>,
   body: GetRequest,
@@ -354,13 +354,13 @@ function noteResult(
     out.note(t`there was nothing to update, so this is a new download`)
 }
 
-/** Whether a download whose `get` has given up is still on its way. */
-async function goesOn(node: ApiClient, id: string): Promise<boolean> {
+/** Whether a download is still active after its `get` command has given up. */
+async function isStillActive(node: ApiClient, id: string): Promise<boolean> {
   try {
     const { downloads } = await node.ask('GET /downloads')
     return downloads.some(download => download.id === id && !['done', 'failed'].includes(download.state))
   } catch {
-    // The node cannot be asked any more: what went wrong is told all the same.
+    // The node no longer responds; the caller still reports the original error.
     return false
   }
 }
@@ -384,7 +384,7 @@ const change =
   ) =>
   async ({ client, out, world }: Context, named: string, { first }: { first?: boolean }) => {
     const node = await client()
-    const id = await downloadCalled(node, named, actsOn)
+    const id = await resolveDownloadId(node, named, actsOn)
     const download = await (first
       ? node.ask('POST /downloads/:id/resume', { params: { id }, query: { first } })
       : node.ask(operation, { params: { id } }))
@@ -403,11 +403,11 @@ function removalText({ state, isFolder, bytesDone, path }: Download): string {
 }
 
 /**
- * Id of the download with this id, shortened id or name. What is neither goes to the node, which says so.
+ * Returns the id of the download with this id, short id or name. Unmatched text is returned unchanged, for the node to reject.
  *
- * @param actsOn - the states that the command changes; without it, all
+ * @param actsOn - the states that the command applies to; all by default
  */
-async function downloadCalled(
+async function resolveDownloadId(
   node: ApiClient,
   text: string,
   actsOn?: readonly Download['state'][]
@@ -440,9 +440,12 @@ async function uploads({ client, out }: Context) {
   const node = await client()
   const list = await node.ask('GET /uploads')
   const names = await nicknames(node)
-  const isOver = ({ state }: Upload) => state === 'sent' || state === 'arrived'
-  const over = list.uploads.filter(isOver)
-  const shown = [...over.slice(-SHOWN_OVER), ...list.uploads.filter(upload => !isOver(upload))]
+  const isFinished = ({ state }: Upload) => state === 'sent' || state === 'arrived'
+  const finished = list.uploads.filter(isFinished)
+  const shown = [
+    ...finished.slice(-MAX_SHOWN_FINISHED),
+    ...list.uploads.filter(upload => !isFinished(upload))
+  ]
   out.table(list, shown, [
     { title: 'PEER', of: ({ peerId }) => peerName({ peerId, nickname: names.get(peerId) }) },
     { title: 'SENT', of: upload => formatBytes(upload.bytes), right: true },
@@ -454,8 +457,8 @@ async function uploads({ client, out }: Context) {
     { title: 'STATE', of: upload => uploadState(upload, Date.now()) },
     { title: 'NAME', of: upload => upload.name, cut: 'end' }
   ])
-  if (over.length > SHOWN_OVER)
-    out.note(`and ${over.length - SHOWN_OVER} more; to list all uploads: p2pnode uploads --json`)
+  if (finished.length > MAX_SHOWN_FINISHED)
+    out.note(`and ${finished.length - MAX_SHOWN_FINISHED} more; to list all uploads: p2pnode uploads --json`)
   if (list.uploads.length === 0) out.note('no uploads')
   await noteLimits(node, out, ({ upload, peerUpload }) => ({ upload, peerUpload }))
 }

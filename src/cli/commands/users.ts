@@ -1,5 +1,5 @@
 /**
- * user: accounts with which people use this node from another machine or its page.
+ * user: manages the accounts for using this node from another machine or through its web interface.
  */
 
 import type { Command } from 'commander'

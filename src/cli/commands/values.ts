@@ -1,5 +1,6 @@
 /**
- * Numbers, and questions to the whole network: value add, value ls, value rm; sum, count, mean, min, max.
+ * The commands for this node's values (`value add`, `ls`, `rm`) and for network-wide aggregates (`sum`, `count`, `mean`, `min`,
+ * `max`).
  */
 import type { Command } from 'commander'
 import type { ApiClient } from '../../client/client.ts'
@@ -20,7 +21,7 @@ interface NameFlags {
   as?: string
 }
 
-interface AskFlags {
+interface AggregateFlags {
   audit?: boolean
   timeout?: string
 }
@@ -74,7 +75,7 @@ export function addValueCommands(program: Command, run: Runner): void {
       .option('--audit', 'show the values of each node')
       .option('--timeout <t>', 'time limit, such as 10s or 1m (default: 10s)')
       .addHelpText('after', HELP)
-      .action(run(ask(operation as AggregateOperation)))
+      .action(run(aggregateAction(operation as AggregateOperation)))
   }
 }
 
@@ -117,12 +118,12 @@ async function remove(
   out.note(`removed ${count(removed.values.length, 'value')}`)
 }
 
-const ask =
+const aggregateAction =
   (op: AggregateOperation) =>
-  async ({ client, out }: Context, names: string[], { audit = false, timeout }: AskFlags) => {
+  async ({ client, out }: Context, names: string[], { audit = false, timeout }: AggregateFlags) => {
     const timeoutMs =
       timeout === undefined ? undefined : parseDurationMs('--timeout', timeout, MAX_QUESTION_MS)
-    const answers = await askNetwork(await client(), op, names, { audit, timeoutMs })
+    const answers = await queryAggregates(await client(), op, names, { audit, timeoutMs })
     if (answers.length > 1 && !out.json) {
       out.result(answers, () => pairs(answers.map(({ name, value }) => [name, value ?? t`none`])))
     }
@@ -134,19 +135,21 @@ const ask =
     return answers.every(({ complete }) => complete) ? EXIT.done : EXIT.partlyDone
   }
 
-/** One question for each name, all at once; without a name one about the values that have none. */
-async function askNetwork(
+/** Runs one aggregate query per name, concurrently. Without names, queries the unnamed values. */
+async function queryAggregates(
   node: ApiClient,
   op: AggregateOperation,
   names: readonly string[],
   { audit, timeoutMs }: { audit: boolean; timeoutMs: number | undefined }
 ): Promise<AggregateAnswer[]> {
   const query = { op, audit: audit ? true : undefined, timeoutMs }
-  const asked = names.length === 0 ? [undefined] : names
-  return await Promise.all(asked.map(name => node.ask('GET /aggregate', { query: { ...query, name } })))
+  const queriedNames = names.length === 0 ? [undefined] : names
+  return await Promise.all(
+    queriedNames.map(name => node.ask('GET /aggregate', { query: { ...query, name } }))
+  )
 }
 
-/** Whom an answer is about and what it lacks, in lines of safe text. */
+/** Returns sanitised lines that report how many nodes an answer covers and which links failed. */
 function remarks(answer: AggregateAnswer): string[] {
   const { nodes, trusted, exact, complete, failedLinks, moreFailedLinks, elapsedMs, ageMs } = answer
   const parts = [
@@ -165,9 +168,9 @@ function remarks(answer: AggregateAnswer): string[] {
 
 function auditTable({ op, contributions = [] }: AggregateAnswer): string {
   return table(contributions, [
-    { title: 'PEER ID', of: one => one.peerId },
-    { title: 'VALUES', of: one => String(one.values), right: true },
-    { title: op.toUpperCase(), of: one => one.value ?? t`none`, right: true }
+    { title: 'PEER ID', of: contribution => contribution.peerId },
+    { title: 'VALUES', of: contribution => String(contribution.values), right: true },
+    { title: op.toUpperCase(), of: contribution => contribution.value ?? t`none`, right: true }
   ])
 }
 

@@ -14,8 +14,8 @@ import { wantGapLine } from '../render/coverage.ts'
 import { safe } from '../render/safe-text.ts'
 import { table } from '../render/table.ts'
 
-/** Matches shown for each want. */
-const SHOWN = 3
+/** The number of matches shown for each want. */
+const MAX_SHOWN_MATCHES = 3
 
 export function addWantCommands(program: Command, run: Runner): void {
   const want = program
@@ -75,7 +75,7 @@ function wantLines(
   )
   const rows = wants.flatMap(want => [
     { id: want.id, text: want.text, count: String(want.count), get: want.get ? 'get' : '' },
-    ...want.matches.slice(-SHOWN).map(({ name, size, peerId }) => ({
+    ...want.matches.slice(-MAX_SHOWN_MATCHES).map(({ name, size, peerId }) => ({
       id: '',
       text: `  ${name}, ${formatBytes(size)}, ${peerName({ peerId, nickname: names.get(peerId) ?? uncached.get(peerId) })}`,
       count: '',
