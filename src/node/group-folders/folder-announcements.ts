@@ -1,5 +1,5 @@
 /**
- * The group folders that the devices' records name. Each announcement is verified once.
+ * Collects the group folders that are listed in the devices' records. Each announcement is verified once.
  */
 import { hash } from 'node:crypto'
 import type { PeerKey } from '../../base/ports.ts'
@@ -11,7 +11,7 @@ import type { AnnouncedGroupFolder } from './folder-rules.ts'
 const ID_CHARS = 32
 
 export interface KnownFolder extends AnnouncedGroupFolder {
-  /** The share of each device that has joined; empty if it adds nothing. */
+  /** The share id of each device that has joined; an empty string if the device shares no subfolder. */
   shares: Map<PeerKey, string>
 }
 
@@ -25,7 +25,11 @@ export class FolderAnnouncements {
     this.#onError = onError
   }
 
-  /** @throws if it is forged or malformed */
+  /**
+   * Verifies and decodes an announcement.
+   *
+   * @throws if the announcement is forged or malformed
+   */
   async open(envelope: Uint8Array): Promise<AnnouncedGroupFolder> {
     const opened = await this.#seals.open('folder', envelope)
     if (opened === undefined) throw new Error('a group folder has no valid signature')
@@ -34,7 +38,7 @@ export class FolderAnnouncements {
     return { id, name, isInbox, creator: opened.signer, envelope }
   }
 
-  /** By id. An invalid announcement is left out. */
+  /** Returns the folders listed in the devices' records, by id. Invalid announcements are skipped. */
   async namedBy(devices: readonly RosterEntry[]): Promise<Map<string, KnownFolder>> {
     const folders = new Map<string, KnownFolder>()
     const used = new Map<string, Promise<AnnouncedGroupFolder | undefined>>()

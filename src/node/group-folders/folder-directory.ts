@@ -1,5 +1,6 @@
 /**
- * A group folder on this disk: its directory, the subfolders of its devices, and what was saved outside this device's.
+ * The local directory of a group folder: its location, the devices' subfolders, and stray files saved outside this device's
+ * subfolder.
  */
 import { basename, dirname, join, relative, resolve, sep } from 'node:path'
 import type { PeerKey } from '../../base/ports.ts'
@@ -26,7 +27,10 @@ export function subfolderOf({ path, subfolders }: SavedGroupFolder, peer: PeerKe
   return name === undefined ? undefined : join(path, name)
 }
 
-/** A hidden directory that identifies a group folder under any name. It has an empty directory `PEER/NAME` for each subfolder. */
+/**
+ * Returns the path of the marker, a hidden directory that identifies a group folder even if it is renamed. It contains an empty
+ * directory `PEER/NAME` for each subfolder.
+ */
 function markerOf(folder: Pick<SavedGroupFolder, 'id' | 'path'>): string {
   const marker = MARKER + shortFolderId(folder)
   return join(folder.path, marker)
@@ -40,7 +44,7 @@ export class FolderDirectories {
   }
 
   /**
-   * Only `output` or a marker can name an existing directory.
+   * Chooses the directory for a group folder. An existing directory is used only if `output` or a marker selects it.
    *
    * @returns a real path
    */
@@ -72,7 +76,11 @@ export class FolderDirectories {
     return await realPath(path)
   }
 
-  /** False for a path from another computer. @throws NodeError `disk` if its disk is not mounted */
+  /**
+   * Whether a previously used path can be reused. False for a path from another computer.
+   *
+   * @throws NodeError `disk` if the path's disk is not mounted
+   */
   async canReturnTo(path: string): Promise<boolean> {
     const { files } = this.#ports
     if (await files.stat(path)) return true
@@ -82,7 +90,11 @@ export class FolderDirectories {
     )
   }
 
-  /** Of several copies, only one with the folder's own name is chosen. @throws NodeError `conflict` */
+  /**
+   * Finds the directory in `parent` that has the folder's marker. If several do, it must have the folder's own name.
+   *
+   * @throws NodeError `conflict`
+   */
   async #markedIn(parent: string, id: string, name: string): Promise<string | undefined> {
     const marked: string[] = []
     for (const each of await this.#foldersIn(parent))
@@ -93,25 +105,28 @@ export class FolderDirectories {
     return marked[0] && join(parent, marked[0])
   }
 
-  /** Adds the subfolders of a directory that another device has filled, such as the one that this device replaces. */
+  /** Adds to `folder` the subfolders that another device created in its directory, e.g. the device that this one replaces. */
   async inherit(folder: SavedGroupFolder): Promise<void> {
     const { isInbox, subfolders } = folder
     const found: Subfolder[] = []
     for (const peer of (await this.#foldersIn(markerOf(folder))).filter(name => PEER_ID.test(name)))
       for (const name of await this.#foldersIn(join(markerOf(folder), peer))) found.push({ peer, name })
     if (subfolders.length === 0) found.push(...(await this.#namedAfterDevices(folder)))
-    // The directory of a member who hands in has one subfolder, whichever invitation the new device has.
+    // A member's inbox directory has a single subfolder, which counts as its own whichever invitation the new device has.
     const { self } = this.#ports
     const isHandIn = folder.creator !== self && found.filter(({ peer }) => peer !== self).length === 1
     for (const { peer, name } of found) {
       const isOwn = isHandIn || this.#isSameMember(peer)
       const isKnown = subfolders.some(each => each.peer === peer || nameKey(each.name) === nameKey(name))
-      // Only its creator follows an inbox, so a member's earlier work is handed in again by the new device.
+      // Only the creator follows an inbox, so the new device submits the member's earlier files again.
       if (!isKnown && !(isInbox && isOwn && peer !== self)) subfolders.push({ peer, name })
     }
   }
 
-  /** For a directory without a marker: version 0.3.0 wrote none, and a copy may lack hidden files. */
+  /**
+   * Infers the subfolders of an unmarked directory from their names. Version 0.3.0 wrote no marker, and a copied directory may
+   * lack hidden files.
+   */
   async #namedAfterDevices({
     path,
     isInbox,
@@ -143,14 +158,19 @@ export class FolderDirectories {
     return (await this.#ports.files.lstat(markerOf(folder))) !== undefined
   }
 
-  /** Never rejects: the folder works without a marker. */
+  /** Writes the marker. Never rejects, because the folder works without one. */
   async mark(folder: SavedGroupFolder, subfolders = folder.subfolders): Promise<void> {
     const { files, onError } = this.#ports
     for (const inside of ['', ...subfolders.map(({ peer, name }) => join(peer, name))])
       await files.openFolder(join(markerOf(folder), inside)).catch(onError)
   }
 
-  /** @param others - the other joined folders. @throws NodeError unless this folder may own its whole directory */
+  /**
+   * Validates the folder's location.
+   *
+   * @param others - the other joined folders
+   * @throws NodeError unless this folder can have exclusive use of its directory
+   */
   async check(folder: SavedGroupFolder, others: readonly SavedGroupFolder[]): Promise<void> {
     const { files, follows, realPath, dataFolder, downloadsFolder } = this.#ports
     const { path } = folder
@@ -161,7 +181,7 @@ export class FolderDirectories {
     if ((await files.stat(path))?.isFolder === false)
       throw badInput('output', `${path} is a file; choose another folder with -o`, 'not-a-folder')
     await files.checkMounted(path).catch(error => {
-      // Joining is how the user starts a missing directory again.
+      // A missing directory is allowed, because the user recreates it by joining.
       if (reasonOf(error) !== 'path-missing') throw error
     })
     const own = new Set(
@@ -176,7 +196,10 @@ export class FolderDirectories {
     throw conflict(message, 'group-folder-place')
   }
 
-  /** Another device never gets a directory that exists, because its files would be taken for that device's. */
+  /**
+   * Returns an unused subfolder name. Another device never gets an existing directory, because its files would be mistaken for
+   * that device's.
+   */
   async newSubfolder(folder: SavedGroupFolder, device: { peer: PeerKey; nickname: string }): Promise<string> {
     const { files, self } = this.#ports
     const existing = (await files.list(folder.path)).filter(
@@ -190,7 +213,11 @@ export class FolderDirectories {
     return (await this.#ports.files.list(path)).some(({ name }) => !isSystemFile(name))
   }
 
-  /** @param extra - the files in other devices' subfolders that are not theirs */
+  /**
+   * Returns the paths of stray files and directories, which belong to no device.
+   *
+   * @param extra - the files in other devices' subfolders that those devices do not share
+   */
   async strays(folder: SavedGroupFolder, extra: readonly string[]): Promise<string[]> {
     const known = new Set(folder.subfolders.map(({ name }) => nameKey(name)))
     const top = (await this.#ports.files.list(folder.path)).filter(({ name }) => !known.has(nameKey(name)))
@@ -212,7 +239,7 @@ export class FolderDirectories {
     return { moved }
   }
 
-  /** File by file, because only a file can be moved without the risk of replacing another. */
+  /** Moves a tree file by file, because only a file can be moved without the risk of overwriting the target. */
   async #moveTree(from: string, to: string): Promise<void> {
     const { files } = this.#ports
     if ((await files.lstat(from))?.isFolder !== true) return void (await files.move(from, to))

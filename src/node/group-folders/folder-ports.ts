@@ -1,5 +1,5 @@
 /**
- * What group folders need from outside.
+ * The stored state and the dependencies of group folders.
  */
 
 import type { Clock, PeerKey, Random } from '../../base/ports.ts'
@@ -13,18 +13,21 @@ import type { Roster } from '../group/roster.ts'
 import type { Shares } from '../share/shares.ts'
 import type { AnnouncedGroupFolder } from './folder-rules.ts'
 
-/** It stays after leaving, so that joining again continues in the same subfolders. */
+/** A stored group folder. It is retained after leaving, so that rejoining reuses the same subfolders. */
 export interface SavedGroupFolder extends AnnouncedGroupFolder {
   group: string
   path: string
   isJoined: boolean
   /** The id of this device's share. */
   share?: string | undefined
-  /** It was joined after the restored backup was made. The others follow this share, which the next join continues. */
+  /**
+   * The id of a share that this device has lost, e.g. by restoring a backup from before it joined. Other devices still follow
+   * this share, and the next join resumes it.
+   */
   forgottenShare?: string | undefined
-  /** Including this device's. A name never changes. */
+  /** The subfolders of all devices, including this one. A subfolder's name never changes. */
   subfolders: Subfolder[]
-  /** In another device's inbox: the latest `stored` from its creator, in hex. */
+  /** The latest `stored` receipt from the inbox's creator, in hex. Set only for another device's inbox. */
   receipt?: string | undefined
 }
 
@@ -37,7 +40,7 @@ export interface GroupFolderPorts {
   clock: Clock
   self: PeerKey
   nickname: string
-  /** Undefined in the open network. */
+  /** This node's membership. Undefined in the open network. */
   membership: Pick<Membership, 'view' | 'isMember' | 'isRemoved' | 'state' | 'invitation'> | undefined
   roster(): Pick<Roster, 'entries' | 'recordOf'>
   seals: Pick<GroupSeals, 'open'>
@@ -47,7 +50,11 @@ export interface GroupFolderPorts {
   store: { load(): Promise<SavedGroupFolder[]>; save(folders: readonly SavedGroupFolder[]): Promise<void> }
   shares: Pick<Shares, 'share' | 'unshare' | 'setPath' | 'hasId' | 'list' | 'content'>
   recoveries: Pick<Recoveries, 'want' | 'forgottenShares'>
-  /** Unlike `files`, it creates a missing top folder. @throws NodeError `disk` */
+  /**
+   * Creates a directory. Unlike `files`, it also creates a missing root directory.
+   *
+   * @throws NodeError `disk`
+   */
   recreate(path: string): Promise<void>
   destinations: Destinations
   follows: Pick<Follows, 'addMember' | 'removeMember' | 'ofGroupFolders' | 'list'>
@@ -64,12 +71,12 @@ export interface GroupFolderPorts {
     | 'checkMounted'
     | 'removeEmptyFolder'
   >
-  /** The path without symlinks, whether or not it exists. */
+  /** Resolves the symlinks in a path, whether or not the path exists. */
   realPath(path: string): Promise<string>
   downloadsFolder: string
   dataFolder: string
   random: Random
-  /** The pointers or the list have changed. */
+  /** Called when the folder pointers or the folder list have changed. */
   onChange(): void
   onError(error: unknown): void
 }

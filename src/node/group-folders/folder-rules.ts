@@ -1,5 +1,5 @@
 /**
- * Which subfolder a device gets in a group folder, and which folder a user means. Pure.
+ * Chooses subfolder names in a group folder, and resolves a folder name that the user entered. Pure.
  */
 import type { PeerKey } from '../../base/ports.ts'
 import type { FolderAnnouncement } from '../../wire/members-message.ts'
@@ -14,10 +14,10 @@ export interface AnnouncedGroupFolder extends Omit<FolderAnnouncement, 'nonce'> 
 
 const MAX_SUBFOLDER_CHARS = 40
 const SHORT_ID_CHARS = 8
-/** What file managers leave in any folder. */
+/** Matches hidden files and the files that file managers create in any folder. */
 const SYSTEM_FILES = /^(\.|thumbs\.db$|desktop\.ini$)/i
 
-/** Some file systems take two names with equal keys for one. */
+/** Returns a key for comparing names. Some file systems treat two names with equal keys as the same name. */
 export function nameKey(name: string): string {
   return name.normalize('NFKC').toLowerCase()
 }
@@ -26,7 +26,10 @@ export function isSystemFile(name: string): boolean {
   return SYSTEM_FILES.test(name)
 }
 
-/** The first choice is the device's name. Nothing in it hides the subfolder or changes how it is displayed. */
+/**
+ * Yields candidate subfolder names, starting with the device's nickname. Characters that would hide the subfolder or alter its
+ * display are removed.
+ */
 export function* subfolderNames(
   { peer, nickname }: { peer: PeerKey; nickname: string },
   safeName: (name: string) => string
@@ -38,7 +41,7 @@ export function* subfolderNames(
   for (let number = 1; ; number++) yield number === 1 ? tagged : `${tagged} (${number})`
 }
 
-/** The devices that these directories are named after. A name that could be of several devices is left out. */
+/** Returns the devices that these directories are named after. A name that matches several devices is omitted. */
 export function devicesByDirectoryName(
   names: readonly string[],
   devices: ReadonlyArray<{ peer: PeerKey; nickname: string }>,
@@ -57,7 +60,11 @@ export function shortFolderId({ id }: { id: string }): string {
   return id.slice(0, SHORT_ID_CHARS)
 }
 
-/** @throws NodeError `not-found`, or `conflict` if it could mean several */
+/**
+ * Finds a folder by id prefix or name.
+ *
+ * @throws NodeError `not-found`, or `conflict` if several folders match
+ */
 export function folderNamed<Folder extends { id: string; name: string }>(
   text: string,
   folders: readonly Folder[]

@@ -36,11 +36,11 @@ export class GroupFolders implements GroupFoldersApi {
   readonly #ports: GroupFolderPorts
   readonly #announcements: FolderAnnouncements
   readonly #directories: FolderDirectories
-  readonly #turns = new TaskLanes<'all'>(1)
+  readonly #queue = new TaskLanes<'all'>(1)
   readonly #syncing: DelayedTask
-  /** Of all groups. */
+  /** The stored folders of all groups. */
   #saved: SavedGroupFolder[] = []
-  /** Why a device is not followed, by folder id and PeerId. */
+  /** The errors that prevent following a device, by folder id and PeerId. */
   #problems = new Map<string, Problem>()
   #reported = ''
   #isRunning = false
@@ -51,36 +51,39 @@ export class GroupFolders implements GroupFoldersApi {
     this.#directories = new FolderDirectories(ports)
     this.#syncing = new DelayedTask(
       ports.clock,
-      () => this.#turns.run('all', () => this.#sync()),
+      () => this.#queue.run('all', () => this.#sync()),
       ports.onError
     )
   }
 
-  /** Before this device's record is signed: one without pointers would say that it has left. */
+  /**
+   * Loads the stored folders. Must run before this device's record is signed, because a record without pointers means that it has
+   * left them.
+   */
   async load(): Promise<void> {
-    this.#use(await this.#ports.store.load())
+    this.#setSaved(await this.#ports.store.load())
   }
 
-  /** After the shares have loaded. */
+  /** Must be called after the shares have loaded. */
   start(): void {
     this.#isRunning = true
     for (const folder of this.#joined())
-      void this.#turns.run('all', () => this.#matchMarker(folder.id)).catch(this.#ports.onError)
+      void this.#queue.run('all', () => this.#reconcileMarker(folder.id)).catch(this.#ports.onError)
     this.wake()
   }
 
   async stop(): Promise<void> {
     this.#isRunning = false
     await this.#syncing.cancel()
-    await this.#turns.idle()
+    await this.#queue.idle()
   }
 
-  /** A record, a removal or a share may have changed. */
+  /** Schedules a sync, because a record, a removal or a share may have changed. */
   wake(): void {
     if (this.#isRunning && this.#ports.membership !== undefined) this.#syncing.within(BATCH_MS)
   }
 
-  /** For this device's record. */
+  /** Returns the folder pointers for this device's record. */
   pointers(): FolderPointer[] {
     const group = this.#ports.membership?.view().id
     const forgotten = this.#saved.filter(each => each.group === group && each.forgottenShare !== undefined)
@@ -92,11 +95,11 @@ export class GroupFolders implements GroupFoldersApi {
       }))
   }
 
-  /** Keeps the pointers from before a restore, so that the others do not take this device to have left. */
+  /** Stores the pointers from before a restore, so that other devices do not conclude that this device has left the folders. */
   onForgotten(pointers: readonly FolderPointer[]): Promise<void> {
     const { membership, downloadsFolder, files, onChange } = this.#ports
     const group = membership?.view().id as string
-    return this.#turns.run('all', async () => {
+    return this.#queue.run('all', async () => {
       for (const { announcement, share } of pointers) {
         const folder = await this.#announcements.open(announcement)
         if (this.#saved.some(({ id }) => id === folder.id)) continue
@@ -107,7 +110,7 @@ export class GroupFolders implements GroupFoldersApi {
     })
   }
 
-  /** The members' shares in this device's forgotten inboxes. */
+  /** Returns the members' shares in the inboxes that this device created but lost in a restore. */
   async uncollected(): Promise<HandInShare[]> {
     const inboxes = this.#saved.filter(
       ({ isInbox, creator, forgottenShare }) =>
@@ -125,12 +128,12 @@ export class GroupFolders implements GroupFoldersApi {
   }
 
   create(
-    typed: string,
+    input: string,
     options: GroupFolderLocation & { inbox?: boolean | undefined } = {}
   ): Promise<GroupFolder> {
     return this.#change(async () => {
       const { seal, random } = this.#ports
-      const { data: name, error } = groupFolderCreateSchema.shape.name.safeParse(typed)
+      const { data: name, error } = groupFolderCreateSchema.shape.name.safeParse(input)
       if (name === undefined) throw badInput('name', `invalid group folder name: ${error.issues[0]?.message}`)
       if ((await this.#known()).some(other => nameKey(other.name) === nameKey(name)))
         throw conflict(
@@ -155,7 +158,7 @@ export class GroupFolders implements GroupFoldersApi {
       const { shares, files } = this.#ports
       const [saved, view] = await this.#joinedNamed(named)
       const { own } = view
-      // The others keep following a lost subfolder, so that rejoining can get its files back.
+      // Other devices keep following a lost subfolder, so that its files can be recovered by rejoining.
       const isLost = own !== null && (own.kept !== undefined || !(await files.stat(own.path)))
       if (saved.share !== undefined && shares.hasId(saved.share)) await shares.unshare(saved.share)
       await this.#store({
@@ -190,10 +193,10 @@ export class GroupFolders implements GroupFoldersApi {
     })
   }
 
-  /** Only the creator of an inbox is believed. */
+  /** Stores a receipt. Only receipts from the creator of the inbox are accepted. */
   onReceipt(from: PeerKey, share: string, stored: Uint8Array): Promise<void> {
     const receipt = Buffer.from(stored).toString('hex')
-    return this.#turns.run('all', async () => {
+    return this.#queue.run('all', async () => {
       const saved = this.#joined().find(each => each.isInbox && each.creator === from && each.share === share)
       if (saved === undefined || saved.receipt === receipt || !this.#isRunning) return
       await this.#store({ ...saved, receipt })
@@ -201,12 +204,12 @@ export class GroupFolders implements GroupFoldersApi {
     })
   }
 
-  /** @param isExit - a removed device may do it too */
-  #change<T>(work: () => Promise<T>, isExit = false): Promise<T> {
-    return this.#turns.run('all', async () => {
+  /** @param allowRemoved - whether a device that was removed from the group may also run `work` */
+  #change<T>(work: () => Promise<T>, allowRemoved = false): Promise<T> {
+    return this.#queue.run('all', async () => {
       const group = this.#ports.membership?.view()
       if (!this.#isRunning) throw stoppingError()
-      if (group === undefined || (group.isRemoved && !isExit))
+      if (group === undefined || (group.isRemoved && !allowRemoved))
         throw conflict(
           'this node is not a member of a group; first create one (p2pnode group create NAME) or join one (p2pnode group join LINK)',
           'not-in-group'
@@ -224,11 +227,11 @@ export class GroupFolders implements GroupFoldersApi {
     const others = this.#joined().filter(each => each.id !== id)
     if (others.length >= MAX_GROUP_FOLDERS)
       throw badInput('name', `a device can join at most ${MAX_GROUP_FOLDERS} group folders; leave one first`)
-    const folder = await this.#placed(announced, before, output)
+    const folder = await this.#withPath(announced, before, output)
     await this.#directories.check(folder, others)
     await this.#directories.inherit(folder)
-    const adds = !isInbox || creator !== self
-    if (adds && subfolderOf(folder, self) === undefined)
+    const sharesSubfolder = !isInbox || creator !== self
+    if (sharesSubfolder && subfolderOf(folder, self) === undefined)
       folder.subfolders.push({
         peer: self,
         name: await this.#directories.newSubfolder(folder, { peer: self, nickname })
@@ -248,7 +251,7 @@ export class GroupFolders implements GroupFoldersApi {
       if (isLost) await recoveries.want(folder.share, 'folder')
     } else {
       if (yes !== true) await this.#refuseFiles(folder, own)
-      // After a crash, the next attempt finds the same directory.
+      // Store the path first, so that the next attempt after a crash uses the same directory.
       await this.#store({ ...folder, isJoined: false, share: undefined, forgottenShare })
       const share = await this.#shareOwn(folder, own, { id: forgottenShare, withPrivate: yes === true })
       if (share === forgottenShare) await recoveries.want(share, 'folder')
@@ -265,7 +268,7 @@ export class GroupFolders implements GroupFoldersApi {
     throw conflict(message, 'existing-files')
   }
 
-  /** A failure leaves no share, and no empty directory. */
+  /** Shares this device's subfolder. On failure, removes the share and any empty directories. */
   async #shareOwn(
     folder: SavedGroupFolder,
     own: string,
@@ -295,19 +298,21 @@ export class GroupFolders implements GroupFoldersApi {
     }
   }
 
-  /** Without `output`, a folder that was joined before returns to its directory. */
-  async #placed(
+  /** Returns the folder's state with its directory chosen. Without `output`, a previously joined folder reuses its directory. */
+  async #withPath(
     { id, name, isInbox, creator, envelope }: AnnouncedGroupFolder,
     before: SavedGroupFolder | undefined,
     output: string | undefined
   ): Promise<SavedGroupFolder> {
     const { membership, follows, files } = this.#ports
-    // The follows outlast a damaged list of folders.
+    // The follows still have the path if the stored folder list was damaged.
     const followed = follows.ofGroupFolders().filter(({ groupFolder }) => groupFolder === id)
     const earlier = before?.path ?? (followed[0] && dirname(followed[0].path))
-    const returns =
+    const reusesPath =
       output === undefined && earlier !== undefined && (await this.#directories.canReturnTo(earlier))
-    const path = returns ? earlier : await this.#directories.placeFor({ id, name, isInbox, creator }, output)
+    const path = reusesPath
+      ? earlier
+      : await this.#directories.placeFor({ id, name, isInbox, creator }, output)
     if (before?.isJoined && path !== before.path && (await files.stat(before.path)))
       throw conflict(
         `this device has already joined ${name} at ${before.path}; to use another location, move that directory first, or leave the group folder`,
@@ -331,7 +336,7 @@ export class GroupFolders implements GroupFoldersApi {
     }
   }
 
-  /** Makes the follows match the records. */
+  /** Adds and removes follows to match the devices' records. */
   async #sync(): Promise<void> {
     const { follows, shares, self, onError, onChange } = this.#ports
     const problems = new Map<string, Problem>()
@@ -345,7 +350,7 @@ export class GroupFolders implements GroupFoldersApi {
         (share !== undefined && share !== follow.share)
       if (saved?.isJoined === false || (this.#joined().some(each => each === saved) && isOutdated))
         await follows.removeMember(follow.id).catch(onError)
-      // After a move, its reshare would be listed as missing.
+      // After the folder has moved, the reshare of the old path would be listed as missing.
       if (saved?.isJoined && dirname(follow.path) !== saved.path)
         for (const { id, path, reshared } of shares.list())
           if (reshared && path === follow.path) await shares.unshare(id).catch(onError)
@@ -375,8 +380,11 @@ export class GroupFolders implements GroupFoldersApi {
     this.#reported = summary
   }
 
-  /** Earlier versions wrote no marker, and a copied directory may know more devices than a restored backup. */
-  async #matchMarker(id: string): Promise<void> {
+  /**
+   * Reconciles the marker with the stored subfolders. Earlier versions wrote no marker, and a copied directory may list more
+   * devices than a restored backup.
+   */
+  async #reconcileMarker(id: string): Promise<void> {
     await this.#directories.mark(await this.#withInherited(id))
   }
 
@@ -411,7 +419,7 @@ export class GroupFolders implements GroupFoldersApi {
     })
   }
 
-  /** A device whose record is unknown has not left. */
+  /** Returns a device's state in a folder. A device whose record is unknown counts as joined. */
   #stateOf(peer: PeerKey, share: string | undefined): Member['state'] {
     const { membership, roster } = this.#ports
     if (membership?.isRemoved(peer)) return 'removed'
@@ -419,7 +427,7 @@ export class GroupFolders implements GroupFoldersApi {
     return share || isUnknown ? 'joined' : 'left'
   }
 
-  /** A folder exists for as long as a member has joined it. */
+  /** Returns the known folders. A folder exists for as long as at least one member has joined it. */
   async #known(): Promise<KnownFolder[]> {
     const { roster, membership, self } = this.#ports
     const others = roster()
@@ -428,7 +436,7 @@ export class GroupFolders implements GroupFoldersApi {
     const known = await this.#announcements.namedBy(others)
     for (const folder of this.#joined())
       if (!known.has(folder.id)) known.set(folder.id, { ...folder, shares: new Map() })
-    // Files that are handed in after the creator has gone would reach nobody.
+    // Omit inboxes that their creator has left, because no device would receive the submitted files.
     return [...known.values()].filter(
       ({ id, isInbox, creator, shares }) =>
         !isInbox || creator === self || shares.has(creator) || this.#joined().some(each => each.id === id)
@@ -523,14 +531,18 @@ export class GroupFolders implements GroupFoldersApi {
     return [saved, await this.#view(folderNamed(saved.id, await this.#known()))]
   }
 
-  /** Takes effect once it is durable. @throws NodeError `disk` */
+  /**
+   * Saves a folder, and applies the change once it is durable.
+   *
+   * @throws NodeError `disk`
+   */
   async #store(folder: SavedGroupFolder): Promise<void> {
     const next = [...this.#saved.filter(({ id }) => id !== folder.id), folder]
     await this.#ports.store.save(next)
-    this.#use(next)
+    this.#setSaved(next)
   }
 
-  #use(saved: SavedGroupFolder[]): void {
+  #setSaved(saved: SavedGroupFolder[]): void {
     this.#saved = saved
     this.#ports.recoveries.forgottenShares = new Set(saved.flatMap(each => each.forgottenShare || []))
     this.#ports.destinations.groupFolders = this.#joined()

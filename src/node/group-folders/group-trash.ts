@@ -1,5 +1,5 @@
 /**
- * Deletes this device's files from a group folder into the trash of its subfolder, and brings them back.
+ * Moves this device's files in a group folder to the trash of its subfolder, and restores them.
  */
 import { basename, dirname, join, relative, sep } from 'node:path'
 import type { Clock } from '../../base/ports.ts'
@@ -14,7 +14,7 @@ import { TaskLanes } from '../timing/task-lanes.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import { folderNamed } from './folder-rules.ts'
 
-/** How long a response waits for listings to show the change, ms. */
+/** How long a response waits for the rescan that updates the listings, in ms. */
 const SCAN_MS = 2_000
 
 export interface GroupTrashPorts {
@@ -30,7 +30,7 @@ type OwnFile = ExpectedFile & { path: string }
 
 export class GroupTrash implements GroupTrashApi {
   readonly #ports: GroupTrashPorts
-  readonly #turns = new TaskLanes<'all'>(1)
+  readonly #queue = new TaskLanes<'all'>(1)
 
   constructor(ports: GroupTrashPorts) {
     this.#ports = ports
@@ -50,7 +50,7 @@ export class GroupTrash implements GroupTrashApi {
           done.push(trashed)
         }
       } catch (error) {
-        for (const trashed of done) await this.#putBack(root, trashed).catch(onError)
+        for (const trashed of done) await this.#restoreFile(root, trashed).catch(onError)
         throw error
       }
       await files.trash.prune(root, at, at).catch(onError)
@@ -60,7 +60,7 @@ export class GroupTrash implements GroupTrashApi {
 
   restore(folder: string, paths: readonly string[]): Promise<TrashPaths> {
     return this.#change(folder, paths, (root, found) =>
-      Array.fromAsync(found, ({ path }) => this.#putBack(root, path))
+      Array.fromAsync(found, ({ path }) => this.#restoreFile(root, path))
     )
   }
 
@@ -70,7 +70,7 @@ export class GroupTrash implements GroupTrashApi {
     move: (root: string, found: OwnFile[]) => Promise<string[]>
   ): Promise<TrashPaths> {
     const { folders, scan, onChange, onError } = this.#ports
-    return this.#turns.run('all', async () => {
+    return this.#queue.run('all', async () => {
       const { name, own } = folderNamed(named, await folders())
       if (own === null) throw conflict(`this device has no subfolder in ${name}`)
       const moved = await move(
@@ -84,7 +84,7 @@ export class GroupTrash implements GroupTrashApi {
     })
   }
 
-  /** Follows no symlink, which could lead out of the subfolder. */
+  /** Resolves a listed path to a file. Does not follow symlinks, which could lead out of the subfolder. */
   async #find(root: string, listed: string): Promise<OwnFile> {
     const { files } = this.#ports
     const [top = '', ...names] = listed.split('/')
@@ -92,25 +92,25 @@ export class GroupTrash implements GroupTrashApi {
     if (!isPlain || top.normalize() !== basename(root).normalize())
       throw badInput('paths', `${listed} is not in your own subfolder, ${basename(root)}`)
     let path = root
-    let facts = await files.lstat(path)
+    let stats = await files.lstat(path)
     for (const name of names) {
-      if (facts?.kind !== 'folder') throw notFound(`${listed} was not found`, 'path-missing')
+      if (stats?.kind !== 'folder') throw notFound(`${listed} was not found`, 'path-missing')
       path = join(path, await this.#nameOnDisk(path, name))
-      facts = await files.lstat(path)
+      stats = await files.lstat(path)
     }
-    if (facts === undefined) throw notFound(`${listed} was not found`, 'path-missing')
-    if (facts.kind !== 'file') throw badInput('paths', `${listed} is not a regular file`)
-    return { path, stamp: facts.stamp, size: facts.size }
+    if (stats === undefined) throw notFound(`${listed} was not found`, 'path-missing')
+    if (stats.kind !== 'file') throw badInput('paths', `${listed} is not a regular file`)
+    return { path, stamp: stats.stamp, size: stats.size }
   }
 
-  /** Listings use Unicode NFC, and a disk may not. */
+  /** Returns the name as it is spelled on disk. Listings use Unicode NFC, but the file system may not. */
   async #nameOnDisk(folder: string, name: string): Promise<string> {
     const { files } = this.#ports
     if (await files.lstat(join(folder, name))) return name
     return (await files.list(folder)).find(each => each.name.normalize() === name)?.name ?? name
   }
 
-  async #putBack(root: string, trashed: string): Promise<string> {
+  async #restoreFile(root: string, trashed: string): Promise<string> {
     const { files } = this.#ports
     const origin = originOf(root, trashed)
     if (origin === undefined) throw badInput('paths', `${trashed} is not in the trash`)
@@ -121,7 +121,7 @@ export class GroupTrash implements GroupTrashApi {
   }
 }
 
-/** Where a file was before it went to the trash; undefined for any other. */
+/** Returns the original path of a trashed file. Undefined if `path` is not in the trash. */
 function originOf(root: string, path: string): string | undefined {
   const [top, _time, ...names] = relative(root, path).split(sep)
   return top === TRASH_FOLDER && names.length > 0 ? join(root, ...names) : undefined

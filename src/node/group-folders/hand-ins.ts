@@ -1,5 +1,6 @@
 /**
- * Receipts of an inbox: its creator tells each member which files are on its disk, and the member compares them with its own.
+ * Inbox receipts: the creator of an inbox reports to each member which files it has stored, and the member compares them with its
+ * own files.
  */
 
 import { hash } from 'node:crypto'
@@ -28,14 +29,14 @@ export interface ReceiptPorts {
   follows: Pick<Follows, 'ofGroupFolders'>
   placed: Pick<PlacedIndex, 'copies' | 'rows'>
   links: VersionLinks
-  /** What members hand in to inboxes that this device created after its restored backup, and has not joined again. */
+  /** Returns the members' shares in inboxes that this device created after its restored backup was made, and has not rejoined. */
   uncollected(): Promise<HandInShare[]>
   onError(error: unknown): void
 }
 
 export class InboxReceipts {
   readonly #ports: ReceiptPorts
-  /** By follow or member, so that a slow member delays no other. */
+  /** One send task per follow or member, so that a slow member does not delay the others. */
   readonly #tasks = new Map<string, DelayedTask>()
   readonly #stopping = new AbortController()
 
@@ -48,19 +49,20 @@ export class InboxReceipts {
     await Promise.all(this.#tasks.values().map(task => task.cancel()))
   }
 
-  /** A follow is also updated whenever its author confirms the version, which repeats a lost receipt. */
+  /** Schedules a receipt. A follow is also updated whenever its author confirms the version, so a lost receipt is resent. */
   onUpdated({ id, groupFolder, obstacle }: Follow): void {
-    if (groupFolder !== undefined && obstacle !== 'author-unreachable') this.#soon(id, () => this.#send(id))
+    if (groupFolder !== undefined && obstacle !== 'author-unreachable')
+      this.#schedule(id, () => this.#send(id))
   }
 
-  /** Withdraws the receipts that a restore has made untrue. Call it when the folders change, and for each peer that connects. */
+  /** Withdraws the receipts that a restore has invalidated. Call it when the folders change, and for each peer that connects. */
   async withdrawForgotten(peer?: PeerKey): Promise<void> {
     for (const each of await this.#ports.uncollected())
       if (peer === undefined || peer === each.author)
-        this.#soon(`${each.author} ${each.share}`, () => this.#withdraw(each))
+        this.#schedule(`${each.author} ${each.share}`, () => this.#withdraw(each))
   }
 
-  #soon(key: string, send: () => Promise<void>): void {
+  #schedule(key: string, send: () => Promise<void>): void {
     if (this.#stopping.signal.aborted) return
     const task = this.#tasks.get(key) ?? new DelayedTask(this.#ports.clock, send, this.#ports.onError)
     this.#tasks.set(key, task)
@@ -75,16 +77,16 @@ export class InboxReceipts {
     const hashes = Iterator.from(copy ? placed.rows(copy.id) : [])
       .filter(row => !isFolderRow(row) && row.state !== 'pending' && row.state !== 'waiting')
       .flatMap(({ source, written }) => (written ? [hashOf(source, written.cid)] : []))
-    await this.#tell(follow, [...hashes.take(MAX_STORED_FILES)])
+    await this.#sendReceipt(follow, [...hashes.take(MAX_STORED_FILES)])
   }
 
   async #withdraw(handIn: HandInShare): Promise<void> {
     // The inbox may have been joined meanwhile.
     const isFollowed = this.#ports.follows.ofGroupFolders().some(({ share }) => share === handIn.share)
-    if (!isFollowed) await this.#tell(handIn, [])
+    if (!isFollowed) await this.#sendReceipt(handIn, [])
   }
 
-  async #tell({ author, share }: HandInShare, hashes: readonly string[]): Promise<void> {
+  async #sendReceipt({ author, share }: HandInShare, hashes: readonly string[]): Promise<void> {
     const stored = Buffer.from(hashes.join(''), 'hex')
     using limit = timeLimit(this.#ports.clock, SEND_MS, this.#stopping.signal)
     await this.#ports.links.ask(
@@ -95,7 +97,7 @@ export class InboxReceipts {
   }
 }
 
-/** The files of this device's subfolder, those that need attention first. */
+/** Returns the delivery state of each file in this device's subfolder: withheld files first, then waiting, then received. */
 export async function handInsOf(
   { share: id, receipt = '' }: SavedGroupFolder,
   own: string,
@@ -111,15 +113,15 @@ export async function handInsOf(
   const stored = new Set(receipt.match(new RegExp(`.{${2 * STORED_HASH_BYTES}}`, 'g')))
   // The share may not have noticed an edit yet.
   const onDisk = await files.lstatAll(known.map(({ file }) => file.absolute))
-  const offered = known.map(({ path, file, cid }, i): HandIn => {
-    const now = onDisk[i]
-    const isSame = now?.size === file.size && Math.abs(now.mtimeMs - Number(file.mtimeNs) / 1e6) <= 1
+  const shared = known.map(({ path, file, cid }, i): HandIn => {
+    const stats = onDisk[i]
+    const isSame = stats?.size === file.size && Math.abs(stats.mtimeMs - Number(file.mtimeNs) / 1e6) <= 1
     return { path, state: isSame && cid && stored.has(hashOf(path, cid)) ? 'received' : 'waiting' }
   })
   const rank = ({ state }: HandIn): number => Number(state === 'received')
   return [
     ...errors.map((error): HandIn => ({ ...error, state: 'withheld' })),
-    ...offered.sort((a, b) => rank(a) - rank(b) || a.path.localeCompare(b.path))
+    ...shared.sort((a, b) => rank(a) - rank(b) || a.path.localeCompare(b.path))
   ]
 }
 

@@ -1,5 +1,5 @@
 /**
- * What groups need from outside: signatures and storage.
+ * The stored state of a group, and the signing interface that groups depend on.
  */
 import type { PeerKey } from '../../base/ports.ts'
 import type { Ticket } from '../../wire/group-message.ts'
@@ -10,27 +10,27 @@ export interface GroupState {
   id: PeerKey
   name: string
   ticket: Ticket
-  /** From the invitation link; dialed after every start. */
+  /** Member addresses from the invitation link, dialed after every start. */
   addresses: string[]
-  /** Signed lists. */
+  /** The signed removal lists. */
   removals: Uint8Array[]
-  /** Oldest first. */
+  /** The known devices, oldest first. */
   devices: Array<{ peer: PeerKey; invitation: PeerKey }>
   /** Offline devices that the user does not want listed. */
   hidden?: PeerKey[] | undefined
   founder?: { secret: Uint8Array; invitations: Array<{ id: PeerKey; label: string }> } | undefined
-  /** Absent if the group has never used a DHT. */
+  /** The state of the Internet option. Absent if the group has never used a DHT. */
   internet?: InternetState | undefined
 }
 
 export type StatementKind = 'invitation' | 'membership' | 'removals' | 'internet' | 'device' | 'folder'
 
-/** A secret is the 32-byte seed of an Ed25519 key. */
+/** Signs and verifies group statements. A secret is the 32-byte seed of an Ed25519 key. */
 export interface GroupSeals {
   newSecret(): Uint8Array
   idOf(secret: Uint8Array): Promise<PeerKey>
   seal(kind: StatementKind, secret: Uint8Array, payload: Uint8Array): Promise<Uint8Array>
-  /** Undefined for anything but a valid statement of this kind. */
+  /** Verifies an envelope. Returns undefined unless it is a valid statement of this kind. */
   open(
     kind: StatementKind,
     envelope: Uint8Array

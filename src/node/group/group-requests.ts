@@ -1,5 +1,5 @@
 /**
- * The group commands.
+ * Implements the `group` commands.
  */
 
 import type * as z from 'zod'
@@ -39,59 +39,59 @@ import type { Roster } from './roster.ts'
 import type { GroupStatements } from './statements.ts'
 
 const FOUNDER_LABEL = 'founder'
-/** How long a removal waits for the connected members, ms. */
+/** How long a removal waits for the connected members to confirm it, in ms. */
 const CONFIRMATION_MS = 5_000
 
 export interface GroupRequestPorts {
   self: PeerKey
-  /** Undefined in the open network. */
+  /** This node's membership. Undefined in the open network. */
   membership: Membership | undefined
   statements: GroupStatements
-  /** Outlives the restart of a switch. */
+  /** Returns the node's API, which remains valid across the restart that a network switch causes. */
   node(): NodeApi
   hasContent(cid: string): boolean
   nicknameOf(peer: PeerKey): string | undefined
   filesOf(peer: PeerKey): number | undefined
-  /** Up to date. */
+  /** Returns the roster with refreshed online states. */
   roster(): Pick<Roster, 'isOnline' | 'lastSeenAt'>
-  /** Where a newcomer can reach a member, best first. */
+  /** Returns the addresses at which a joining node can reach a member, best first. */
   addresses(): Promise<string[]>
   /** Whether one of these addresses works from another network. */
   isPublic(addresses: readonly string[]): boolean
-  /** The setting: bootstrap nodes of the DHT. */
+  /** Returns the DHT bootstrap nodes from the `rendezvous` setting. */
   rendezvous(): readonly string[]
-  /** @throws NodeError `unreachable` that says why this DHT cannot be used */
+  /** @throws NodeError `unreachable`, with the reason why this DHT cannot be used */
   checkDht(nodes: readonly string[]): Promise<void>
-  /** Resolves when a change of the Internet option has been passed on to the neighbours, and applied. */
+  /** Resolves when a change of the Internet option has been sent to the neighbours and applied. */
   settleInternet(): Promise<void>
   clock: Clock
   isAddress(text: string): boolean
-  /** What the data folder has kept from an earlier membership. */
+  /** Returns the state that the data folder has archived from an earlier membership of this group. */
   earlier(group: PeerKey): Promise<GroupState | undefined>
-  /** Shows a ticket at these addresses, from a host that serves nothing. True if a member admitted it. */
+  /** Presents the ticket at these addresses, from a host that serves no content. Returns true if a member accepted it. */
   probe(membership: Membership, addresses: string[], usesDht: boolean): Promise<boolean>
-  /** @throws NodeError `disk` when the node could not start again after a switch */
+  /** @throws NodeError `disk` if there is too little free space to restart the node after a network switch */
   checkSpace(): Promise<void>
   /**
-   * Withdraws from the current network at once, and restarts the node in a group, or in the open network.
+   * Withdraws from the current network immediately, and restarts the node in a group or in the open network.
    *
-   * @param decide - runs while the node is stopped. If it throws, the node restarts in the network that it was in.
-   * @param onSaved - called once every later start is in the new network
-   * @returns false if no peer has received the withdrawal of this node's list
+   * @param decide - runs while the node is stopped. If it throws, the node restarts in its previous network.
+   * @param onSaved - called once the switch is saved, so that every later start uses the new network
+   * @returns false if no peer has received the withdrawal of this node's file list
    */
   switchTo(decide: () => Promise<GroupState | undefined>, onSaved: () => void): Promise<boolean>
   backup(path: string, membership: Membership, replace: boolean): Promise<GroupBackup>
-  /** Checks a restore. The function that it returns restarts the node with the identity and group of the backup. */
+  /** Validates a restore. Returns a function that restarts the node with the identity and group of the backup. */
   planRestore(path: string, options: RestoreOptions): Promise<() => Promise<RestoredGroup>>
-  /** Waits a few seconds for the first member after a switch. */
+  /** Waits a few seconds for the first connection to a member after a network switch. */
   firstContact(isExpected: boolean): Promise<boolean>
   onError(error: unknown): void
 }
 
 export class GroupRequests implements GroupApi {
   readonly #ports: GroupRequestPorts
-  readonly #turns = new TaskLanes<'all'>(1)
-  /** Set once this run begins to stop for a switch. */
+  readonly #queue = new TaskLanes<'all'>(1)
+  /** A description of the network switch. Set once the node begins to stop for it. */
   #activity: string | undefined
   #pendingChanges = 0
 
@@ -99,12 +99,12 @@ export class GroupRequests implements GroupApi {
     this.#ports = ports
   }
 
-  /** A create, join or leave has been requested, and has not ended. */
+  /** Whether a create, join, leave or restore has been requested and has not finished. */
   get isChanging(): boolean {
     return this.#pendingChanges > 0
   }
 
-  /** The switch in progress, such as `joining the group family`. */
+  /** The network switch in progress, such as `joining the group family`. */
   get activity(): string | undefined {
     return this.isChanging ? this.#activity : undefined
   }
@@ -113,11 +113,11 @@ export class GroupRequests implements GroupApi {
     return this.#ports.membership?.view() ?? null
   }
 
-  create(typed: string, options: Parameters<GroupApi['create']>[1] = {}): Promise<Group> {
+  create(input: string, options: Parameters<GroupApi['create']>[1] = {}): Promise<Group> {
     return this.#change(async () => {
       const { statements, self } = this.#ports
-      refuseInvitation('name', typed)
-      const name = checked('name', groupCreateSchema.shape.name, typed)
+      refuseInvitation('name', input)
+      const name = checked('name', groupCreateSchema.shape.name, input)
       this.#refuseOtherGroup(undefined)
       await this.#refuseStranding(options)
       const secret = statements.seals.newSecret()
@@ -137,15 +137,15 @@ export class GroupRequests implements GroupApi {
   }
 
   setInternet(isOn: boolean, { rendezvous }: DhtChoice = {}): Promise<Group> {
-    return this.#inTurn(async () => {
+    return this.#enqueue(async () => {
       if (typeof isOn !== 'boolean') throw badInput('on', '"on" must be true or false')
       const membership = this.#membership()
-      const { founder, internet: now } = membership.state
-      if (!isOn && now?.isOn !== true) return membership.view()
+      const { founder, internet: current } = membership.state
+      if (!isOn && current?.isOn !== true) return membership.view()
       const next =
         founder === undefined
-          ? this.#answered(membership, isOn)
-          : await this.#signInternet(founder.secret, isOn, rendezvous, now)
+          ? this.#withUserAnswer(membership, isOn)
+          : await this.#signInternet(founder.secret, isOn, rendezvous, current)
       if (isOn) await this.#ports.checkDht(next.nodes)
       await membership.setInternet(next)
       await this.#ports.settleInternet()
@@ -153,38 +153,39 @@ export class GroupRequests implements GroupApi {
     })
   }
 
-  #answered({ state: { name, internet: now } }: Membership, isYes: boolean): InternetState {
-    if (now?.isOn === true) return { ...now, answer: { isYes, nodes: now.nodes } }
-    // A member that was cut off with the option cannot hear that it is on again, so it may look for the group where it last was.
+  #withUserAnswer({ state: { name, internet: current } }: Membership, isYes: boolean): InternetState {
+    if (current?.isOn === true) return { ...current, answer: { isYes, nodes: current.nodes } }
+    // A member that lost its connections when the option was turned off cannot learn that it is on again, so it may search the
+    // DHT that it last used.
     const isAlone = this.#ports.node().status().neighbours === 0
-    const place = isAlone && now?.answer && { secret: now.secret, nodes: now.answer.nodes }
-    const state = place ? stateAfterInvitation(place, now, true) : undefined
+    const rendezvous = isAlone && current?.answer && { secret: current.secret, nodes: current.answer.nodes }
+    const state = rendezvous ? stateAfterInvitation(rendezvous, current, true) : undefined
     if (state !== undefined) return state
     throw forbidden(
       `only the founder of ${name} can turn its Internet option on; if it is already on, ask the founder for a new invitation`
     )
   }
 
-  /** Unless a DHT is named, here or in the setting, a group keeps the one that it is using. */
+  /** Signs a new state of the Internet option. The group keeps its current DHT unless `named` or the setting specifies one. */
   async #signInternet(
     secret: Uint8Array,
     isOn: boolean,
     named: DhtChoice['rendezvous'],
-    now?: InternetState
+    current?: InternetState
   ): Promise<InternetState> {
     const { statements, clock } = this.#ports
     const rendezvous = checked('rendezvous', groupCreateSchema.shape.rendezvous.default([]), named)
     if (rendezvous.length === 0) rendezvous.push(...this.#ports.rendezvous())
-    const nodes = !isOn ? [] : rendezvous.length > 0 || now?.isOn !== true ? rendezvous : now.nodes
-    const seq = Math.max((now?.seq ?? 0) + 1, Math.floor(clock.now()))
+    const nodes = !isOn ? [] : rendezvous.length > 0 || current?.isOn !== true ? rendezvous : current.nodes
+    const seq = Math.max((current?.seq ?? 0) + 1, Math.floor(clock.now()))
     const option = { seq, isOn, secret: rendezvousSecret(secret), nodes }
     const statement = await statements.internetStatement(secret, option)
     return { ...option, statement, answer: { isYes: isOn, nodes } }
   }
 
-  invite(typed: string): Promise<Invitation> {
-    return this.#inTurn(async () => {
-      const label = checked('label', groupLabelSchema.shape.label, typed)
+  invite(input: string): Promise<Invitation> {
+    return this.#enqueue(async () => {
+      const label = checked('label', groupLabelSchema.shape.label, input)
       const { membership, secret, invitations } = this.#founder('invite')
       if (invitations.some(each => each.label === label && !membership.removed.has(each.id)))
         throw conflict(
@@ -239,7 +240,7 @@ export class GroupRequests implements GroupApi {
       const dhtFailure =
         link.rendezvous && (await this.#ports.checkDht(link.rendezvous.nodes).catch(problemOf))
       let isAdmitted = false
-      // A member may take seconds to answer, and the old network is not served meanwhile.
+      // A member may take seconds to respond, and the node does not serve the old network meanwhile.
       await this.#switchTo(name, `joining the group ${name}`, async () => {
         isAdmitted = await this.#ports.probe(trial, addresses, link.rendezvous !== undefined && !dhtFailure)
         refuseRevoked()
@@ -301,12 +302,12 @@ export class GroupRequests implements GroupApi {
     })
   }
 
-  hide(typed: string): Promise<GroupDevice> {
-    return this.#inTurn(async () => {
-      refuseInvitation('device', typed)
+  hide(input: string): Promise<GroupDevice> {
+    return this.#enqueue(async () => {
+      refuseInvitation('device', input)
       const device = offlineDevice(
         await this.members(),
-        checked('device', groupHideSchema.shape.device, typed)
+        checked('device', groupHideSchema.shape.device, input)
       )
       await this.#membership().hide(device.peerId)
       return { ...device, isHidden: true }
@@ -314,7 +315,7 @@ export class GroupRequests implements GroupApi {
   }
 
   remove(label: string, { force }: SwitchOptions = {}): Promise<GroupMember> {
-    return this.#inTurn(async () => {
+    return this.#enqueue(async () => {
       refuseInvitation('label', label)
       checked('label', groupMemberParamsSchema.shape.label, label)
       const { membership, secret } = this.#founder('remove')
@@ -324,7 +325,7 @@ export class GroupRequests implements GroupApi {
           'label',
           'this node uses that invitation; to revoke it, first switch this node to a new invitation (p2pnode group invite NEW-LABEL, then p2pnode group join LINK) and repeat this command; to leave the group: p2pnode group leave'
         )
-      const puts = await this.#lastCopiesAt(member)
+      const puts = await this.#lastReplicasAt(member)
       const lastCopies = puts.map(({ cid, name }) => ({
         cid,
         name,
@@ -345,8 +346,8 @@ export class GroupRequests implements GroupApi {
     })
   }
 
-  /** The puts of this node that a member holds, and that no other holder has confirmed. */
-  async #lastCopiesAt({ devices }: GroupMember): Promise<Replica[]> {
+  /** Returns this node's puts that the member may hold and that no other holder has confirmed. */
+  async #lastReplicasAt({ devices }: GroupMember): Promise<Replica[]> {
     const isTheirs = ({ peerId }: { peerId: PeerKey }): boolean =>
       devices.some(each => each.peerId === peerId)
     const { replicas } = await this.#ports.node().replicas.list()
@@ -355,14 +356,14 @@ export class GroupRequests implements GroupApi {
       .filter(({ holders }) => !holders.some(holder => holder.state === 'here' && !isTheirs(holder)))
   }
 
-  /** The members from which a put could still be restored. */
+  /** Returns the members from which a put could still be restored. */
   #sourcesOf(put: Replica): Replica['holders'] {
     const { membership } = this.#ports
     if (membership?.view().isRemoved === true) return []
     return possibleHolders(put).filter(({ peerId }) => membership?.isRemoved(peerId) !== true)
   }
 
-  /** The names of puts, and how to get them back. */
+  /** Formats the names of the puts, followed by instructions for restoring them. */
   #withRemedy(puts: readonly Replica[]): string {
     const absent = puts.flatMap(put => (put.state === 'lost' ? this.#sourcesOf(put).map(peerName) : []))
     const wait =
@@ -385,7 +386,7 @@ export class GroupRequests implements GroupApi {
   }
 
   backup(path: string, { force = false }: SwitchOptions = {}): Promise<GroupBackup> {
-    return this.#inTurn(async () => {
+    return this.#enqueue(async () => {
       refuseInvitation('path', path)
       return await this.#ports.backup(path, this.#membership(), force)
     })
@@ -418,21 +419,24 @@ export class GroupRequests implements GroupApi {
   async #change<T>(work: () => Promise<T>): Promise<T> {
     this.#pendingChanges++
     try {
-      return await this.#inTurn(work)
+      return await this.#enqueue(work)
     } finally {
       this.#pendingChanges--
     }
   }
 
-  #inTurn<T>(work: () => Promise<T>): Promise<T> {
-    return this.#turns.run('all', async () => {
+  #enqueue<T>(work: () => Promise<T>): Promise<T> {
+    return this.#queue.run('all', async () => {
       if (this.#activity !== undefined)
         throw conflict('the node has just switched networks; see: p2pnode group')
       return await work()
     })
   }
 
-  /** @param next - the name of the group; undefined for the open network @throws NodeError that says which network the node is in */
+  /**
+   * @param next - the name of the new group; undefined for the open network
+   * @throws NodeError whose message states which network the node is in
+   */
   async #switchTo(
     next: string | undefined,
     activity: string,
@@ -448,7 +452,7 @@ export class GroupRequests implements GroupApi {
         outcome = `the change is saved, and the node will start in ${network(next)}`
       })
     } catch (cause) {
-      // A revoked invitation states its outcome itself.
+      // The error for a revoked invitation already states the outcome.
       if (hasFault(cause, 'forbidden')) throw cause
       const message = `${problemOf(cause).message}; ${outcome}`
       throw cause instanceof NodeError
@@ -506,13 +510,16 @@ export class GroupRequests implements GroupApi {
   }
 }
 
-/** A put also counts as lost while its holders are offline, and those may return with an intact copy. */
+/**
+ * Returns the holders that may have the put. A put also counts as lost while its holders are offline, and they may return with an
+ * intact replica.
+ */
 function possibleHolders({ state, holders }: Replica): Replica['holders'] {
   return state === 'lost' ? holders.filter(holder => holder.state === 'away' && !holder.isDamaged) : holders
 }
 
-function checked<Value>(field: string, schema: z.ZodType<Value>, typed: unknown): Value {
-  const { data, error } = schema.safeParse(typed)
+function checked<Value>(field: string, schema: z.ZodType<Value>, input: unknown): Value {
+  const { data, error } = schema.safeParse(input)
   if (data === undefined) throw badInput(field, `${field}: ${error?.issues[0]?.message}`)
   return data
 }

@@ -1,5 +1,5 @@
 /**
- * This node's view of its group: which peers have shown a ticket, and which invitations are revoked.
+ * This node's view of its group: which peers have presented a ticket, and which invitations are revoked.
  */
 import { createHash } from 'node:crypto'
 import type { PeerKey } from '../../base/ports.ts'
@@ -11,13 +11,13 @@ import type { GroupState } from './group-ports.ts'
 import { type InternetState, internetUse, supersedes } from './internet-option.ts'
 import type { GroupStatements } from './statements.ts'
 
-/** Per invitation, because its holder can make any number of tickets. */
+/** The maximum number of devices per invitation. The holder of an invitation can create any number of tickets. */
 export const MAX_DEVICES = 256
 
 export interface MembershipPorts {
   self: PeerKey
   statements: GroupStatements
-  /** Durable when it resolves, and in the order of the calls. */
+  /** Saves the state, in call order. The write is durable when the promise resolves. */
   save(state: GroupState): Promise<void>
   onError(error: unknown): void
 }
@@ -29,12 +29,15 @@ export type MembershipVerdict = 'member' | 'removed' | 'stranger'
 export class Membership {
   readonly #ports: MembershipPorts
   readonly #state: GroupState
-  /** Of this node. */
+  /** The id of this node's invitation. */
   readonly invitation: PeerKey
   readonly #devices: Map<PeerKey, PeerKey>
   readonly #removed = new Set<PeerKey>()
   readonly #listeners: Array<(change: MembershipChange) => void> = []
-  /** The number of removals behind each digest that this node has had. They only grow, in the order of `#removed`. */
+  /**
+   * The number of removals covered by each digest that this node has had. Each digest covers a prefix of `#removed`, which only
+   * grows.
+   */
   readonly #sizes = new Map<string, number>()
   /** How many of the removals each device has confirmed in this run. */
   readonly #confirmed = new Map<PeerKey, number>()
@@ -46,7 +49,7 @@ export class Membership {
   #isStopped = false
   /** The founder's PeerId before this start, if its key was lost or replaced. */
   formerIdentity: PeerKey | undefined
-  /** Connected devices are never forgotten. */
+  /** Whether a peer is connected. Connected devices are never evicted. */
   isConnected: (peer: PeerKey) => boolean = () => false
 
   private constructor(state: GroupState, invitation: PeerKey, ports: MembershipPorts) {
@@ -98,7 +101,7 @@ export class Membership {
     return this.#removed
   }
 
-  /** Equal on nodes that know the same removals. */
+  /** A hash of the revoked invitations. Equal on nodes that know the same removals. */
   get digest(): string {
     return this.#digest
   }
@@ -111,7 +114,7 @@ export class Membership {
     return { id, name, isFounder: founder !== undefined, isRemoved, ...(internet && { internet }) }
   }
 
-  /** The peer has shown a ticket, and neither its invitation nor this node's is revoked. */
+  /** Whether the peer has presented a ticket, and neither its invitation nor this node's is revoked. */
   isMember(peer: PeerKey): boolean {
     return this.#devices.has(peer) && !this.isRemoved(peer) && !this.#removed.has(this.invitation)
   }
@@ -120,7 +123,7 @@ export class Membership {
     return this.#removed.has(this.#devices.get(peer) ?? '')
   }
 
-  /** A device has reported the digest of the removals that it knows. */
+  /** Records the removal digest that a device has reported. */
   noteDigest(peer: PeerKey, digest: string): void {
     const size = this.#sizes.get(digest) ?? 0
     if (!this.#devices.has(peer) || size <= (this.#confirmed.get(peer) ?? 0)) return
@@ -128,13 +131,17 @@ export class Membership {
     this.confirmations.notify()
   }
 
-  /** The devices that are known to have heard of a removal. */
+  /** Returns the devices that have confirmed the removal of an invitation. */
   confirmersOf(invitation: PeerKey): Set<PeerKey> {
     const index = [...this.#removed].indexOf(invitation)
     return new Set([...this.#confirmed].flatMap(([peer, size]) => (index >= 0 && size > index ? peer : [])))
   }
 
-  /** @param peer - proven by the handshake */
+  /**
+   * Verifies a peer's ticket and registers the device.
+   *
+   * @param peer - the PeerId authenticated by the handshake
+   */
   async admit(peer: PeerKey, ticket: Ticket | undefined): Promise<MembershipVerdict> {
     const invitation = ticket && (await this.#ports.statements.invitationOf(ticket, this.#state.id, peer))
     if (invitation === undefined) return 'stranger'
@@ -153,7 +160,7 @@ export class Membership {
     return 'member'
   }
 
-  /** Takes effect at once. An old list changes nothing, and one that the group has not signed is ignored. */
+  /** Applies removal lists immediately. An old list changes nothing, and a list that the group has not signed is ignored. */
   async merge(lists: readonly Uint8Array[]): Promise<void> {
     for (const envelope of lists) {
       const ids = await this.#ports.statements.removedBy(envelope, this.#state.id)
@@ -163,7 +170,10 @@ export class Membership {
     }
   }
 
-  /** Keeps the user's answer. An older statement changes nothing, and one that the group has not signed is ignored. */
+  /**
+   * Applies an Internet option statement, retaining the user's answer. An older statement changes nothing, and one that the group
+   * has not signed is ignored.
+   */
   async mergeInternet(statement: Uint8Array): Promise<void> {
     const option = await this.#ports.statements.internetOption(statement, this.#state.id)
     if (option === undefined)
@@ -175,7 +185,11 @@ export class Membership {
     this.#changed('internet')
   }
 
-  /** Takes effect once it is stored. @throws NodeError `disk` */
+  /**
+   * Sets the Internet option, and notifies the listeners once it is stored.
+   *
+   * @throws NodeError `disk`
+   */
   async setInternet(internet: InternetState): Promise<void> {
     const before = this.internet
     this.#state.internet = internet
@@ -216,14 +230,14 @@ export class Membership {
 
   /** @throws NodeError `disk` */
   async save(): Promise<void> {
-    // The folder may belong to another network by now.
+    // The data folder may belong to another network by now.
     if (this.#isStopped) throw stoppingError()
     const saving = this.#ports.save(this.state)
     this.#saved = saving.catch(this.#ports.onError)
     await saving
   }
 
-  /** Resolves when the changes so far are stored, or have failed to be. */
+  /** Resolves when all pending saves have succeeded or failed. */
   async settled(): Promise<void> {
     await this.#saved
   }
@@ -237,7 +251,7 @@ export class Membership {
     await this.#saved
   }
 
-  /** False if the list has nothing new. */
+  /** Adds a removal list. Returns false if it contains no new removal. */
   #add(envelope: Uint8Array, ids: PeerKey[]): boolean {
     if (ids.every(id => this.#removed.has(id))) return false
     const added = new Set(ids)

@@ -15,7 +15,7 @@ import type { GroupSeals } from './group-ports.ts'
 import type { Membership } from './membership.ts'
 import type { Roster, RosterEntry } from './roster.ts'
 
-/** Changes within this time go out together, ms. */
+/** Changes within this interval are sent in one batch, in ms. */
 const BATCH_MS = 100
 const RETRY_MS = 5_000
 const PUSH_MS = 20_000
@@ -31,14 +31,17 @@ export interface RosterSyncPorts {
   own(): Omit<DeviceRecord, 'seq' | 'ticket'>
   connected(): PeerKey[]
   neighbours(): PeerKey[]
-  /** Undefined if the peer lacks the protocol. */
+  /** Sends a message and returns the response. Undefined if the peer does not support the protocol. */
   push(peer: PeerKey, message: MembersMessage, signal: AbortSignal): Promise<MembersMessage | undefined>
   store: { load(): Promise<RosterEntry[]>; save(entries: RosterEntry[]): Promise<void> }
   clock: Clock
   onAddresses(peer: PeerKey, addresses: string[], from: PeerKey): void
-  /** This device has signed them, and forgotten that in a restore. Its next record waits for the result. */
+  /**
+   * Called with folder pointers that this device signed but lost in a restore. Its next record is signed after the promise
+   * resolves.
+   */
   onForgotten?(folders: FolderPointer[]): Promise<void>
-  /** A name, a key or an online state has changed. */
+  /** Called when a device's record or online state has changed. */
   onChange(): void
   onError(error: unknown): void
 }
@@ -50,15 +53,15 @@ export class RosterSync {
   readonly #pushes = new Map<PeerKey, Promise<void>>()
   /** The `internet` statement that each neighbour has been sent. */
   readonly #sentOption = new Map<PeerKey, Uint8Array>()
-  /** Connected peers of a release without the protocol. */
+  /** Connected peers whose version does not support the protocol. */
   readonly #unsupported = new Set<PeerKey>()
   #running = AbortSignal.abort()
   /** The content of the record that was signed in this run. */
   #signed: string | undefined
-  #hasOvertaken = false
-  /** A neighbour has shown that it has no later record of this device. */
+  #hasSupersededOwnRecord = false
+  /** Whether a neighbour has confirmed that it has no newer record of this device. */
   #isLatest = false
-  #hasNews = false
+  #hasChanges = false
 
   constructor(ports: RosterSyncPorts) {
     this.#ports = ports
@@ -79,7 +82,7 @@ export class RosterSync {
     await store.save(roster.entries()).catch(onError)
   }
 
-  /** Something may have changed. */
+  /** Schedules a sync, because the state may have changed. */
   wake(): void {
     if (!this.#running.aborted) this.#syncing.within(BATCH_MS)
   }
@@ -101,23 +104,27 @@ export class RosterSync {
   /** Brings the online states up to date, without waiting for the next batch. */
   refresh(): void {
     const { roster, membership, connected, neighbours, clock } = this.#ports
-    const facts = {
+    const state = {
       devices: new Set(membership.devices),
       isMember: (peer: PeerKey) => membership.isMember(peer),
       connected: connected(),
       neighbours: neighbours()
     }
-    if (roster.update(facts, clock.now())) this.#hasNews = true
+    if (roster.update(state, clock.now())) this.#hasChanges = true
     membership.unhide(peer => roster.isOnline(peer))
   }
 
-  /** Resolves when the neighbours have been told everything, or could not be. */
+  /** Resolves when all pending updates have been sent to the neighbours, or sending has failed. */
   async flush(): Promise<void> {
     await this.#sync()
     await Promise.all(this.#pushes.values())
   }
 
-  /** @throws WireError for a record that is signed but malformed */
+  /**
+   * Handles a neighbour's message, and responds with the devices whose records this node wants.
+   *
+   * @throws WireError for a record that is signed but malformed
+   */
   async answer(from: PeerKey, { states, records, internet }: MembersMessage): Promise<MembersMessage> {
     const { self, roster, membership, clock } = this.#ports
     const received: Array<PeerKey | undefined> = []
@@ -134,7 +141,7 @@ export class RosterSync {
     return { states: [], records: [], wanted }
   }
 
-  /** @returns its signer */
+  /** @returns the record's signer, or undefined if the signature is invalid */
   async #onRecord(from: PeerKey, envelope: Uint8Array): Promise<PeerKey | undefined> {
     const { self, roster, seals, onAddresses, onError } = this.#ports
     const opened = await seals.open('device', envelope)
@@ -145,7 +152,7 @@ export class RosterSync {
     const isNewer = record.seq > (roster.recordOf(peer)?.seq ?? 0)
     if (isNewer && peer === self) await this.#ports.onForgotten?.(record.folders ?? []).catch(onError)
     if (isNewer && (await this.#accepts(peer, ticket)) && roster.put(peer, { ...record, envelope })) {
-      this.#hasNews = true
+      this.#hasChanges = true
       if (peer !== self && record.addresses.length > 0) onAddresses(peer, record.addresses, from)
     }
     return peer
@@ -153,12 +160,13 @@ export class RosterSync {
 
   async #accepts(peer: PeerKey, ticket: DeviceRecord['ticket']): Promise<boolean> {
     const { self, membership } = this.#ports
-    // The ticket that a connected device has shown may be newer than the one in its record.
+    // The ticket that a connected device has presented may be newer than the one in its record.
     if (peer !== self)
       return membership.isConnected(peer) || (await membership.admit(peer, ticket)) === 'member'
-    // It is from a forgotten run, so this one signs above it. Only once, because a twin would answer in kind.
-    if (this.#hasOvertaken) return false
-    this.#hasOvertaken = true
+    // This device signed the record in a run that it no longer remembers, so it signs a new one with a higher `seq`. It does so
+    // only once, because a node with the same identity would do likewise.
+    if (this.#hasSupersededOwnRecord) return false
+    this.#hasSupersededOwnRecord = true
     this.#signed = undefined
     return true
   }
@@ -168,8 +176,8 @@ export class RosterSync {
     if (this.#running.aborted) return
     await this.#signOwnRecord()
     this.refresh()
-    if (this.#hasNews) {
-      this.#hasNews = false
+    if (this.#hasChanges) {
+      this.#hasChanges = false
       this.#saving.within(SAVE_MS)
       onChange()
     }
@@ -187,24 +195,24 @@ export class RosterSync {
     const content = own()
     if (JSON.stringify(content) === this.#signed) return
     this.#signed = JSON.stringify(content)
-    // After a restore, a number from the clock would replace the last record before this device has read it.
+    // After a restore, a clock-based sequence number would replace the last record before this device has read it.
     const seq = Math.max((roster.recordOf(self)?.seq ?? 0) + 1, this.#isLatest ? Math.floor(clock.now()) : 0)
     const envelope = await seal(encodeDeviceRecord({ ...content, seq, ticket: membership.ticket }))
     roster.put(self, { ...content, seq, envelope })
   }
 
-  /** Sends until the neighbour is up to date. Never rejects. */
+  /** Sends updates until the neighbour is up to date. Never rejects. */
   async #push(peer: PeerKey): Promise<void> {
     const { roster, membership, push, clock, onError } = this.#ports
     try {
       for (;;) {
-        const news = roster.newsFor(peer, clock.now())
+        const updates = roster.newsFor(peer, clock.now())
         const statement = membership.internet?.statement
         const internet = statement === this.#sentOption.get(peer) ? undefined : statement
-        if (news.states.length + news.records.length === 0 && internet === undefined) return
+        if (updates.states.length + updates.records.length === 0 && internet === undefined) return
         if (internet !== undefined) this.#sentOption.set(peer, internet)
         using limit = timeLimit(clock, PUSH_MS, this.#running)
-        const response = await push(peer, { ...news, internet, wanted: [] }, limit.signal)
+        const response = await push(peer, { ...updates, internet, wanted: [] }, limit.signal)
         if (response === undefined) return void this.#unsupported.add(peer)
         roster.onWanted(peer, response.wanted)
       }

@@ -1,8 +1,8 @@
 /**
  * The devices of a group: their signed records, and which of them are online. Pure.
  *
- * Presence is a distance vector. Each node tells its neighbours how far away each device is, so a device counts as online for
- * as long as a chain of connections leads to it. No clocks are compared, and an idle group sends nothing.
+ * Presence uses distance-vector routing. Each node sends its neighbours its hop count to each device, so a device counts as
+ * online for as long as a chain of connections leads to it. No clocks are compared, and an idle group sends nothing.
  */
 import type { PeerKey } from '../../base/ports.ts'
 import {
@@ -13,11 +13,11 @@ import {
   MAX_RECORDS_BYTES
 } from '../../wire/members-message.ts'
 
-/** Longest route that counts. It also ends the counting up after a device has left a mesh. */
+/** The maximum route length. It also bounds the count to infinity after a device has left a mesh. */
 export const MAX_HOPS = 8
 /** Four devices for each of the invitations that a group can issue. */
 export const MAX_ROSTER = 4_000
-/** A reported time of last presence replaces the known one only if it is later by this much, ms: each hop adds its latency. */
+/** A reported last-seen time replaces the known one only if it is later by this many ms, because each hop adds latency. */
 const SEEN_SLACK_MS = 10_000
 const MAX_SEEN_S = 0xffff_ffff
 
@@ -27,24 +27,24 @@ export interface SignedRecord extends Omit<DeviceRecord, 'ticket'> {
 
 export interface RosterEntry {
   peer: PeerKey
-  /** Absent for a device of a release without records. */
+  /** The device's signed record. Absent if its version does not publish records. */
   record?: SignedRecord | undefined
-  /** When it was last online, ms since the epoch. */
+  /** The time when the device was last online, in ms since the epoch. */
   seenAt?: number | undefined
 }
 
 interface Route {
   hops: number
-  /** Undefined for this node and its connections. */
+  /** The next hop. Undefined for this node and for directly connected peers. */
   via?: PeerKey
 }
 
 interface Neighbour {
-  /** What it has reported. */
+  /** The hop count that the neighbour has reported for each device. */
   hops: Map<PeerKey, number>
-  /** What it has been told. */
+  /** The sequence number and hop count last sent to the neighbour for each device. */
   told: Map<PeerKey, string>
-  /** Records that it has asked for. */
+  /** The devices whose records the neighbour has requested. */
   wanted: Set<PeerKey>
 }
 
@@ -82,12 +82,16 @@ export class Roster {
     return this.#routes.has(peer)
   }
 
-  /** Undefined while it is online, or if it has never been seen. */
+  /** Returns when the device was last online. Undefined while it is online, or if it has never been seen. */
   lastSeenAt(peer: PeerKey): number | undefined {
     return this.isOnline(peer) ? undefined : this.#entries.get(peer)?.seenAt
   }
 
-  /** The caller has verified the record. @returns whether it is newer than the known one */
+  /**
+   * Stores a record that the caller has verified.
+   *
+   * @returns whether the record is newer than the known one
+   */
   put(peer: PeerKey, record: SignedRecord): boolean {
     const entry = this.#entryOf(peer)
     if (entry === undefined || record.seq <= (entry.record?.seq ?? 0)) return false
@@ -109,7 +113,8 @@ export class Roster {
     const lacking = states
       .filter(({ peer, seq }) => seq > (this.recordOf(peer)?.seq ?? 0))
       .map(({ peer }) => peer)
-    // Its own comes first: a restored device must know which folders it had joined before it can join one.
+    // This device's own record is requested first, because a restored device must know which folders it had joined before it can
+    // join one.
     return lacking.sort((a, b) => Number(b === this.#self) - Number(a === this.#self))
   }
 
@@ -117,7 +122,7 @@ export class Roster {
     for (const peer of peers) if (this.recordOf(peer) !== undefined) this.#neighbour(by).wanted.add(peer)
   }
 
-  /** The neighbour may have missed something, so it is told everything again. */
+  /** Marks all states for resending to a neighbour that may have missed a message. */
   retell(neighbour: PeerKey): void {
     this.#neighbours.get(neighbour)?.told.clear()
   }
@@ -127,14 +132,14 @@ export class Roster {
   }
 
   /**
-   * Computes the routes again.
+   * Recomputes the routes.
    *
-   * @param facts.devices - all that have a valid ticket; others are forgotten
-   * @param facts.isMember - false for a removed device
+   * @param state.devices - all devices with a valid ticket; the entries of other devices are deleted
+   * @param state.isMember - false for a removed device
    * @returns whether a device has come online or gone offline
    */
   update(
-    facts: {
+    state: {
       devices: ReadonlySet<PeerKey>
       isMember(peer: PeerKey): boolean
       connected: readonly PeerKey[]
@@ -143,10 +148,10 @@ export class Roster {
     now: number
   ): boolean {
     const routes = new Map<PeerKey, Route>([[this.#self, { hops: 0 }]])
-    for (const peer of facts.connected.filter(facts.isMember)) routes.set(peer, { hops: 1 })
-    for (const via of facts.neighbours)
+    for (const peer of state.connected.filter(state.isMember)) routes.set(peer, { hops: 1 })
+    for (const via of state.neighbours)
       for (const [peer, hops] of this.#neighbours.get(via)?.hops ?? [])
-        if (facts.isMember(peer) && hops < (routes.get(peer)?.hops ?? Infinity))
+        if (state.isMember(peer) && hops < (routes.get(peer)?.hops ?? Infinity))
           routes.set(peer, { hops, via })
     const before = this.#routes
     this.#routes = routes
@@ -154,11 +159,11 @@ export class Roster {
       const entry = this.#entryOf(peer)
       if (entry !== undefined) entry.seenAt = now
     }
-    for (const peer of this.#entries.keys()) if (!facts.devices.has(peer)) this.#entries.delete(peer)
+    for (const peer of this.#entries.keys()) if (!state.devices.has(peer)) this.#entries.delete(peer)
     return before.size !== routes.size || before.keys().some(peer => !routes.has(peer))
   }
 
-  /** The next message for a neighbour, which counts as delivered. Both lists are empty when it is up to date. */
+  /** Returns the next message for a neighbour and marks it as delivered. Both lists are empty if the neighbour is up to date. */
   newsFor(neighbour: PeerKey, now: number): { states: DeviceState[]; records: Uint8Array[] } {
     const { told, wanted } = this.#neighbour(neighbour)
     const records: Uint8Array[] = []
@@ -169,14 +174,14 @@ export class Roster {
       if (bytes > MAX_RECORDS_BYTES) break
       if (record !== undefined) records.push(record.envelope)
       wanted.delete(peer)
-      // It could not keep the time of last presence before it had the record.
+      // Resend the state, because the neighbour could not store the last-seen time before it had the record.
       told.delete(peer)
     }
     const states: DeviceState[] = []
     for (const { peer, record, seenAt } of this.#entries.values()) {
       if (states.length === MAX_DEVICE_STATES) break
       const route = this.#routes.get(peer)
-      // A route through the neighbour itself is of no use to it.
+      // Split horizon: a route through the neighbour itself is reported to it as unreachable.
       const hops =
         route === undefined || route.via === neighbour || route.hops >= MAX_HOPS ? 0 : route.hops + 1
       const seq = record?.seq ?? 0

@@ -19,7 +19,7 @@ import {
 import { badInput, NodeError } from '../api/errors.ts'
 import type { GroupSeals, GroupState } from './group-ports.ts'
 
-/** The PeerId of an Ed25519 key. */
+/** The length of the PeerId of an Ed25519 key. */
 const ID_BYTES = 38
 const ID_PREFIX = Buffer.from('002408011220', 'hex')
 
@@ -37,12 +37,16 @@ export class GroupStatements {
     secret: Uint8Array = this.seals.newSecret()
   ): Promise<Credentials & { id: PeerKey }> {
     const id = await this.seals.idOf(secret)
-    return { id, secret, invitation: await this.seals.seal('invitation', groupSecret, joined([id])) }
+    return { id, secret, invitation: await this.seals.seal('invitation', groupSecret, concatIds([id])) }
   }
 
-  /** @throws NodeError `bad-input`, which does not repeat the link */
-  async readLink(typed: string): Promise<InvitationLink & { group: PeerKey }> {
-    const { kind, text } = parseText(typed)
+  /**
+   * Parses and verifies an invitation link.
+   *
+   * @throws NodeError `bad-input`, whose message does not include the link
+   */
+  async readLink(input: string): Promise<InvitationLink & { group: PeerKey }> {
+    const { kind, text } = parseText(input)
     if (kind !== 'invitation')
       throw badInput(
         'link',
@@ -60,7 +64,7 @@ export class GroupStatements {
       )
     }
     const opened = await this.seals.open('invitation', link.invitation)
-    if (opened === undefined || !joined([await this.seals.idOf(link.secret)]).equals(opened.payload))
+    if (opened === undefined || !concatIds([await this.seals.idOf(link.secret)]).equals(opened.payload))
       throw badInput(
         'link',
         'this invitation was not signed by its group; ask the founder for a new one',
@@ -70,19 +74,19 @@ export class GroupStatements {
   }
 
   async ticket(group: PeerKey, { invitation, secret }: Credentials, peer: PeerKey): Promise<Ticket> {
-    return { invitation, membership: await this.seals.seal('membership', secret, joined([group, peer])) }
+    return { invitation, membership: await this.seals.seal('membership', secret, concatIds([group, peer])) }
   }
 
-  /** The invitation behind a ticket; undefined unless the ticket is for this group and this peer. */
+  /** Returns the id of the ticket's invitation. Undefined unless the ticket is valid for this group and this peer. */
   async invitationOf(ticket: Ticket, group: PeerKey, peer: PeerKey): Promise<PeerKey | undefined> {
     const invitation = await this.seals.open('invitation', ticket.invitation)
     if (invitation?.signer !== group) return undefined
     const membership = await this.seals.open('membership', ticket.membership)
-    if (membership === undefined || !joined([group, peer]).equals(membership.payload)) return undefined
-    return joined([membership.signer]).equals(invitation.payload) ? membership.signer : undefined
+    if (membership === undefined || !concatIds([group, peer]).equals(membership.payload)) return undefined
+    return concatIds([membership.signer]).equals(invitation.payload) ? membership.signer : undefined
   }
 
-  /** The peer for which a ticket is valid. */
+  /** Returns the peer for which a ticket is valid. */
   async holderOf(ticket: Ticket, group: PeerKey): Promise<PeerKey | undefined> {
     const opened = await this.seals.open('membership', ticket.membership)
     if (opened?.payload.length !== 2 * ID_BYTES) return undefined
@@ -90,7 +94,7 @@ export class GroupStatements {
     return (await this.invitationOf(ticket, group, peer)) && peer
   }
 
-  /** The state of a founder that has a new identity, with an invitation and a ticket for it. */
+  /** Returns the state for a founder that has a new identity, with a new invitation and ticket for that identity. */
   async reissued(
     state: GroupState,
     { secret, invitations }: NonNullable<GroupState['founder']>,
@@ -103,20 +107,24 @@ export class GroupStatements {
   }
 
   removalList(groupSecret: Uint8Array, ids: Iterable<PeerKey>): Promise<Uint8Array> {
-    return this.seals.seal('removals', groupSecret, joined([...ids].sort()))
+    return this.seals.seal('removals', groupSecret, concatIds([...ids].sort()))
   }
 
   internetStatement(groupSecret: Uint8Array, option: InternetOption): Promise<Uint8Array> {
     return this.seals.seal('internet', groupSecret, encodeInternetOption(option))
   }
 
-  /** Undefined unless the group has signed the statement. @throws WireError */
+  /**
+   * Decodes an Internet option statement. Undefined unless the group has signed it.
+   *
+   * @throws WireError
+   */
   async internetOption(statement: Uint8Array, group: PeerKey): Promise<InternetOption | undefined> {
     const opened = await this.seals.open('internet', statement)
     return opened?.signer === group ? decodeInternetOption(opened.payload) : undefined
   }
 
-  /** Undefined unless the group has signed the list. */
+  /** Returns the invitations that a removal list revokes. Undefined unless the group has signed the list. */
   async removedBy(list: Uint8Array, group: PeerKey): Promise<PeerKey[] | undefined> {
     const opened = await this.seals.open('removals', list)
     if (opened?.signer !== group || opened.payload.length % ID_BYTES !== 0) return undefined
@@ -129,6 +137,6 @@ export class GroupStatements {
   }
 }
 
-function joined(ids: readonly PeerKey[]): Buffer {
+function concatIds(ids: readonly PeerKey[]): Buffer {
   return Buffer.concat(ids.map(id => peerToBytes(id)))
 }

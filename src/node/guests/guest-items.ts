@@ -6,18 +6,18 @@ import { MAX_BATCH_ITEMS } from '../../base/batch-limit.ts'
 import type { StoredList } from '../../base/ports.ts'
 import { setMostRecent } from '../../base/set-most-recent.ts'
 
-/** The oldest record goes. */
+/** The maximum number of upload records. The oldest is evicted first. */
 const MAX_UPLOADS = 2_000
-/** Room for a full batch beside the finished downloads and the queues of other accounts. */
+/** The maximum number of download records: enough for a full batch, plus finished downloads and other accounts' queues. */
 const MAX_DOWNLOADS = 2 * MAX_BATCH_ITEMS
 
 export interface GuestItem {
   /** The id of a download, or the path of an upload. */
   id: string
   account: string
-  /** The account supplied the code or key of the download. */
+  /** Whether the account supplied the code or key of the download. */
   hasSecret?: boolean | undefined
-  /** The account created the download, and did not just join it. */
+  /** Whether the account created the download, rather than joining an existing one. */
   isStarter?: boolean | undefined
   isUpload?: boolean | undefined
 }
@@ -25,7 +25,7 @@ export interface GuestItem {
 export class GuestItems {
   readonly #store: StoredList<GuestItem>
   readonly #items = new Map<string, GuestItem>()
-  /** By path. */
+  /** The upload records, by path. */
   readonly #uploads = new Map<string, GuestItem>()
 
   constructor(store: StoredList<GuestItem>) {
@@ -42,12 +42,20 @@ export class GuestItems {
     return this.#items.get(keyOf({ account, id }))
   }
 
-  /** Keeps an existing record unchanged. @throws NodeError `disk` */
+  /**
+   * Adds and saves a download record. An existing record is left unchanged.
+   *
+   * @throws NodeError `disk`
+   */
   async add(item: GuestItem): Promise<void> {
     if (this.note(item)) await this.save()
   }
 
-  /** As `add`, but only in memory until the next `save`. @returns whether it is new */
+  /**
+   * Adds a download record in memory only, until the next `save`.
+   *
+   * @returns whether the record is new
+   */
   note(item: GuestItem): boolean {
     if (this.#items.has(keyOf(item))) return false
     setMostRecent(this.#items, keyOf(item), item, MAX_DOWNLOADS)

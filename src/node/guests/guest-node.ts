@@ -1,5 +1,5 @@
 /**
- * The node as one account without administrator rights sees it. Whatever its policy hides is reported as missing.
+ * The node API for one account without administrator rights. Content that the account's policy hides is reported as missing.
  */
 
 import { isAbsolute, join, sep } from 'node:path'
@@ -51,12 +51,12 @@ import type { GuestItem } from './guest-items.ts'
 import { GuestPolicy, withoutPrivateNames } from './guest-policy.ts'
 import type { GuestPorts } from './guest-ports.ts'
 
-/** Matches every name that is an ignore file once it is made portable, also on disks that ignore case. */
+/** Matches every name that becomes an ignore file once it is made portable, including on case-insensitive disks. */
 const IGNORE_FILE = /(?:^|\/)\s*\.p2pignore/i
-/** Among the downloads: for those that would otherwise be merged into a share. */
+/** The subfolder of the downloads folder for downloads that would otherwise be merged into a share. */
 const SEPARATE_FOLDER = 'from accounts'
 
-/** A node that can number its results in a list other than the owner's, and download for an account. */
+/** A node that can number results in an account's own row list instead of the owner's, and download on behalf of an account. */
 export interface HostNode extends GuestApi {
   get(request: GetRequest & Pick<DownloadRequest, 'account'>, options: AskOptions): AsyncIterable<GetEvent>
   search(request: SearchQuery, options: SearchOptions, rows?: ListedRows): AsyncIterable<SearchEvent>
@@ -66,19 +66,19 @@ export interface HostNode extends GuestApi {
 export class GuestNode implements GuestApi {
   readonly #account: string
   readonly #node: HostNode
-  readonly #parts: GuestPorts
+  readonly #ports: GuestPorts
   readonly #policy: GuestPolicy
-  /** In memory only. */
+  /** This account's numbered result rows, held in memory only. */
   readonly #rows = new ListedRows({ load: async () => [], save: async () => undefined }, () => undefined)
 
-  constructor(account: string, node: HostNode, parts: GuestPorts) {
+  constructor(account: string, node: HostNode, ports: GuestPorts) {
     this.#account = account
     this.#node = node
-    this.#parts = parts
-    this.#policy = new GuestPolicy(account, parts)
+    this.#ports = ports
+    this.#policy = new GuestPolicy(account, ports)
   }
 
-  /** Without warnings, which may name private files. */
+  /** Returns the status without warnings, which may name private files. */
   status(): Status {
     return { ...this.#node.status(), warnings: [], warningDetails: [] }
   }
@@ -112,7 +112,7 @@ export class GuestNode implements GuestApi {
   async addFile(file: FileToAdd, options: { signal: AbortSignal }): Promise<AddedFile> {
     if (IGNORE_FILE.test(file.path)) throw badInput('path', 'only an administrator can add a .p2pignore file')
     const added = await this.#node.addFile(file, options)
-    await this.#parts.guestItems.addUploads(this.#account, [added.path])
+    await this.#ports.guestItems.addUploads(this.#account, [added.path])
     return added
   }
 
@@ -144,31 +144,31 @@ export class GuestNode implements GuestApi {
   }
 
   get(request: GetRequest, options: AskOptions): AsyncIterable<GetEvent> {
-    return this.#get(request, options, item => this.#parts.guestItems.add(item))
+    return this.#get(request, options, item => this.#ports.guestItems.add(item))
   }
 
   async getBatch(items: readonly BatchItem[], options: AskOptions): Promise<Batch> {
-    const { guestItems, batch } = this.#parts
+    const { guestItems, batch } = this.#ports
     const node: BatchNode = {
       rows: this.#rows,
-      list: (request, asked) => this.list(request, asked),
-      get: (request, asked) => this.#get(request, asked, item => guestItems.note(item))
+      list: (request, requestOptions) => this.list(request, requestOptions),
+      get: (request, requestOptions) => this.#get(request, requestOptions, item => guestItems.note(item))
     }
     try {
       return await new DownloadBatch(node, batch, options).queue(items)
     } finally {
-      // Each save rewrites all records.
+      // Save once per batch, because each save rewrites all records.
       await guestItems.save()
     }
   }
 
   async *watchDownload(id: string, request: WatchRequest, options: AskOptions): AsyncGenerator<GetEvent> {
-    if (!this.#parts.downloads.list().some(each => each.id === id && this.#policy.maySee(each)))
+    if (!this.#ports.downloads.list().some(each => each.id === id && this.#policy.maySee(each)))
       throw notFound(`there is no download ${id}`)
-    for await (const event of this.#node.watchDownload(id, request, options)) yield this.#shown(event)
+    for await (const event of this.#node.watchDownload(id, request, options)) yield this.#visibleEvent(event)
   }
 
-  /** @param record - notes that this account has requested a download */
+  /** @param record - records that this account has requested a download */
   async *#get(
     request: GetRequest,
     options: AskOptions & ResolveOptions,
@@ -188,18 +188,18 @@ export class GuestNode implements GuestApi {
     const parents = request.parents && resolved ? parentsOf({ target: resolved, listedAt }) : []
     const output = await this.#outputFor(name, parents)
     // A request by path may join a download of another version.
-    const earlier = new Set(this.#parts.downloads.list(place ? undefined : resolved?.cid).map(({ id }) => id))
+    const earlier = new Set(this.#ports.downloads.list(place ? undefined : resolved?.cid).map(({ id }) => id))
     const account = this.#account
     const body = { ...request, target, output, listedAt, parents: resolved && request.parents, account }
     for await (const event of this.#node.get(body, { ...options, publicOnly: true })) {
       const isStarter = !earlier.has(event.id)
       const hasSecret = isSecret(target) && isStarter
       await record({ id: event.id, account, hasSecret, isStarter })
-      yield { ...this.#shown(event), ...(gaps && { gaps }) }
+      yield { ...this.#visibleEvent(event), ...(gaps && { gaps }) }
     }
   }
 
-  #shown(event: GetEvent): GetEvent {
+  #visibleEvent(event: GetEvent): GetEvent {
     if (!this.#policy.maySee(event)) throw unavailable()
     return this.#policy.marked(event)
   }
@@ -209,15 +209,15 @@ export class GuestNode implements GuestApi {
     if (this.#checkDownloaded(request.target))
       return await this.#node.openContent(request, { ...options, publicOnly: true })
     const { target } = await this.#resolve(request.target, options)
-    const earlier = new Set(this.#parts.downloads.list().map(({ id }) => id))
-    // Only a download records whether a peer restricts the content.
+    const earlier = new Set(this.#ports.downloads.list().map(({ id }) => id))
+    // Disable sparse reads, because only a download records whether a peer restricts the content.
     const content = await this.#node.openContent(
       { ...request, target, ...(request.sparse && { sparse: false }) },
       options
     )
     const started = this.#node.downloads().find(({ id, cid }) => cid === content.cid && !earlier.has(id))
     if (started !== undefined)
-      await this.#parts.guestItems
+      await this.#ports.guestItems
         .add({ id: started.id, account: this.#account, isStarter: true })
         .catch(error => {
           content.close()
@@ -238,26 +238,28 @@ export class GuestNode implements GuestApi {
   }
 
   async pause(id: string): Promise<Download> {
-    return await this.#node.pause(this.#own(id))
+    return await this.#node.pause(this.#checkOwn(id))
   }
 
   async resume(id: string, options?: ResumeOptions): Promise<Download> {
-    return await this.#parts.downloads.resume(this.#own(id), options, each => this.#policy.mayChange(each))
+    return await this.#ports.downloads.resume(this.#checkOwn(id), options, each =>
+      this.#policy.mayChange(each)
+    )
   }
 
   async clearDownloads(): Promise<Download[]> {
     const own = new Set(this.downloads().flatMap(({ id, readOnly }) => (readOnly ? [] : id)))
-    return await this.#parts.downloads.clearDownloads(id => own.has(id))
+    return await this.#ports.downloads.clearDownloads(id => own.has(id))
   }
 
   async cancel(id: string): Promise<Download> {
-    return await this.#node.cancel(this.#own(id))
+    return await this.#node.cancel(this.#checkOwn(id))
   }
 
   uploads(): Upload[] {
     return this.#node
       .uploads()
-      .filter(({ cid }) => this.#parts.holdings.isShared(cid))
+      .filter(({ cid }) => this.#ports.holdings.isShared(cid))
       .map(upload => (upload.restricted ? { ...upload, folder: undefined } : upload))
   }
 
@@ -269,7 +271,7 @@ export class GuestNode implements GuestApi {
   }
 
   async addWant(text: string, options?: WantOptions): Promise<Want> {
-    return withPublicMatches(await this.#parts.wants.add(withoutLink(text), options, this.#account))
+    return withPublicMatches(await this.#ports.wants.add(withoutLink(text), options, this.#account))
   }
 
   async removeWant(id: string): Promise<Want> {
@@ -284,29 +286,35 @@ export class GuestNode implements GuestApi {
     }
   }
 
-  /** Row numbers refer to this account's own lists. A code or an encrypted link is not resolved. */
-  async #resolve(given: string, asked: ResolveOptions): Promise<{ target: string; resolved?: Resolved }> {
+  /** Resolves a target, taking row numbers from this account's own lists. A code or an encrypted link is returned unresolved. */
+  async #resolve(
+    given: string,
+    requestOptions: ResolveOptions
+  ): Promise<{ target: string; resolved?: Resolved }> {
     if (isSecret(given)) return { target: given }
-    const options = { rows: this.#rows, ...asked, publicOnly: true }
-    const resolved = await this.#parts.targets.resolve(given, options)
+    const options = { rows: this.#rows, ...requestOptions, publicOnly: true }
+    const resolved = await this.#ports.targets.resolve(given, options)
     const { cid, name = cid, restricted, from } = resolved
-    // Its owner is offline.
+    // The cid is empty if the peer that owns the path is offline.
     if (cid === '') return { target: given, resolved }
     const addresses = from === undefined ? [] : [`/p2p/${from}`]
-    // A row or a name would mean something else to the owner.
+    // Convert to a link, because the node would resolve a row number or a name against the owner's lists.
     const target =
       checkedTarget(given).kind === 'link'
         ? given
         : formatLink({ cid, name, ...(restricted && { restricted }), addresses })
     if (await this.#policy.isHidden(cid)) throw unavailable()
-    // The node itself may be in the audience of a peer's restricted share. Its accounts are not.
+    // The node itself may be in the audience of a peer's restricted share, but its accounts are not.
     if (restricted && !(await this.#policy.mayRead(cid))) throw unavailable()
     return { target, resolved: { ...resolved, name } }
   }
 
-  /** A download may be or contain a `.p2pignore`, so it must not land among the owner's shared files. */
+  /**
+   * Returns a separate output folder if needed. A download may be or contain a `.p2pignore`, so it must not be written among the
+   * owner's shared files.
+   */
   async #outputFor(name: string | undefined, parents: readonly string[]): Promise<string | undefined> {
-    const { downloadsFolder, files, shares } = this.#parts
+    const { downloadsFolder, files, shares } = this.#ports
     const top = parents[0] ?? name
     const path = top === undefined ? downloadsFolder : join(downloadsFolder, files.safeName(top))
     const mayAddRules = IGNORE_FILE.test(top ?? '') || (await files.stat(path))?.isFolder === true
@@ -322,14 +330,17 @@ export class GuestNode implements GuestApi {
     }
   }
 
-  /** @returns whether it names a finished download. @throws when this account may not see that download */
+  /**
+   * @returns whether `text` is a `download:` or `group-folder:` target
+   * @throws if this account may not see that download
+   */
   #checkDownloaded(text: string): boolean {
     const { id } = parseDownloaded(text) ?? {}
     if (id !== undefined && !this.downloads().some(download => download.id === id)) throw unavailable()
     return id !== undefined
   }
 
-  #own(id: string): string {
+  #checkOwn(id: string): string {
     if (!this.downloads().some(download => download.id === id)) throw notFound(`there is no download ${id}`)
     if (this.#policy.mayChange(id)) return id
     throw forbidden(`download ${id} was not started by your account`)

@@ -1,50 +1,54 @@
 /**
- * Decides what an account without administrator rights may see: public content, this node's shares, and what it brought itself.
+ * Decides what an account without administrator rights may see: public content, this node's shares, and content that the account
+ * supplied or requested.
  */
 import type { Download, NodeEvent, Share } from '../api/api.ts'
 import type { GuestPorts } from './guest-ports.ts'
 
 export class GuestPolicy {
   readonly #account: string
-  readonly #parts: GuestPorts
+  readonly #ports: GuestPorts
 
-  constructor(account: string, parts: GuestPorts) {
+  constructor(account: string, ports: GuestPorts) {
     this.#account = account
-    this.#parts = parts
+    this.#ports = ports
   }
 
   owns(wantId: string): boolean {
-    return this.#parts.wants.accountOf(wantId) === this.#account
+    return this.#ports.wants.accountOf(wantId) === this.#account
   }
 
   maySee({ id, restricted, decrypted, bytesDone, state }: Download): boolean {
-    const own = this.#parts.guestItems.find(this.#account, id)
+    const own = this.#ports.guestItems.find(this.#account, id)
     if (restricted || decrypted) return own?.hasSecret === true
-    // Until a source has answered, a download may still turn out to be restricted.
+    // Until a source has responded, a download may still turn out to be restricted.
     return own !== undefined || bytesDone > 0 || state === 'done'
   }
 
   mayChange(id: string): boolean {
-    return this.#parts.guestItems.find(this.#account, id)?.isStarter === true
+    return this.#ports.guestItems.find(this.#account, id)?.isStarter === true
   }
 
-  /** Marks a download that this account may not change. */
+  /** Marks a download as read-only if this account may not change it. */
   marked<D extends Download>(download: D): D {
     return this.mayChange(download.id) ? download : { ...download, readOnly: true }
   }
 
-  /** Whether this node already knows that the content is not for this account. */
+  /** Whether the content is already known to be inaccessible to this account. */
   async isHidden(cid: string): Promise<boolean> {
-    const { holdings, self } = this.#parts
+    const { holdings, self } = this.#ports
     if (holdings.isShared(cid)) return false
     const restricted = this.#downloadsOf(cid).filter(download => download.restricted)
     if (restricted.some(download => download.state === 'done' && this.maySee(download))) return false
     return restricted.length > 0 || (await holdings.find(cid, self)) !== undefined
   }
 
-  /** For content that is open. Refuses content of unknown origin, such as a file of a private folder download. */
+  /**
+   * Whether this account may read content that has been opened. Refuses content of unknown origin, such as a file of a private
+   * folder download.
+   */
   async mayRead(cid: string): Promise<boolean> {
-    const { holdings, downloads, self } = this.#parts
+    const { holdings, downloads, self } = this.#ports
     if (await this.isHidden(cid)) return false
     return (
       holdings.isShared(cid) ||
@@ -53,7 +57,7 @@ export class GuestPolicy {
     )
   }
 
-  /** The event as this account gets it. Types that are not listed here are withheld. */
+  /** Returns the event as filtered for this account. Event types that are not listed here are withheld. */
   eventFor(event: NodeEvent): NodeEvent | undefined {
     switch (event.type) {
       case 'peer:connected':
@@ -75,7 +79,7 @@ export class GuestPolicy {
       case 'download:updated':
         return this.maySee(event.download) ? { ...event, download: this.marked(event.download) } : undefined
       case 'upload:began':
-        return this.#parts.holdings.isShared(event.cid) ? event : undefined
+        return this.#ports.holdings.isShared(event.cid) ? event : undefined
       case 'want:matched':
         return this.owns(event.id) && !event.match.restricted ? event : undefined
       default:
@@ -84,14 +88,14 @@ export class GuestPolicy {
   }
 
   #downloadsOf(cid: string): Download[] {
-    const { downloads } = this.#parts
+    const { downloads } = this.#ports
     return [...downloads.list(cid), ...downloads.previews()].filter(
       each => each.cid === cid && !each.decrypted
     )
   }
 }
 
-/** Errors and remarks name the files that were left out of a share. */
+/** Removes a share's errors and remarks, because they name files that were excluded from it. */
 export function withoutPrivateNames(share: Share): Share {
   return { ...share, errors: [], moreErrors: share.errors.length + share.moreErrors, remarks: [] }
 }

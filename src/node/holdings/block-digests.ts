@@ -11,9 +11,11 @@ import { timeLimit } from '../timing/time-limit.ts'
 import type { FileMetadata } from './ports.ts'
 import { stampOf } from './stamp.ts'
 
-/** Manifests are served one at a time, so a request that takes longer is refused, and the peer retries. */
+/**
+ * How long a request waits for hashing. Manifests are served one at a time, so a slower request is refused, and the peer retries.
+ */
 const MAX_WAIT_MS = 2_000
-/** Files whose digests are kept in memory: 32 bytes per block. */
+/** The maximum number of rehashed files whose digests are cached in memory, at 32 bytes per block. */
 const MAX_REHASHED = 1_000
 
 export interface BlockDigestsPorts {
@@ -25,7 +27,7 @@ export interface BlockDigestsPorts {
 
 export class BlockDigests {
   readonly #ports: BlockDigestsPorts
-  /** By path and stamp. */
+  /** The digests of rehashed files, by stamp and path. */
   readonly #rehashed = new Map<string, Promise<Uint8Array>>()
   readonly #stopped = new AbortController()
 
@@ -33,7 +35,7 @@ export class BlockDigests {
     this.#ports = ports
   }
 
-  /** @throws NodeError `busy` while a large file is being hashed; otherwise as the hasher */
+  /** @throws NodeError `busy` while a large file is being hashed, or the hasher's error */
   async of(file: FileMetadata): Promise<Uint8Array> {
     const known = this.#cached(file) ?? this.#rehashed.get(keyOf(file))
     if (known !== undefined) return await known
@@ -55,7 +57,7 @@ export class BlockDigests {
     }
   }
 
-  /** Hashing continues after the timeout, and its result then replaces the rejection. */
+  /** Hashes the file again. Hashing continues after the timeout, and its result then replaces the cached rejection. */
   async #rehash(file: FileMetadata): Promise<Uint8Array> {
     const hashing = this.#ports.hasher.hash(file, { signal: this.#stopped.signal })
     hashing.then(

@@ -1,6 +1,6 @@
 /**
- * The registry of complete content on this node, and of who may read it. Replicas and sends add to it, and shares
- * are looked up in the library. Everything that needs the bytes of a cid asks here.
+ * The registry of complete content on this node, and of its audiences. Replicas and sends register their content, and shares are
+ * looked up in the library. It is used to find the bytes of a cid.
  */
 
 import { MultiMap } from '../../base/multi-map.ts'
@@ -14,13 +14,13 @@ export interface HeldTree {
 }
 
 export interface HoldOptions {
-  /** Checked on every request. This node itself may always read. */
-  audience: 'all' | ((asker: PeerKey) => boolean)
-  /** Accounts of this node may read a share, whatever its audience among peers. */
+  /** The peers that may read the content, checked on every request. This node itself may always read it. */
+  audience: 'all' | ((requester: PeerKey) => boolean)
+  /** Whether the content belongs to a share. Accounts of this node may read a share, regardless of its audience. */
   isShare?: boolean
-  /** Nothing is served any more. */
+  /** Whether the holding has ended, so that its content is no longer served. */
   isOver?: boolean
-  /** A held file has changed or is missing. It is not served in that state. */
+  /** Called when a held file has changed or is missing. The file is not served in that state. */
   onStale?: OnStale | undefined
 }
 
@@ -39,7 +39,7 @@ export class Holdings implements BlockSource {
   readonly #reader: FileReader
   readonly #onWithdrawn: (() => void) | undefined
   readonly #shared: SharedHoldings | undefined
-  /** The same content may be held at several paths, and one path by several owners. */
+  /** The holdings of each cid. The same content may be held at several paths, and one path by several owners. */
   readonly #byCid = new MultiMap<string, Holding>()
   /** Number of holdings at each path. */
   readonly #paths = new Map<string, number>()
@@ -64,16 +64,19 @@ export class Holdings implements BlockSource {
     }
   }
 
-  /** The shares have added or removed the rows at these real paths. */
+  /** Called when shares have added or removed the index rows at these real paths. */
   onRowsChanged(paths: Iterable<string>, isWithdrawal: boolean): void {
-    // A path may name a different file than the cached handle does.
+    // The path may now refer to a different file than the cached handle.
     for (const absolute of paths) this.#reader.release(absolute)
     if (isWithdrawal) this.#onWithdrawn?.()
   }
 
-  /** Prefers the newest content held for `asker` in particular, so that a send delivers its own dates and modes. */
-  async find(cid: string, asker: PeerKey): Promise<ServedFile | undefined> {
-    const all = [...this.#visible(asker === this.#self ? 'owner' : { peer: asker }, cid)]
+  /**
+   * Opens content that `requester` may read. Prefers the newest restricted holding, so that a send delivers its own dates and
+   * modes.
+   */
+  async find(cid: string, requester: PeerKey): Promise<ServedFile | undefined> {
+    const all = [...this.#visible(requester === this.#self ? 'owner' : { peer: requester }, cid)]
     const { open = [], closed = [] } = Object.groupBy(all, ({ terms }) =>
       terms.audience === 'all' ? 'open' : 'closed'
     )
@@ -81,13 +84,17 @@ export class Holdings implements BlockSource {
     return served && { ...served, restricted: open.length === 0 }
   }
 
-  /** Only content that anyone may read. Use it whenever a peer chose the cid and the bytes will be copied. */
+  /** Opens public content only. Use it whenever a peer chose the cid and the bytes will be copied. */
   async findPublic(cid: string): Promise<ServedFile | undefined> {
     const served = await this.#openFirst(this.#visible('public', cid))
     return served && { ...served, restricted: false }
   }
 
-  /** A block of a large file that anyone may read, by its sha2-256. The caller verifies it. @throws if the file cannot be read */
+  /**
+   * Reads a block of a large public file, by its sha2-256. The caller must verify the block.
+   *
+   * @throws if the file cannot be read
+   */
   async publicBlock(digest: Uint8Array): Promise<Uint8Array | undefined> {
     for (const { cid, block } of this.#reader.locate?.(digest) ?? []) {
       const file = await this.findPublic(cid)
@@ -96,12 +103,12 @@ export class Holdings implements BlockSource {
     return undefined
   }
 
-  /** Whether a cid is registered for everyone. Does not check the disk. */
+  /** Whether a cid is registered as public. Does not check the disk. */
   isPublic(cid: string): boolean {
     return this.#visible('public', cid).some(() => true)
   }
 
-  /** Whether a cid is public, or in a restricted share. Sends are neither. */
+  /** Whether a cid is public or in a restricted share. False for content that only a send holds. */
   isShared(cid: string): boolean {
     return this.#visible('account', cid).some(() => true)
   }
@@ -134,19 +141,19 @@ export class Holdings implements BlockSource {
     return undefined
   }
 
-  #index(how: 'add' | 'delete', holding: Holding): void {
+  #index(operation: 'add' | 'delete', holding: Holding): void {
     const { content } = holding
-    this.#byCid[how]('file' in content ? content.cid : content.root, holding)
+    this.#byCid[operation]('file' in content ? content.cid : content.root, holding)
     if (!('file' in content)) return
     const { absolute } = content.file
-    const count = (this.#paths.get(absolute) ?? 0) + (how === 'add' ? 1 : -1)
+    const count = (this.#paths.get(absolute) ?? 0) + (operation === 'add' ? 1 : -1)
     if (count > 0) this.#paths.set(absolute, count)
     else this.#paths.delete(absolute)
     this.#reader.release(absolute)
   }
 }
 
-/** The rule for content that is asked for by its cid. */
+/** Whether a viewer may read content that it requests by cid. */
 export function mayRead(viewer: Viewer, { audience, isShare, isOver }: HoldOptions): boolean {
   if (isOver) return false
   if (audience === 'all' || viewer === 'owner') return true

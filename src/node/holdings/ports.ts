@@ -1,37 +1,39 @@
 /**
- * What the registry of held content needs from the disk.
+ * The file system interfaces and types that the holdings registry depends on.
  */
 import type { PeerKey } from '../../base/ports.ts'
 import type { ServedFile } from '../../swarm/index.ts'
 import type { FileTraits } from '../../wire/file-message.ts'
 
 /**
- * A file in one state of its content. Size, `mtimeNs` and `inode` do not tell it alone: programs that copy or unpack put the old
- * time back, and the inode of a deleted file goes to the next new one.
+ * Identifies one version of a file. Size, `mtimeNs` and `inode` are not sufficient, because programs that copy or unpack files
+ * restore the old mtime, and the inode of a deleted file is reused.
  */
 export interface FileMetadata {
-  /** Real path on this machine. Never told to a peer. */
+  /** The real path on this machine. Never sent to a peer. */
   absolute: string
-  /** Bytes. */
+  /** The size in bytes. */
   size: number
-  /** Time of the last change, ns since the epoch, as far as no program set another one. */
+  /** The modification time, in ns since the epoch. Programs can set it to any value. */
   mtimeNs: bigint
-  /** Unsigned. */
+  /** The inode number, unsigned. */
   inode: bigint
-  /** Its disk assigns other inode numbers at each mount, so `inode` does not identify it. */
+  /** Set if the disk assigns new inode numbers at each mount, so that `inode` does not identify the file. */
   isRenumbered?: true
-  /** When it was made, whatever it was called then; 0 where the file system does not say. */
+  /** The creation time, which survives renames. 0 if the file system does not report it. */
   birthtimeNs: bigint
   /**
    * The ctime, a space, and the attributes whose change also sets it. A new ctime with the same attributes suggests a write
    * that has preserved the size and `mtimeNs`.
    */
   status?: string
-  /** Of a downloaded file, from the index. Then this stamp alone tells whether the file is unchanged. */
+  /** The index record of a downloaded file. If present, its stamp alone determines whether the file is unchanged. */
   written?: { cid: string; stamp: string; digests: Uint8Array | null }
 }
 
-/** For whom something is read: this node's user, one of its accounts without administrator rights, anyone, or one peer. */
+/**
+ * The reader of some content: this node's user, one of its accounts without administrator rights, the public, or a specific peer.
+ */
 export type Viewer = 'owner' | 'account' | 'public' | { peer: PeerKey }
 
 /** A file on disk whose cid is known. */
@@ -40,11 +42,11 @@ export interface HeldFile {
   file: FileMetadata
   /** sha2-256 of each block, packed. Default: from the hash cache. */
   digests?: Uint8Array | undefined
-  /** Override the date and mode on disk. */
+  /** Overrides for the date and mode on disk. */
   traits?: FileTraits | undefined
 }
 
-/** A block of a file that was hashed here. */
+/** A block of a file that this node has hashed. */
 export interface BlockLocation {
   cid: string
   block: number
@@ -54,10 +56,10 @@ export interface BlockLocation {
 export type OnStale = (absolute: string, cause?: 'content') => void
 
 export interface FileReader {
-  /** Some places of a block, by its sha2-256. They may be out of date. */
+  /** Returns some locations of a block, by its sha2-256. The locations may be out of date. */
   locate?(digest: Uint8Array): BlockLocation[]
   /**
-   * Undefined when the file is missing or has changed.
+   * Opens a held file. Returns undefined if the file is missing or has changed.
    *
    * @param onStale - called when that is detected, now or during a later read
    */
@@ -70,9 +72,17 @@ export interface FileReader {
 export type FolderNodes = ReadonlyMap<string, Uint8Array[]>
 
 export interface FolderStore {
-  /** Durable when it resolves. @throws NodeError `disk` */
+  /**
+   * Stores the nodes. The write is durable when the promise resolves.
+   *
+   * @throws NodeError `disk`
+   */
   save(key: string, nodes: FolderNodes): Promise<void>
-  /** Not verified. Undefined when nothing is stored. @throws if the file is damaged */
+  /**
+   * Returns the stored nodes without verifying them, or undefined if none are stored.
+   *
+   * @throws if the file is damaged
+   */
   load(key: string): Promise<FolderNodes | undefined>
   remove(key: string): Promise<void>
 }

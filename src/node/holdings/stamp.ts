@@ -3,12 +3,15 @@
  */
 import type { FileMetadata } from './ports.ts'
 
-/** On a renumbered disk, different files can have the same stamp: it is only valid together with the path. */
+/**
+ * Returns a file's stamp. On a disk with unstable inode numbers, different files can have the same stamp, so it is valid only
+ * together with the path.
+ */
 export function stampOf({ size, mtimeNs, inode, birthtimeNs, isRenumbered }: FileMetadata): string {
   return isRenumbered ? `${size}-${mtimeNs}` : `${size}-${mtimeNs}-${storedInode(inode)}-${birthtimeNs}`
 }
 
-/** An inode number as the data folder stores it: signed. */
+/** Formats an inode number as the data folder stores it: as a signed 64-bit integer. */
 export function storedInode(inode: bigint): string {
   return String(BigInt.asIntN(64, inode))
 }

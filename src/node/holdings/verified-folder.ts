@@ -1,23 +1,28 @@
 /**
- * A folder as its directory nodes define it, whatever its files are called on this disk.
+ * Reads a folder's structure from its directory nodes, regardless of the file names on this disk.
  */
 import { cidText, type DirectoryLink, DirectoryVerifier } from '../../content/index.ts'
 import type { ServedFile } from '../../swarm/index.ts'
 import { runInSlices } from '../timing/run-in-slices.ts'
 import type { FolderNodes } from './ports.ts'
 
-/** Links handled between two chances to yield to the event loop. */
+/** The number of links processed between opportunities to yield to the event loop. */
 const STEP_LINKS = 250
 
 export interface VerifiedFolder {
   cid: string
-  /** Paths are inside the folder, with the author's names. */
+  /** The folder's files, with relative paths that use the author's names. */
   files: Array<{ path: string; cid: string }>
   /** The folder and its subfolders, ready for `Holdings.hold`. */
   folders: ServedFile[]
 }
 
-/** A subfolder whose nodes are missing is listed as a file, which no file on disk will match. @throws if the nodes are damaged */
+/**
+ * Verifies a folder's nodes and lists its contents. A subfolder whose nodes are missing is listed as a file, which no file on
+ * disk will match.
+ *
+ * @throws if the nodes are damaged
+ */
 export async function verifyFolder(cid: string, nodes: FolderNodes): Promise<VerifiedFolder> {
   return await runInSlices(walk(cid, nodes))
 }

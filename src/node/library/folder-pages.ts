@@ -1,5 +1,6 @@
 /**
- * Answers `list` from the trees of the shares that the requester may see. A page costs as much as its items. Pure.
+ * Builds `list` responses from the shares that the requester may see. The cost of a page is proportional to its number of items.
+ * Pure.
  */
 
 import { albumOf } from '../../base/hit-folders.ts'
@@ -20,29 +21,32 @@ import {
 import type { ListingState } from '../../wire/listing.ts'
 import { type MusicMetadata, tagTexts, withTags } from '../../wire/tags.ts'
 
-/** The item that exceeds it still fits into the frame. */
+/** The soft size limit of a page. The item that exceeds it still fits into the frame. */
 const PAGE_BYTES = MAX_LIBRARY_FRAME_BYTES / 2
-/** An item takes about this much beside its text. */
+/** The approximate encoded size of an item, excluding its text. */
 const ITEM_BYTES = 80
-/** Folders that are read for each new one, because the discs of an album count as one. */
+/** The number of folders read per new folder listed, because the disc folders of an album count as one. */
 const DISCS = 4
 
 /** The media type of an entry that is a folder. */
 export const FOLDER_MIME = 'inode/directory'
 
-/** Paths are inside the share. */
+/** The content of a share, for listing. Paths are relative to the share. */
 export interface ListedContent {
-  /** `cid` is undefined while it is being built. The totals cover all files below it. */
+  /** Returns a folder's cid and the totals of all files below it. `cid` is undefined while the folder is being built. */
   folderAt(
     inside: string
   ): { cid: string | undefined; files: number; size: number; modified: number } | undefined
-  /** Sorted, starting at `from`. Each subfolder appears again with a slash, at the place of its content in the order of paths. */
+  /**
+   * Returns a folder's sorted names, starting at `from`. Each subfolder appears a second time with a trailing slash, where its
+   * content sorts in path order.
+   */
   namesIn(inside: string, from: string): Iterable<string>
-  /** The catalog entries of its folders, by path. */
+  /** The catalog entries of the share's folders, by path. */
   folders: ReadonlyMap<string, Entry[]>
-  /** The empty path if the share is a file. */
+  /** Returns the entry of a file. If the share is a single file, its path is empty. */
   fileAt(inside: string): Entry | undefined
-  /** Only for a share with tags. */
+  /** Returns a file's music tags. Defined only for a share with tags. */
   musicAt?: ((inside: string) => MusicMetadata | undefined) | undefined
   newestFolders?: ((limit: number) => Array<[inside: string, since: number]>) | undefined
 }
@@ -58,7 +62,7 @@ export interface ListedShare extends ListedContent, Pick<Item, 'restricted' | 'i
   id: string
   name: string
   listing: ListingState
-  /** Only its top folder is listed. */
+  /** Whether only the share's top folder is listed. */
   isUnlisted?: boolean | undefined
 }
 
@@ -72,11 +76,11 @@ export function folderPage(
   const { path, after, publicOnly } = request
   const all = visible.filter(({ restricted }) => !(publicOnly && restricted))
   const byName = Map.groupBy(all, ({ name }) => name)
-  const isNamed = (top: string, { name, id }: ListedShare): boolean =>
+  const hasUniqueName = (top: string, { name, id }: ListedShare): boolean =>
     [false, true].some(isFile => uniqueName(name, id, isFile) === top)
   const sharesAt = (requested: string): ListedShare[] => {
     const [top = ''] = requested.split('/', 1)
-    return requested === '' ? all : (byName.get(top) ?? all.filter(share => isNamed(top, share)))
+    return requested === '' ? all : (byName.get(top) ?? all.filter(share => hasUniqueName(top, share)))
   }
   const shares = sharesAt(path)
   const listing =
@@ -122,7 +126,7 @@ export function itemBytes({ path, mime, entries, tags }: Item): number {
   return tagBytes + (1 + entries.length) * (ITEM_BYTES + Buffer.byteLength(path) + mime.length)
 }
 
-/** The first items that fit into an answer to `newest`. */
+/** Returns the first items that fit into the response to a `newest` request. */
 export function withinNewLimits(items: IteratorObject<Item>): Item[] {
   let bytes = 0
   return [...items.take(MAX_NEW_FOLDERS)].filter(item => {
@@ -131,7 +135,7 @@ export function withinNewLimits(items: IteratorObject<Item>): Item[] {
   })
 }
 
-/** Newest first. A download or a replica is not new to the network. */
+/** Yields the shares' folders, newest first. Downloads and replicas are skipped, because they are not new to the network. */
 function* newestItems(
   shares: readonly ListedShare[],
   namingOf: (share: ListedShare) => Naming
@@ -158,7 +162,11 @@ function* pathsIn(share: ListedShare, path: string, request: FolderRequest): Gen
   if (request.depth !== 'item' && !share.isUnlisted) yield* pathsBelow(share, `${path}/`, request)
 }
 
-/** Skips what comes before `request.after`. @param prefix - a folder's path and a slash */
+/**
+ * Yields the paths below a folder, skipping ahead to `request.after`.
+ *
+ * @param prefix - the folder's path with a trailing slash
+ */
 function* pathsBelow(share: ListedShare, prefix: string, request: FolderRequest): Generator<string> {
   const after = request.after?.path ?? ''
   if (after > prefix && !after.startsWith(prefix)) return
@@ -171,7 +179,7 @@ function* pathsBelow(share: ListedShare, prefix: string, request: FolderRequest)
   }
 }
 
-/** One or none. */
+/** Returns the item at a path, as an array of zero or one items. */
 function itemsAt(share: ListedShare, path: string, naming: Naming): Item[] {
   const { id, name, restricted, isCopy } = share
   const inside = path.slice(name.length + 1)
@@ -198,7 +206,7 @@ function* merged(lists: ReadonlyArray<Iterator<Item>>): Generator<Item> {
     const { done, value: item } = list.next()
     return done ? [] : [{ item, list }]
   }
-  // The first comes last.
+  // Sorted in descending order, so that `pop` returns the first item.
   const heads = lists.flatMap(headOf).sort((a, b) => comparePositions(b.item, a.item))
   for (let head = heads.pop(); head !== undefined; head = heads.pop()) {
     yield head.item

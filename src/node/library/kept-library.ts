@@ -15,11 +15,11 @@ import type { Entry } from '../../wire/entry.ts'
 import type { FolderPage, FolderRequest, Item } from '../../wire/list-message.ts'
 import { FOLDER_MIME } from './folder-pages.ts'
 
-/** Lists name no shares. */
+/** A placeholder share id, because kept lists do not contain share ids. */
 const SHARE = 'kept'
-/** Files that are read at once. */
-const STEP = 1_000
-/** After every path. */
+/** The number of files read per batch. */
+const BATCH_FILES = 1_000
+/** A string that sorts after every path. */
 const END = '\u{10ffff}'
 
 export interface KeptLibraryPorts {
@@ -36,14 +36,14 @@ export class KeptLibrary {
     this.#ports = ports
   }
 
-  /** Undefined unless the peer is offline, and has a list that it wants kept. */
+  /** Returns the state of a peer's kept list. Undefined unless the peer is offline and has a list that it wants kept. */
   stateOf(peer: PeerKey): KeptListState | undefined {
     const { catalog, isOffline, clock } = this.#ports
     const state = catalog.stateOf(peer, clock.now())
     return state !== undefined && isOffline(peer) ? state : undefined
   }
 
-  /** The offline members of which some entries are here. */
+  /** Returns the offline members that have entries stored on this node. */
   providers(): PeerKey[] {
     return this.#ports.catalog.providers().filter(peer => this.#ports.isOffline(peer))
   }
@@ -57,7 +57,7 @@ export class KeptLibrary {
     return this.#shownWith(cid).filter(({ provider }) => this.#ports.isOffline(provider))
   }
 
-  /** Of the members that are online. Their lists may be too large for the cache. */
+  /** Returns the kept entries with this cid from online members, whose lists may be too large for the catalog cache. */
   onlineOffers(cid: string): ProviderEntry[] {
     return this.#shownWith(cid).filter(({ provider }) => !this.#ports.isOffline(provider))
   }
@@ -68,12 +68,12 @@ export class KeptLibrary {
     return catalog.isShown(provider) && isOffline(provider) ? store.count(provider) : 0
   }
 
-  /** Without folders. */
+  /** Returns the number of a peer's kept entries, excluding folders. */
   filesOf(peer: PeerKey): number {
     return this.count(peer) && this.count(peer) - this.#ports.store.foldersBetween(peer, '', END).length
   }
 
-  /** As the peer would answer, except that folders have no cid, and that only a list of `all` has several pages. */
+  /** Lists a folder as the peer would, except that folders have no cid and only depth `all` is paginated. */
   list(peer: PeerKey, { path, depth, after, also = [] }: FolderRequest): FolderPage {
     const listing = this.stateOf(peer) === 'whole' ? 'whole' : 'partial'
     if (!this.#ports.catalog.isShown(peer)) return { items: [], more: false, listing }
@@ -89,7 +89,7 @@ export class KeptLibrary {
     }
     const files = this.#filesAfter(peer, path, after?.path)
     const heads = path === '' ? tops.filter(({ mime }) => mime === FOLDER_MIME) : tops
-    return { items: [...heads, ...files.map(fileItem)], more: files.length >= STEP, listing }
+    return { items: [...heads, ...files.map(fileItem)], more: files.length >= BATCH_FILES, listing }
   }
 
   #shownWith(cid: string): ProviderEntry[] {
@@ -97,22 +97,25 @@ export class KeptLibrary {
     return store.count() === 0 ? [] : store.byCid(cid).filter(({ provider }) => catalog.isShown(provider))
   }
 
-  /** The next files below a folder. Files with equal paths are in the same step. */
+  /** Returns the next batch of files below a folder. Files with equal paths are returned in the same batch. */
   #filesAfter(peer: PeerKey, folder: string, after: string | undefined): Entry[] {
     const { store } = this.#ports
     const [from, to] = below(folder)
-    const files = store.filesBetween(peer, after === undefined ? from : next(after), to, STEP)
-    const last = files[STEP - 1]?.path
+    const files = store.filesBetween(peer, after === undefined ? from : next(after), to, BATCH_FILES)
+    const last = files[BATCH_FILES - 1]?.path
     if (last === undefined) return files
-    return [...files.filter(({ path }) => path !== last), ...store.filesBetween(peer, last, next(last), STEP)]
+    return [
+      ...files.filter(({ path }) => path !== last),
+      ...store.filesBetween(peer, last, next(last), BATCH_FILES)
+    ]
   }
 
   #at(peer: PeerKey, path: string): Item[] {
-    const files = this.#ports.store.filesBetween(peer, path, next(path), STEP)
+    const files = this.#ports.store.filesBetween(peer, path, next(path), BATCH_FILES)
     return [...files.map(fileItem), this.#folder(peer, path)].filter(({ files }) => files > 0)
   }
 
-  /** It jumps over each subfolder, and reads the more at once the longer it meets only files. */
+  /** Lists a folder's children. Skips the content of each subfolder, and doubles the batch size while it finds only files. */
   #children(peer: PeerKey, folder: string): Item[] {
     const [prefix, to] = below(folder)
     const items: Item[] = []
@@ -125,7 +128,7 @@ export class KeptLibrary {
       const subfolder = nested < 0 ? undefined : last.slice(0, last.indexOf('/', prefix.length))
       if (subfolder !== undefined) items.push(this.#folder(peer, subfolder))
       from = subfolder === undefined ? next(last) : below(subfolder)[1]
-      limit = subfolder === undefined ? Math.min(2 * limit, STEP) : 1
+      limit = subfolder === undefined ? Math.min(2 * limit, BATCH_FILES) : 1
     }
   }
 
@@ -140,12 +143,12 @@ function fileItem({ name: _, ...entry }: Entry): Item {
   return { ...entry, share: SHARE, files: 1, entries: [] }
 }
 
-/** The range of the paths inside a folder. */
+/** Returns the range of the paths inside a folder. */
 function below(folder: string): [from: string, to: string] {
   return folder === '' ? ['', END] : [`${folder}/`, `${folder}0`]
 }
 
-/** The first path after this one. */
+/** Returns the first path that sorts after `path`. */
 function next(path: string): string {
   return `${path}\u0001`
 }

@@ -1,5 +1,5 @@
 /**
- * The query service for everything that this node shares: search, list and lookup by cid. Every read names its viewer.
+ * The query service for everything that this node shares: search, list and lookup by cid. Every read specifies a viewer.
  */
 import type { PeerKey } from '../../base/ports.ts'
 import {
@@ -45,15 +45,15 @@ export interface LibraryPorts {
 export interface LibraryRange {
   limit: number
   cursor?: string | undefined
-  /** Files also match by their tags, and come with them. */
+  /** Whether files also match by their tags, and are returned with them. */
   usesTags?: boolean | undefined
-  /** Only what is not in the catalog. */
+  /** Whether to return only entries that are not in the catalog. */
   isUnannounced?: boolean | undefined
 }
 
 type MatchOptions = Pick<LibraryRange, 'usesTags' | 'isUnannounced'>
 
-/** Its digests are read only if they are needed. */
+/** A held file whose digests are read from the index on demand. */
 class IndexedFile implements HeldFile {
   readonly cid: string
   readonly file: FileMetadata
@@ -72,7 +72,7 @@ class IndexedFile implements HeldFile {
 
 export class Library {
   readonly #ports: LibraryPorts
-  readonly #shelves = new Map<string, Collection>()
+  readonly #collections = new Map<string, Collection>()
   readonly #listeners: Array<() => void> = []
   /** Directory nodes that are being read, by cid. */
   readonly #reading = new Map<string, Promise<Uint8Array[]>>()
@@ -81,24 +81,27 @@ export class Library {
     this.#ports = ports
   }
 
-  add(shelf: Collection): Disposable {
-    this.#shelves.set(shelf.id, shelf)
-    const hasRows = [shelf.id, entriesSection(shelf.id)].some(id => this.#ports.index.section(id))
-    // A refresh visits every shelf, and each download adds an empty one.
+  add(collection: Collection): Disposable {
+    this.#collections.set(collection.id, collection)
+    const hasRows = [collection.id, entriesSection(collection.id)].some(id => this.#ports.index.section(id))
+    // A refresh visits every collection, and each download adds an empty one.
     if (hasRows) this.refresh()
     return {
       [Symbol.dispose]: () => {
-        if (this.#shelves.get(shelf.id) === shelf) this.#shelves.delete(shelf.id)
+        if (this.#collections.get(collection.id) === collection) this.#collections.delete(collection.id)
         this.refresh()
       }
     }
   }
 
-  has(shelf: string): boolean {
-    return this.#shelves.has(shelf)
+  has(id: string): boolean {
+    return this.#collections.has(id)
   }
 
-  /** Call it when a shelf may have changed who sees it. Reads follow at once; this informs the catalog and the transfers. */
+  /**
+   * Notifies the catalog and the transfers that a collection's visibility may have changed. Reads reflect such a change even
+   * without this call.
+   */
   refresh(): void {
     for (const listener of this.#listeners) listener()
   }
@@ -107,13 +110,19 @@ export class Library {
     this.#listeners.push(listener)
   }
 
-  /** Also those that are not shown yet. @param isUnannounced - only the restricted ones */
+  /**
+   * Returns the collections that the viewer may see, including those that are not shown yet.
+   *
+   * @param isUnannounced - return only the restricted ones
+   */
   shelves(viewer: Viewer, isUnannounced = false): Collection[] {
     const filter = filterFor(viewer, 'name')
-    return [...this.#shelves.values()].filter(shelf => isAmong(filter(shelf, false), isUnannounced))
+    return [...this.#collections.values()].filter(collection =>
+      isIncluded(filter(collection, false), isUnannounced)
+    )
   }
 
-  /** Whether those shelves have a row for each of their files. */
+  /** Returns whether the viewer's collections have a row for each of their files. */
   listing(viewer: Viewer, isUnannounced = false): ListingState {
     const states = new Set(this.shelves(viewer, isUnannounced).map(({ listing }) => listing))
     return states.has('scanning') ? 'scanning' : states.has('partial') ? 'partial' : 'whole'
@@ -121,10 +130,10 @@ export class Library {
 
   /** Whether the rows of a section belong in the catalog. */
   isAnnounced(section: string): boolean {
-    return this.#sight(filterFor('public', 'name'), section) !== undefined
+    return this.#visibilityOf(filterFor('public', 'name'), section) !== undefined
   }
 
-  /** The matches among a bounded number of rows. */
+  /** Returns the matches among a bounded number of rows. */
   search(
     viewer: Viewer,
     query: ParsedQuery,
@@ -138,14 +147,14 @@ export class Library {
         query,
         cursor,
         usesTags: usesTags && this.shelves(viewer, isUnannounced).some(({ hasTags }) => hasTags),
-        includes: section => isAmong(this.#sight(filter, section)?.exposure, isUnannounced),
+        includes: section => isIncluded(this.#visibilityOf(filter, section)?.exposure, isUnannounced),
         take: row => {
-          const sight = this.#sight(filter, row.section)
+          const visible = this.#visibilityOf(filter, row.section)
           const entry: ListedEntry =
-            usesTags && sight?.shelf.hasTags ? withTags(row.entry, row.tags) : row.entry
-          if (sight === undefined || isBlocked(entry.cid) || !matches(query, entry)) return true
+            usesTags && visible?.shelf.hasTags ? withTags(row.entry, row.tags) : row.entry
+          if (visible === undefined || isBlocked(entry.cid) || !matches(query, entry)) return true
           if (offers.length === limit) return false
-          if (sight.exposure === 'restricted') entry.restricted = true
+          if (visible.exposure === 'restricted') entry.restricted = true
           return offers.push({ provider: self, entry }) > 0
         }
       })
@@ -156,7 +165,11 @@ export class Library {
     }
   }
 
-  /** All matches, in short steps; the first has the best. The viewer's access is checked for each step. @throws if the index cannot be read */
+  /**
+   * Yields all matches in small batches, the best in the first batch. The viewer's access is checked for each batch.
+   *
+   * @throws if the index cannot be read
+   */
   *matching(
     viewer: Viewer,
     query: ParsedQuery,
@@ -192,15 +205,15 @@ export class Library {
     return { search: (query, range) => this.search(viewer, query, { ...range, ...options }) }
   }
 
-  /** This node's own users also see blocked files, so that they can find and remove them. */
+  /** Lists a folder. This node's own users also see blocked files, so that they can find and remove them. */
   list(viewer: Viewer, request: FolderRequest): FolderPage {
     const filter = filterFor(viewer, 'name')
-    const shares = this.shelves(viewer).flatMap(shelf =>
-      shelf.listed(viewer).map(share => ({
+    const shares = this.shelves(viewer).flatMap(collection =>
+      collection.listed(viewer).map(share => ({
         ...share,
-        ...(!shelf.isShown && NO_CONTENT),
-        restricted: filter(shelf, false) === 'restricted' || undefined,
-        isUnlisted: filter(shelf, true) === undefined
+        ...(!collection.isShown && NO_CONTENT),
+        restricted: filter(collection, false) === 'restricted' || undefined,
+        isUnlisted: filter(collection, true) === undefined
       }))
     )
     const isLocal = viewer === 'owner' || viewer === 'account'
@@ -208,18 +221,18 @@ export class Library {
     return request.newest ? { ...page, now: this.#ports.now?.() } : page
   }
 
-  /** The files and folders with a cid. Their disks have not been checked. */
+  /** Yields the files and folders with a cid, without checking that they exist on disk. */
   *find(viewer: Viewer, cid: string): Generator<Holding> {
     const { index, onError } = this.#ports
     const filter = filterFor(viewer, 'cid')
     try {
       for (const { section, file } of index.withCid(cid)) {
-        const terms = this.#sight(filter, section)?.shelf.terms
+        const terms = this.#visibilityOf(filter, section)?.shelf.terms
         if (terms !== undefined && file !== undefined)
           yield { content: new IndexedFile(index, cid, file), terms }
       }
       for (const folder of index.foldersWithCid(cid)) {
-        const terms = this.#sight(filter, folder.section)?.shelf.terms
+        const terms = this.#visibilityOf(filter, folder.section)?.shelf.terms
         if (terms !== undefined) yield { content: this.#served(folder, cid), terms }
       }
     } catch (error) {
@@ -232,34 +245,37 @@ export class Library {
     const filter = filterFor('owner', 'cid')
     return this.#ports.index
       .rowsAt(absolute)
-      .some(row => row.cid === cid && row.withheld === undefined && this.#sight(filter, row.section))
+      .some(row => row.cid === cid && row.withheld === undefined && this.#visibilityOf(filter, row.section))
   }
 
-  /** Some entries with a cid, at least one of each share that has it. */
+  /** Returns some entries with this cid, at least one from each share that has it. */
   entriesWith(viewer: Viewer, cid: string): Entry[] {
     const { index, isBlocked } = this.#ports
     const filter = filterFor(viewer, 'name')
     const rows = isBlocked(cid) ? [] : [...index.withCid(cid)]
-    return rows.flatMap(row => (this.#sight(filter, row.section) ? row.entry : []))
+    return rows.flatMap(row => (this.#visibilityOf(filter, row.section) ? row.entry : []))
   }
 
-  /** The entry that a folder inside a share would have. Its size is that of its blocks, and its date is unknown. */
+  /** Builds an entry for a folder inside a share. Its size is the total size of its blocks, and its date is unknown. */
   subfolder(viewer: Viewer, cid: string): Entry | undefined {
     const { index, isBlocked } = this.#ports
     const filter = filterFor(viewer, 'cid')
     for (const { section, path: inside, dagSize } of isBlocked(cid) ? [] : index.foldersWithCid(cid)) {
-      if (inside === '' || this.#sight(filter, section) === undefined) continue
+      if (inside === '' || this.#visibilityOf(filter, section) === undefined) continue
       const path = `${index.section(section)?.name}/${inside}`
       return { cid, name: lastPartOf(path), path, size: dagSize, mime: FOLDER_MIME, modified: 0 }
     }
     return undefined
   }
 
-  #sight(filter: VisibilityFilter, section: string): { shelf: Collection; exposure: Visibility } | undefined {
+  #visibilityOf(
+    filter: VisibilityFilter,
+    section: string
+  ): { shelf: Collection; exposure: Visibility } | undefined {
     const [id, isFile] = collectionOf(section)
-    const shelf = this.#shelves.get(id)
-    const exposure = shelf?.isShown ? filter(shelf, isFile) : undefined
-    return shelf && exposure && { shelf, exposure }
+    const collection = this.#collections.get(id)
+    const exposure = collection?.isShown ? filter(collection, isFile) : undefined
+    return collection && exposure && { shelf: collection, exposure }
   }
 
   #served(folder: FolderMatch, cid: string): ServedFile {
@@ -286,8 +302,8 @@ export class Library {
   }
 }
 
-function isAmong(exposure: Visibility | undefined, isUnannounced: boolean): boolean {
-  return exposure !== undefined && !(isUnannounced && exposure === 'announced')
+function isIncluded(visibility: Visibility | undefined, isUnannounced: boolean): boolean {
+  return visibility !== undefined && !(isUnannounced && visibility === 'announced')
 }
 
 function lastPartOf(path: string): string {

@@ -11,25 +11,25 @@ import type { BlockLocation, FileMetadata } from '../holdings/ports.ts'
 
 export interface SectionKey {
   id: string
-  /** What peers see as the first part of each path. */
+  /** The first segment of each path, as peers see it. */
   name: string
   /** The real path of the share. */
   root: string
 }
 
 export interface Section extends SectionKey {
-  /** Rows that are not withheld, and their size. */
+  /** The number and total size of the rows that are not withheld. */
   files: number
   bytes: number
   withheld: number
   music: number
-  /** Of the root folder. Undefined after a change, until `buildFolders`. */
+  /** The cid of the root folder. Undefined after a change, until `buildFolders`. */
   cid: string | undefined
-  /** Whatever its share has stored with `setMemo`. */
+  /** An opaque string that the share has stored with `setMemo`. */
   memo: string | undefined
 }
 
-/** Why the ledger keeps a file from being published. */
+/** The reason why the private ledger prevents a file from being published. */
 export type Withheld = 'private' | 'damaged' | 'restored'
 
 export interface NewRow {
@@ -37,20 +37,23 @@ export interface NewRow {
   cid: string
   mime: string
   file: FileMetadata
-  /** Of a file with several blocks, unless the index has them already. */
+  /** The block digests of a multi-block file, unless the index already has them. */
   digests?: Uint8Array | undefined
-  /** If the path leads through a symlink: where the file is inside the share. */
+  /** The file's real location inside the share, if `path` leads through a symlink. */
   place?: string | undefined
-  /** When it was first shared, ms since the epoch; null if that is unknown. A path that has a row keeps its time. */
+  /**
+   * The time when the file was first shared, in ms since the epoch; null if unknown. A path that already has a row retains its
+   * time.
+   */
   since: number | null
-  /** Its tags are to be read, unless `tags` has them. */
+  /** Whether the file is music. Its tags are read later unless `tags` is set. */
   isMusic: boolean
   tags?: MusicMetadata | undefined
   withheld?: Withheld | undefined
 }
 
 export interface FileRow {
-  /** Grows within the section. A row that is replaced gets a new one. */
+  /** The row id, which increases within a section. A replaced row gets a new id. */
   readonly id: number
   readonly section: string
   readonly path: string
@@ -59,18 +62,18 @@ export interface FileRow {
   readonly withheld: Withheld | undefined
   readonly since: number | null
   readonly entry: Entry
-  /** Undefined unless it is music and its tags were read. */
+  /** The music tags. Undefined unless the file is music and its tags have been read. */
   readonly tags: MusicMetadata | undefined
-  /** Undefined for an entry from `changeEntries`. */
+  /** The file's metadata. Undefined for an entry from `changeEntries`. */
   readonly file: FileMetadata | undefined
-  /** Whether the row has exactly this state of the file. */
+  /** Whether the row matches exactly this version of the file. */
   describes(file: FileMetadata): boolean
 }
 
 export interface FolderRow {
-  /** Undefined after a change, until `buildFolders`. */
+  /** The folder's cid. Undefined after a change, until `buildFolders`. */
   cid: string | undefined
-  /** Of all files below it. */
+  /** The count, total size and latest modification time of all files below the folder. */
   files: number
   size: number
   modified: number
@@ -79,7 +82,7 @@ export interface FolderRow {
 export interface FolderMatch {
   section: string
   path: string
-  /** Bytes of its directory nodes and of everything below. */
+  /** The size of the folder's directory nodes and of everything below it, in bytes. */
   dagSize: number
 }
 
@@ -90,11 +93,11 @@ export interface HashedFile {
   digests: Uint8Array
 }
 
-/** What an earlier row of a file knew. */
+/** The cached hash and metadata of a file that was hashed earlier. */
 export interface CachedHash extends Pick<NewRow, 'cid' | 'tags'> {
-  /** Undefined if the file was never shared. */
+  /** The time when the file was first shared. Undefined if it was never shared. */
   since: number | null | undefined
-  /** False if the file has another name and another ctime now. A program may then have edited it and restored its date. */
+  /** False if both the file's path and its ctime have changed. A program may then have edited it and restored its date. */
   isCertain: boolean
 }
 
@@ -103,27 +106,27 @@ export interface HashCache {
   recall(file: FileMetadata): CachedHash | undefined
   /** The cid of a file, if it is certain. */
   find(file: FileMetadata): string | undefined
-  /** As `find`, with the block digests. */
+  /** Returns the block digests of a file, if its cached hash is certain. */
   digests(file: FileMetadata): Uint8Array | undefined
   digestsOf(cid: string): Uint8Array | undefined
-  /** Some places of a block, by its sha2-256. They may be out of date. */
+  /** Returns some locations of a block, by its sha2-256. The locations may be out of date. */
   locate(digest: Uint8Array): BlockLocation[]
-  /** Remembers files that have no row. Never rejects. */
+  /** Caches the hashes of files that have no row. Never rejects. */
   put(files: readonly HashedFile[]): Promise<void>
-  /** The files that the hash cache of a release listed as shared, and that have no row yet. In the order of their paths. */
+  /** Returns the files that a legacy hash cache listed as shared and that have no row yet, in path order. */
   imported(below: string): Iterable<{ absolute: string; cid: string }>
-  /** The last cid that a file without a row had at a path, whatever is there now. */
+  /** Returns the last cached cid for a path that has no row, regardless of the file that is there now. */
   lastAt(absolute: string): string | undefined
 }
 
 export interface RowSearch {
   query: ParsedQuery
   cursor: string | undefined
-  /** Rows of other sections affect neither the result nor the cursor. */
+  /** Whether to search a section. Rows of other sections affect neither the result nor the cursor. */
   includes(section: string): boolean
-  /** Rows may also match by their tags. */
+  /** Whether rows may also match by their tags. */
   usesTags: boolean
-  /** Receives rows that may match. False: stop, and start the next step with this row. */
+  /** Receives each candidate row. Returning false stops the search, and the next step starts with this row. */
   take(row: FileRow): boolean
 }
 
@@ -135,60 +138,77 @@ export interface PageOrder {
   keep: string[]
 }
 
-/** Reads are synchronous, and may throw. Writes happen in the order of their calls, and are visible when they resolve. */
+/** Reads are synchronous, and may throw. Writes are applied in call order, and are visible when they resolve. */
 export interface FileIndex extends HashCache {
   section(id: string): Section | undefined
   sections(): Iterable<Section>
   row(section: string, path: string): FileRow | undefined
-  /** As `row`, for a caller that asks about most files of a folder. */
+  /** Like `row`, but optimised for a caller that looks up most files of a folder. */
   rowInScan(section: string, path: string): FileRow | undefined
-  /** The rows at and below a path, in small groups. @param skips - rows to leave out, by id, which saves reading them */
+  /**
+   * Returns the rows at and below a path, in small batches.
+   *
+   * @param skips - selects rows to omit by id, which avoids reading them
+   */
   rowsBelow(section: string, path: string, skips?: (id: number) => boolean): Iterable<FileRow[]>
   withheldRows(section: string): Iterable<FileRow>
-  /** Music whose tags were not read, oldest first. */
+  /** Returns the music rows whose tags have not been read, oldest first. */
   untagged(section: string, afterId: number, limit: number): FileRow[]
   links(section: string): Array<{ path: string; place: string }>
-  /** The rows whose path leads to a real path, if that is in their own section. */
+  /** Returns the rows for a real path, from the sections whose root contains it. */
   rowsAt(absolute: string): FileRow[]
-  /** Some rows of each section that has this cid, except withheld ones. */
+  /** Returns some rows with this cid from each section that has it, excluding withheld rows. */
   withCid(cid: string): Iterable<FileRow>
-  /** Visits a bounded number of rows, the newest of a section first. @returns the cursor of the next step, if there is one */
+  /**
+   * Visits a bounded number of rows, newest first within a section.
+   *
+   * @returns the cursor of the next step, if there is one
+   */
   search(search: RowSearch): string | undefined
 
-  /** Undefined unless it has files, or is a root that was built. */
+  /** Returns a folder's row. Undefined unless the folder has files, or is a root that has been built. */
   folder(section: string, path: string): FolderRow | undefined
-  /** The paths of all folders, in small groups. */
+  /** Returns the paths of all folders, in small batches. */
   folders(section: string): Iterable<string[]>
-  /** Newest first, by the median `since` of their own files and those of their discs, at the last `buildFolders`. */
+  /**
+   * Returns folders, newest first by the median `since` of their own files and those in their disc subfolders, as of the last
+   * `buildFolders`.
+   */
   newestFolders(section: string, limit: number): Array<[path: string, since: number]>
   hasFolderNamed(section: string, name: string): boolean
-  /** In the order of JavaScript strings, starting at `from`. Each subfolder appears again with a slash. */
+  /**
+   * Returns a folder's names in JavaScript string order, starting at `from`. Each subfolder appears a second time with a trailing
+   * slash.
+   */
   names(section: string, folder: string, from: string): Iterable<string>
-  /** One of each section. Also finds a folder by the cid that version 0.1.0 gave it. */
+  /** Returns one folder with this cid per section. Also finds a folder by the cid that version 0.1.0 gave it. */
   foldersWithCid(cid: string): Iterable<FolderMatch>
   /**
-   * Directory nodes, the root first. Undefined if the folder no longer has this cid.
+   * Returns a folder's directory nodes, the root first. Undefined if the folder no longer has this cid.
    *
-   * @param slots - only the shard that they lead to, if there is one
+   * @param slots - selects only the shard that these slots lead to, if it exists
    */
   nodes(folder: FolderMatch, cid: string, slots?: readonly number[]): Promise<Uint8Array[] | undefined>
 
-  /** @returns the id of the first added row; the others follow it */
+  /** @returns the id of the first added row; the other added rows have consecutive ids */
   write(section: SectionKey, added: readonly NewRow[], removed: readonly string[]): Promise<number>
-  /** For entries that no file is behind. Their paths are complete. */
+  /** Adds and removes entries that have no backing file. Their paths are full paths, not relative to the share. */
   changeEntries(section: string, added: readonly Entry[], removed: readonly EntryKey[]): Promise<void>
   setTags(section: string, tags: ReadonlyArray<[id: number, tags: MusicMetadata]>): Promise<void>
   setMemo(section: SectionKey, memo: string): Promise<void>
   buildFolders(section: SectionKey): Promise<void>
-  /** Its rows are deleted in the background. Their hashes are remembered for a day. */
+  /** Drops a section. Its rows are deleted in the background, and their hashes are cached for a day. */
   drop(section: string): Promise<void>
-  /** Forgets the hashes that no row has had for a day. */
+  /** Deletes the cached hashes that no row has used for a day. */
   prune(isKept: (absolute: string) => boolean): Promise<void>
   updatePages(order: PageOrder): Promise<PageSet>
   page(hash: string): Uint8Array | undefined
 
-  /** @param listener - `count` entries of a section have changed. */
+  /** @param listener - called when `count` entries of a section have changed */
   onChanged(listener: (section: string, count: number) => void): void
-  /** @param listener - the database was damaged, and is empty now. It is called inside the read that found out. */
+  /**
+   * @param listener - called when the database was found damaged and has been emptied, from within the read that detected the
+   *   damage
+   */
   onLost(listener: () => void): void
 }

@@ -1,5 +1,5 @@
 /**
- * The public part of the library, as the catalog, gossip and floods use it. They cannot name another viewer.
+ * The public part of the library, for the catalog, gossip and floods. It always reads as the `public` viewer.
  */
 
 import type { PeerKey } from '../../base/ports.ts'
@@ -23,7 +23,11 @@ export interface PublicLibraryPorts {
   library: Library
   index: FileIndex
   blockedCids(): string[]
-  /** About `count` entries have changed. @param isWithdrawal - a whole share is no longer public, or a cid was blocked */
+  /**
+   * Called when about `count` entries have changed.
+   *
+   * @param isWithdrawal - whether an entire share is no longer public, or a cid was blocked
+   */
   onChanged(count: number, isWithdrawal: boolean): void
 }
 
@@ -38,8 +42,8 @@ export class PublicLibrary implements OwnPages {
   constructor(ports: PublicLibraryPorts) {
     this.#ports = ports
     ports.index.onChanged((section, count) => this.#onRows(section, count))
-    ports.index.onLost(() => this.#refreshSoon())
-    ports.library.onRefresh(() => this.#refreshSoon())
+    ports.index.onLost(() => this.#scheduleRefresh())
+    ports.library.onRefresh(() => this.#scheduleRefresh())
   }
 
   search(query: ParsedQuery, range: SearchRange): FoundEntries {
@@ -51,12 +55,12 @@ export class PublicLibrary implements OwnPages {
     return library.entriesWith('public', cid).map(entry => ({ provider: self, entry }))
   }
 
-  /** Files and folders. */
+  /** Returns the number of announced files and folders. */
   count(): number {
     return this.#count
   }
 
-  /** Entries that are folders of shares. */
+  /** Returns the number of announced folder entries. */
   folders(): number {
     return this.#sections.entries().reduce((sum, [id, rows]) => sum + (collectionOf(id)[1] ? 0 : rows), 0)
   }
@@ -74,7 +78,7 @@ export class PublicLibrary implements OwnPages {
     return this.#ports.library.shelves('public').flatMap(({ id, hasTags }) => (hasTags ? id : []))
   }
 
-  /** Some share is about to decide whether it offers its rows from an earlier run. */
+  /** Whether any share has yet to decide whether to serve its rows from an earlier run. */
   isUndecided(): boolean {
     return this.#ports.library.shelves('public').some(({ isUndecided }) => isUndecided)
   }
@@ -84,7 +88,7 @@ export class PublicLibrary implements OwnPages {
     this.#ports.onChanged(1, true)
   }
 
-  /** Nothing that was withdrawn while the pages were built is in the result. */
+  /** Rebuilds the catalog pages. Repeats the build if content was withdrawn meanwhile, so that the result never includes it. */
   async update(keep: string[]): Promise<PageSet> {
     const { index, blockedCids } = this.#ports
     for (;;) {
@@ -115,8 +119,8 @@ export class PublicLibrary implements OwnPages {
     onChanged(count, false)
   }
 
-  /** A start adds thousands of shares in one turn. */
-  #refreshSoon(): void {
+  /** Batches refreshes, because startup adds thousands of shares in one event-loop tick. */
+  #scheduleRefresh(): void {
     if (this.#isRefreshDue) return
     this.#isRefreshDue = true
     queueMicrotask(() => this.#refresh())

@@ -6,16 +6,16 @@ import { type HoldOptions, mayRead } from '../holdings/holdings.ts'
 import type { Viewer } from '../holdings/ports.ts'
 import type { ListedShare } from './folder-pages.ts'
 
-/** A share, a reshare or the replicas, as the library knows it. Its properties are read for every request. */
+/** A share, a reshare or the set of replicas, as the library sees it. Its properties are read for every request. */
 export interface Collection {
-  /** The section of its files. `entriesSection` gives that of its other entries. */
+  /** The id of the section that holds its files. `entriesSection` returns the section of its other entries. */
   readonly id: string
   readonly terms: HoldOptions
-  /** False while its rows from an earlier run are in doubt, or its disk has been away for too long. */
+  /** False while the collection's rows from an earlier run are unconfirmed, or its disk has been missing for too long. */
   readonly isShown: boolean
-  /** It is about to decide whether those rows are shown. */
+  /** Whether the collection has yet to decide whether to show its rows from an earlier run. */
   readonly isUndecided?: boolean
-  /** Its files are served, but only its top folder is announced. */
+  /** Whether only the collection's top folder is announced. Its files are still served. */
   readonly isUnlisted?: boolean | undefined
   readonly hasTags?: boolean | undefined
   readonly listing: ListingState
@@ -25,13 +25,17 @@ export interface Collection {
 /** `announced` rows are in the catalog. `unlisted` ones are public too, but not announced. */
 export type Visibility = 'announced' | 'unlisted' | 'restricted'
 
-/** Undefined: the viewer must not learn of the shelf. @param isFile - false for the shelf itself and its folder entries */
-export type VisibilityFilter = (shelf: Collection, isFile: boolean) => Visibility | undefined
+/**
+ * Returns undefined if the collection must be hidden from the viewer.
+ *
+ * @param isFile - false for the collection itself and its folder entries
+ */
+export type VisibilityFilter = (collection: Collection, isFile: boolean) => Visibility | undefined
 
 const ENTRIES = '+'
 
-export function entriesSection(shelf: string): string {
-  return shelf + ENTRIES
+export function entriesSection(collection: string): string {
+  return collection + ENTRIES
 }
 
 export function collectionOf(section: string): [shelf: string, isFile: boolean] {
@@ -39,7 +43,8 @@ export function collectionOf(section: string): [shelf: string, isFile: boolean] 
 }
 
 /**
- * A lookup by cid allows slightly more than one by name: anyone gets unlisted files, and an account gets restricted ones.
+ * Returns the visibility filter for a viewer. A lookup by cid allows slightly more than one by name: any peer can fetch unlisted
+ * files, and an account can fetch restricted ones.
  *
  * @param by - `name` for a search or a listing
  */

@@ -1,5 +1,6 @@
 /**
- * The cid of an item in a list that states none for subfolders: that of a peer up to version 0.3.0, or of a replica.
+ * Derives the cid of an item from a list that has no cids for subfolders: the list of a peer up to version 0.3.0, or of a
+ * replica.
  */
 import { formatBytes } from '../../base/format-bytes.ts'
 import type { ListedEntry } from '../../wire/entry.ts'
@@ -8,17 +9,21 @@ import { FolderTree } from '../share/entries/folder-tree.ts'
 import { TreeFolder, type TreeItem } from './listed-tree.ts'
 import { ambiguousPath } from './listing-errors.ts'
 
-/** Undefined for a subfolder. @throws NodeError `conflict` when the path has several meanings */
+/**
+ * Returns the cid that the list announces for an item. Undefined for a subfolder.
+ *
+ * @throws NodeError `conflict` if the path is ambiguous
+ */
 export function announcedCid(root: TreeFolder, item: TreeItem): string | undefined {
   if (!(item instanceof TreeFolder)) {
-    const rival = root.rivalOf(item)
-    if (rival !== undefined) throw ambiguous('files', item.path, [item, rival])
+    const conflicting = root.rivalOf(item)
+    if (conflicting !== undefined) throw ambiguous('files', item.path, [item, conflicting])
     return item.cid
   }
   const { entries, size, isAmbiguous } = item
-  const whole = entries.length > 1 ? entries.find(entry => entry.size === size) : entries[0]
-  if (isAmbiguous || (whole === undefined && entries.length > 0)) refuseMergedShares(root, item)
-  return (whole ?? entries[0])?.cid
+  const complete = entries.length > 1 ? entries.find(entry => entry.size === size) : entries[0]
+  if (isAmbiguous || (complete === undefined && entries.length > 0)) refuseMergedShares(root, item)
+  return (complete ?? entries[0])?.cid
 }
 
 /** @throws NodeError `conflict` when different shares have the name of the item's top folder */

@@ -32,7 +32,7 @@ export interface DownloadedPorts {
 
 interface DownloadedFile {
   row: PlacedRow
-  /** Absolute. */
+  /** The absolute path. */
   path: string
 }
 
@@ -59,14 +59,17 @@ export class DownloadedFiles {
     this.#ports = ports
   }
 
-  /** @param uneditedOnly - an edited file is its owner's, and not for other accounts. @throws NodeError `not-found` */
+  /**
+   * @param uneditedOnly - omit edited files, which belong to the owner and are hidden from other accounts
+   * @throws NodeError `not-found`
+   */
   async entries(id: string, uneditedOnly: boolean): Promise<ListedEntry[]> {
     const entries: ListedEntry[] = []
     const files = this.#filesOf(id, uneditedOnly, copy => this.#ports.placed.rows(copy))
     await forEachLimit(files, CONCURRENT_STATS, async file => {
-      const now = await this.#current(file, uneditedOnly)
+      const current = await this.#current(file, uneditedOnly)
       const [path, name] = [savedPathOf(file.row), basename(file.path)]
-      if (now !== undefined) entries.push({ ...now, name, path, mime: this.#ports.mimeOf(name) })
+      if (current !== undefined) entries.push({ ...current, name, path, mime: this.#ports.mimeOf(name) })
     })
     return entries
   }
@@ -76,15 +79,15 @@ export class DownloadedFiles {
     const { files, mimeOf } = this.#ports
     const found = this.#filesOf(id, uneditedOnly, copy => this.#ports.placed.at(copy, path))
     const file = found.find(({ row }) => savedPathOf(row) === path)
-    const gone = new NodeError({
+    const changedError = new NodeError({
       code: 'not-found',
       message: `${path} was changed or removed after its download`
     })
     const first = file && (await this.#current(file, uneditedOnly))
-    if (file === undefined || first === undefined) throw gone
+    if (file === undefined || first === undefined) throw changedError
     const { cid, size } = first
     const check = async (): Promise<DownloadedFile> => {
-      if ((await this.#current(file, uneditedOnly))?.cid !== cid) throw gone
+      if ((await this.#current(file, uneditedOnly))?.cid !== cid) throw changedError
       return file
     }
     const name = basename(path)
@@ -103,7 +106,7 @@ export class DownloadedFiles {
     }
   }
 
-  /** An edited file has no known cid, so its size and date stand in for one. */
+  /** Returns a file's current cid, size and date. An edited file has no known cid, so its size and date are used as one. */
   async #current(
     { path, row }: DownloadedFile,
     uneditedOnly: boolean
@@ -112,13 +115,13 @@ export class DownloadedFiles {
     if (found === undefined || found === 'other') return undefined
     const { size, mtimeMs } = found.facts
     const isUnedited = isIntact(found, row.written)
-    // It is checked again for each block.
+    // Cache the result, because the file is checked again for each block.
     if (isUnedited) row.written = found.content
     const cid = (isUnedited && row.written?.cid) || `${size}-${mtimeMs}`
     return isUnedited || !uneditedOnly ? { cid, size, modified: Math.round(mtimeMs) } : undefined
   }
 
-  /** @param isGuest - later updates, and what was there before, may be private */
+  /** @param isGuest - omit later updates and pre-existing files, which may be private */
   #filesOf(id: string, isGuest: boolean, rowsOf: (copy: string) => Iterable<PlacedRow>): DownloadedFile[] {
     const { record, copy } = this.#ports.downloads.written(id)
     if (copy === undefined || (isGuest && copy.cid !== record.cid)) return []

@@ -1,5 +1,6 @@
 /**
- * Finds out what the folders of a search really hold: from the cache where that is enough, and otherwise from their providers.
+ * Determines the actual contents of the folders in a search result: from the cache if that is sufficient, and otherwise from
+ * their providers.
  */
 import { setImmediate as yieldToOthers } from 'node:timers/promises'
 import type { Clock, PeerKey } from '../../base/ports.ts'
@@ -13,17 +14,23 @@ import { forEachLimit } from '../timing/for-each-limit.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import type { PeerFolders } from './peer-folders.ts'
 
-/** For all requests, ms, plus one for each folder. Folders that are not known by then have no totals. */
+/** The total timeout for all requests, in ms, plus 1 ms per folder. Folders that are still unknown by then have no totals. */
 const WAIT_MS = 2_000
-const OPEN_REQUESTS = 16
-/** Larger folders are copies only if their totals are equal, or most of their files are hits. */
+const CONCURRENT_REQUESTS = 16
+/**
+ * The file limit for comparing folders by content. Larger folders count as duplicates only if their totals are equal, or most of
+ * their files are hits.
+ */
 const MAX_COMPARED_FILES = 500
-/** A folder that shows no sign of a copy is compared with this node's files if it is small, and cached or among the first. */
+/**
+ * A folder that shows no sign of being a duplicate is compared with this node's files only if it is small, and either cached or
+ * among the first results.
+ */
 const MAX_CHECKED_FILES = 100
 const MAX_CHECKED_FOLDERS = 16
 const MAX_SHARES = 1_000
-/** Cached folders that are read before other work gets a turn. */
-const READ_AT_ONCE = 50
+/** The number of cached folders read before yielding to the event loop. */
+const READ_BATCH = 50
 
 export interface FolderInspectorPorts {
   cache: Pick<EntryStore, 'search'> & { folder(provider: PeerKey, path: string): CachedFolder | undefined }
@@ -38,7 +45,7 @@ export interface FolderInspectorPorts {
 export interface InspectOptions extends AskOptions {
   /** The peers that the search could not reach, although they may be connected. */
   absent: ReadonlySet<PeerKey>
-  /** Also reads the cids that tell how much of each folder this node has. */
+  /** Whether this node has a cid. If set, the folders' cids are also read, to determine how much of each folder this node has. */
   isOwn?: (cid: string) => boolean
 }
 
@@ -49,7 +56,7 @@ export class FolderInspector {
     this.#ports = ports
   }
 
-  /** Leaves out the folders that no longer exist. */
+  /** Inspects the folders, omitting those that no longer exist. */
   async of(folders: readonly HitFolder[], given: InspectOptions): Promise<RemoteFolder[]> {
     const { signal, publicOnly, offline, absent, isOwn } = given
     const { census, restrictedProviders, clock, onError } = this.#ports
@@ -62,56 +69,61 @@ export class FolderInspector {
     )
     const restricted = new Set(publicOnly ? [] : restrictedProviders())
     const byPeer = Map.groupBy(folders, ({ provider }) => provider.peerId)
-    const places = new Map<PeerKey, RemoteFolder[]>()
+    const remoteFolders = new Map<PeerKey, RemoteFolder[]>()
     const fromCache = new Map<RemoteFolder, CachedFolder>()
-    await forEachLimit([...byPeer], OPEN_REQUESTS, async ([peer, named]) => {
-      const namesakes = cached.has(peer) ? this.#namesakesOf(peer) : undefined
+    await forEachLimit([...byPeer], CONCURRENT_REQUESTS, async ([peer, named]) => {
+      const duplicateNames = cached.has(peer) ? this.#duplicateNamesOf(peer) : undefined
       const isInCache = ({ path, hits }: HitFolder): boolean =>
-        namesakes?.has(path.split('/', 1)[0] as string) === false && !hits.some(({ hit }) => hit.restricted)
+        duplicateNames?.has(path.split('/', 1)[0] as string) === false &&
+        !hits.some(({ hit }) => hit.restricted)
       const isOnline = this.#ports.isConnected(peer) && !absent.has(peer)
       // A restricted share may have the name of a cached one.
-      const asked = restricted.has(peer) && isOnline ? named : named.filter(each => !isInCache(each))
+      const requested = restricted.has(peer) && isOnline ? named : named.filter(each => !isInCache(each))
       const isKept = this.#ports.peerFolders.offlineOwner?.(peer, options) !== undefined
-      const items = await this.#itemsOf(peer, absent.has(peer) && !isKept ? [] : asked, options)
-      const isSilent = asked.length > 0 && items.size === 0
+      const items = await this.#itemsOf(peer, absent.has(peer) && !isKept ? [] : requested, options)
+      const isUnresponsive = requested.length > 0 && items.size === 0
       const found: RemoteFolder[] = []
       for (const [i, folder] of named.entries()) {
-        const place = {
+        const remote = {
           ...folder,
-          isReachable: !absent.has(peer) && (folder.provider.confirmed || (isOnline && !isSilent))
+          isReachable: !absent.has(peer) && (folder.provider.confirmed || (isOnline && !isUnresponsive))
         }
         const totals =
           items.has(folder.path) || !isInCache(folder)
             ? undefined
             : this.#ports.cache.folder(peer, folder.path)
         if (items.has(folder.path))
-          found.push(...listedPlaces(folder, items).map(each => ({ ...each, isReachable: !isKept })))
-        else if (totals === undefined) found.push(place)
+          found.push(...foldersPerShare(folder, items).map(each => ({ ...each, isReachable: !isKept })))
+        else if (totals === undefined) found.push(remote)
         else {
-          fromCache.set(Object.assign(place, { files: totals.files, size: totals.size }), totals)
-          found.push(place)
+          fromCache.set(Object.assign(remote, { files: totals.files, size: totals.size }), totals)
+          found.push(remote)
         }
-        if (i % READ_AT_ONCE === READ_AT_ONCE - 1) await yieldToOthers()
+        if (i % READ_BATCH === READ_BATCH - 1) await yieldToOthers()
       }
-      places.set(peer, found)
+      remoteFolders.set(peer, found)
     })
-    const all = [...byPeer.keys()].flatMap(peer => places.get(peer) ?? [])
+    const all = [...byPeer.keys()].flatMap(peer => remoteFolders.get(peer) ?? [])
     const undecided = isOwn
-      ? unlistedPlaces(all, isOwn, fromCache)
+      ? foldersToList(all, isOwn, fromCache)
       : possibleDuplicates(all).filter(
           ({ files = 0, hits }) => files <= MAX_COMPARED_FILES && hits.length < files
         )
-    await forEachLimit(undecided, OPEN_REQUESTS, async place => {
+    await forEachLimit(undecided, CONCURRENT_REQUESTS, async remote => {
       const cids =
-        fromCache.get(place)?.cids(MAX_COMPARED_FILES) ?? (await this.#cidsOf(place, options).catch(onError))
-      place.cids = cids ? new Set(cids) : undefined
+        fromCache.get(remote)?.cids(MAX_COMPARED_FILES) ??
+        (await this.#cidsOf(remote, options).catch(onError))
+      remote.cids = cids ? new Set(cids) : undefined
     })
     signal.throwIfAborted()
     return all
   }
 
-  /** The names that several cached shares of a provider have. Undefined if it has too many to tell. */
-  #namesakesOf(provider: PeerKey): Set<string> | undefined {
+  /**
+   * Returns the names that are used by several cached shares of a provider. Undefined if the provider has too many shares to
+   * check.
+   */
+  #duplicateNamesOf(provider: PeerKey): Set<string> | undefined {
     const { offers, cursor } = this.#ports.cache.search(
       { ...EVERYTHING, mimes: [FOLDER_MIME] },
       { provider, limit: MAX_SHARES }
@@ -120,7 +132,10 @@ export class FolderInspector {
     return cursor === undefined ? new Set(byName.keys().filter(name => byName.get(name)?.[1])) : undefined
   }
 
-  /** By path. Where several shares have a folder, also the items of its hits, which tell whose they are. Never rejects. */
+  /**
+   * Requests the folders' items, by path. If several shares have a folder, also requests the items of its hits, to attribute each
+   * hit to a share. Never rejects.
+   */
   async #itemsOf(
     peer: PeerKey,
     folders: readonly HitFolder[],
@@ -150,38 +165,38 @@ export class FolderInspector {
   }
 }
 
-/** The places whose hits are not all of their files, and that are worth listing. */
-function unlistedPlaces(
-  places: readonly RemoteFolder[],
+/** Returns the folders that have files other than their hits, and that are worth listing. */
+function foldersToList(
+  remoteFolders: readonly RemoteFolder[],
   isOwn: (cid: string) => boolean,
   cached: ReadonlyMap<RemoteFolder, unknown>
 ): RemoteFolder[] {
-  return places
+  return remoteFolders
     .filter(
       ({ files = 0, hits }) =>
         files <= MAX_COMPARED_FILES && hits.filter(({ hit }) => !isFolder(hit)).length < files
     )
     .filter(
-      (place, i) =>
-        place.hits.some(({ hit }) => hit.providers.length > 1 || isOwn(hit.cid)) ||
-        ((place.files ?? 0) <= MAX_CHECKED_FILES && (i < MAX_CHECKED_FOLDERS || cached.has(place)))
+      (remote, i) =>
+        remote.hits.some(({ hit }) => hit.providers.length > 1 || isOwn(hit.cid)) ||
+        ((remote.files ?? 0) <= MAX_CHECKED_FILES && (i < MAX_CHECKED_FOLDERS || cached.has(remote)))
     )
 }
 
-/** One for each share that has the folder and some of its hits. */
-function listedPlaces(folder: HitFolder, items: ReadonlyMap<string, Item[]>): RemoteFolder[] {
+/** Returns one remote folder for each share that has the folder and some of its hits. */
+function foldersPerShare(folder: HitFolder, items: ReadonlyMap<string, Item[]>): RemoteFolder[] {
   const shares = items.get(folder.path)?.filter(isFolder) ?? []
   return shares.flatMap(item => {
-    const isIts = ({ hit, path }: HitFolder['hits'][number]): boolean =>
+    const isInShare = ({ hit, path }: HitFolder['hits'][number]): boolean =>
       items
         .get(path)
         ?.some(
           ({ share, cid, entries }) =>
             share === item.share && [cid, ...entries.map(each => each.cid)].includes(hit.cid)
         ) === true
-    const hits = shares.length === 1 ? folder.hits : folder.hits.filter(isIts)
+    const hits = shares.length === 1 ? folder.hits : folder.hits.filter(isInShare)
     const { files, size, restricted, cid } = item
-    // A peer does not list the files of its copy of a group folder.
+    // A peer does not list the files in its local copy of a group folder.
     const totals = files > 0 && { files, size, cid }
     const path = needsUniquePath(item) ? uniquePath(item) : folder.path
     return hits.length === 0 ? [] : { ...folder, path, hits, ...totals, restricted, isReachable: true }

@@ -1,5 +1,5 @@
 /**
- * Turns what a provider lists into a tree.
+ * Builds a tree from a provider's listing.
  */
 import { posix } from 'node:path'
 import { formatBytes } from '../../base/format-bytes.ts'
@@ -14,9 +14,9 @@ import { entryOf, pathWithin } from './peer-folders.ts'
 export interface FolderReading {
   root: TreeFolder
   listing: ListingState
-  /** The item at the requested path, once for each share that has it. Empty for a whole list. */
+  /** The item at the requested path, once for each share that has it. Empty if the tree was built from a complete file list. */
   heads: Item[]
-  /** A scan has not yet reached all files of some folder. */
+  /** Whether the provider is still scanning one of the listed folders. */
   isUnfinished?: boolean
 }
 

@@ -30,7 +30,7 @@ export interface GroupFolderFilePorts {
   scanner: Pick<ShareScanner, 'scan' | 'facts'>
   placed: PlacedIndex
   shared: Pick<SharedContent, 'filesAt'>
-  /** Shorter than `length` at the end of the file. */
+  /** Reads part of a file. Returns fewer than `length` bytes at the end of the file. */
   read(path: string, position: number, length: number): Promise<Uint8Array>
   mimeOf(name: string): string
   stopped: AbortSignal
@@ -42,19 +42,23 @@ interface Subfolder {
   author: ListingItem['author']
 }
 
-/** `content` is its cid, if an index knows it. */
+/** A member's file. `content` is its cid, if an index has it. */
 type MemberFile = Pick<FoundFile, 'path' | 'file'> & { content?: string | undefined }
 
 export class GroupFolderFiles {
   readonly #ports: GroupFolderFilePorts
-  /** By path and version. Null: the file states none. */
+  /** The dates recorded in the files, by version and path. Null if a file has none. */
   readonly #dates = new Map<string, number | null>()
 
   constructor(ports: GroupFolderFilePorts) {
     this.#ports = ports
   }
 
-  /** A file in the wrong member's subfolder is left out: that member is not its author. @throws NodeError `not-found`, `forbidden` */
+  /**
+   * Lists the members' files. A stray file in a member's subfolder is omitted, because that member is not its author.
+   *
+   * @throws NodeError `not-found`, `forbidden`
+   */
   async entries(id: string, isGuest: boolean): Promise<TreeEntry[]> {
     const folder = await this.#joined(id, isGuest)
     const strays = new Set(folder.strays)
@@ -100,8 +104,8 @@ export class GroupFolderFiles {
     const found = root !== undefined && isPlain ? await this.#scan(root, inside) : []
     const file = found.find(each => each.path === inside)?.file
     const message = `${path} was not found; it may have been changed or removed`
-    const gone = new NodeError({ code: 'not-found', reason: 'path-missing', message })
-    if (file === undefined) throw gone
+    const missingError = new NodeError({ code: 'not-found', reason: 'path-missing', message })
+    if (file === undefined) throw missingError
     const { absolute, size } = file
     const [cid, name] = [versionOf(file), parts.at(-1) as string]
     return {
@@ -112,8 +116,8 @@ export class GroupFolderFiles {
       async *read({ start = 0, end = size } = {}) {
         for (let at = start; at < Math.min(end, size); at += BLOCK_BYTES) {
           const bytes = await read(absolute, at, Math.min(BLOCK_BYTES, end - at))
-          const now = await scanner.facts(absolute)
-          if (now === undefined || versionOf(now) !== cid) throw gone
+          const current = await scanner.facts(absolute)
+          if (current === undefined || versionOf(current) !== cid) throw missingError
           yield bytes
         }
       },
@@ -132,7 +136,7 @@ export class GroupFolderFiles {
     })
   }
 
-  /** Uses the subfolder's name when two members have the same name. */
+  /** Returns each member's subfolder and author. If two members have the same nickname, the subfolder's name is used instead. */
   #subfoldersOf({ own, members }: GroupFolder): Subfolder[] {
     const { peerId, name } = this.#ports.self
     const all = [{ peerId, nickname: name, path: own?.path ?? null }, ...members]
@@ -144,7 +148,9 @@ export class GroupFolderFiles {
     })
   }
 
-  /** Only a subfolder that no index knows is scanned, such as that of a former member whose downloads were cleared. */
+  /**
+   * Returns the files in a subfolder. Scans it only if it is in no index, e.g. for a former member whose downloads were cleared.
+   */
   async #filesIn(root: string): Promise<MemberFile[]> {
     const { placed, shared, scanner } = this.#ports
     const copies = placed.copies().filter(copy => copy.isFolder && copy.root === root)
@@ -174,7 +180,7 @@ export class GroupFolderFiles {
     return [...files].flatMap(([path, { file, content }]) => (file ? { path, file, content } : []))
   }
 
-  /** As for a share, this skips hidden files, the trash and unfinished downloads. */
+  /** Scans a subfolder. Like the scan of a share, it skips hidden files, the trash and unfinished downloads. */
   async #scan(root: string, inside = ''): Promise<FoundFile[]> {
     const { scanner, stopped, onError } = this.#ports
     const files: FoundFile[] = []
@@ -201,7 +207,7 @@ export class GroupFolderFiles {
   }
 }
 
-/** Stands in for a cid, which would take reading the whole file. */
+/** Returns a substitute for the cid, which would require reading the entire file. */
 function versionOf({ absolute, size, mtimeNs, inode, isRenumbered }: FileMetadata): string {
   const identity = isRenumbered ? cidText('raw', sha256(new TextEncoder().encode(absolute))) : Number(inode)
   return `${size}-${mtimeNs / 1_000_000n}-${identity}`

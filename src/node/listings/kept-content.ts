@@ -1,5 +1,5 @@
 /**
- * What a download of an offline member's path fetches, according to its kept list.
+ * Resolves a path of an offline member to the content to download, using the member's kept list.
  */
 import { setImmediate as yieldTurn } from 'node:timers/promises'
 import type { PeerKey } from '../../base/ports.ts'
@@ -10,21 +10,24 @@ import { runInSlices } from '../timing/run-in-slices.ts'
 
 export interface KeptContent {
   cid: string
-  /** Only for a folder: its nodes, and the cids and total size of its files. */
+  /** The folder's nodes, and the cids and total size of its files. Absent for a file. */
   folder?: { tree: FolderTree; files: string[]; size: number }
 }
 
-/** Undefined if the list is not whole, lacks the path, or has different content under one path: only the owner knows then. */
+/**
+ * Returns the content at a path. Undefined if the list is incomplete, lacks the path, or has conflicting content at it, because
+ * only the owner can resolve it then.
+ */
 export async function keptContentAt(
   library: KeptLibrary | undefined,
   { peer, path }: { peer: PeerKey; path: string }
 ): Promise<KeptContent | undefined> {
   if (library?.stateOf(peer) !== 'whole') return undefined
   const [top, namesake] = library.list(peer, { path: path.split('/')[0] as string, depth: 'item' }).items
-  // The files of shares with one name cannot be told apart.
+  // The files of shares with the same name cannot be distinguished.
   if (top === undefined || namesake !== undefined || top.entries.length > 1) return undefined
-  const [item, rival] = library.list(peer, { path, depth: 'item' }).items
-  if (item === undefined || rival !== undefined) return undefined
+  const [item, conflicting] = library.list(peer, { path, depth: 'item' }).items
+  if (item === undefined || conflicting !== undefined) return undefined
   if (!isFolder(item)) return { cid: item.cid as string }
   const folder = { tree: new FolderTree(), files: [] as string[], size: item.size }
   for (let after: Item | undefined, more = true; more; await yieldTurn()) {

@@ -11,7 +11,7 @@ const KINDS = ['image', 'audio', 'video'] as const
 
 export type TreeEntry = ListedEntry &
   Pick<ListingItem, 'author' | 'tags'> & {
-    /** Another member of its group folder has the same content, and an album shows that file. */
+    /** Set if another member of the group folder has the same content, in which case an album shows only that member's file. */
     isRepeat?: true
   }
 export type TreeItem = TreeEntry | TreeFolder
@@ -20,21 +20,21 @@ export class TreeFolder {
   readonly name: string
   readonly path: string
   readonly mime = FOLDER_MIME
-  /** Its own entries: none for a subfolder, several when shares have the same name. */
+  /** The folder's own catalog entries: none for a subfolder, several if shares have the same name. */
   readonly entries: ListedEntry[] = []
-  /** Empty unless its provider has stated it. */
+  /** The folder's cid. Empty unless the provider has listed it. */
   cid = ''
-  /** Of all files below it. */
+  /** The total size, count and latest modification time of all files below the folder. */
   size = 0
   files = 0
   modified = 0
   restricted: true | undefined
-  /** Different files have the same path somewhere below it. */
+  /** Whether different files have the same path anywhere below the folder. */
   isAmbiguous = false
   readonly #folders = new Map<string, TreeFolder>()
   readonly #files = new Map<string, TreeEntry>()
-  /** On the root, by path: a second file with other content. */
-  readonly #rivals = new Map<string, TreeEntry>()
+  /** Files that conflict with an earlier file at the same path, by path. Used only on the root. */
+  readonly #conflicts = new Map<string, TreeEntry>()
   readonly #sorted = new Map<string, TreeItem[]>()
 
   constructor(path = '') {
@@ -42,38 +42,42 @@ export class TreeFolder {
     this.name = path.slice(path.lastIndexOf('/') + 1)
   }
 
-  /** On the root. Of two files with one path, the first counts. */
+  /** Adds an entry; call it on the root. If two files have the same path, the first is used. */
   add(entry: TreeEntry): void {
     const parts = entry.path.split('/')
-    const way = this.#makeWay(entry.mime === FOLDER_MIME ? parts : parts.slice(0, -1), entry)
-    const folder = way.at(-1) as TreeFolder
+    const ancestors = this.#ensureFolders(entry.mime === FOLDER_MIME ? parts : parts.slice(0, -1), entry)
+    const folder = ancestors.at(-1) as TreeFolder
     if (entry.mime === FOLDER_MIME) return void folder.entries.push(entry)
     const first = folder.#files.get(entry.name)
     if (first !== undefined && first.cid !== entry.cid) {
-      this.#rivals.set(first.path, entry)
-      for (const above of way) above.isAmbiguous = true
+      this.#conflicts.set(first.path, entry)
+      for (const above of ancestors) above.isAmbiguous = true
     }
     if (first !== undefined) return
     folder.#files.set(entry.name, entry)
-    for (const above of way) above.#count(entry, 1)
+    for (const above of ancestors) above.#count(entry, 1)
   }
 
-  /** On the root. @param totals - of its files, if those are not added */
+  /**
+   * Adds a folder; call it on the root.
+   *
+   * @param totals - the totals of the folder's files, if they are not added individually
+   */
   addFolder(entry: TreeEntry, totals?: Pick<TreeFolder, 'files' | 'size' | 'modified'>): void {
-    const way = this.#makeWay(entry.path.split('/'), entry)
-    const own = way.at(-1) as TreeFolder
+    const ancestors = this.#ensureFolders(entry.path.split('/'), entry)
+    const own = ancestors.at(-1) as TreeFolder
     own.cid = entry.cid
-    if (totals !== undefined) for (const folder of way) folder.#count(totals, totals.files)
+    if (totals !== undefined) for (const folder of ancestors) folder.#count(totals, totals.files)
   }
 
-  #makeWay(parts: readonly string[], { restricted }: TreeEntry): TreeFolder[] {
-    const way: TreeFolder[] = [this]
+  #ensureFolders(parts: readonly string[], { restricted }: TreeEntry): TreeFolder[] {
+    const ancestors: TreeFolder[] = [this]
     for (const part of parts) {
-      const folder = (way.at(-1) as TreeFolder).#subfolder(part)
+      const folder = (ancestors.at(-1) as TreeFolder).#subfolder(part)
       folder.restricted ||= restricted
-      way.push(folder)
+      ancestors.push(folder)
     }
-    return way
+    return ancestors
   }
 
   #count({ size, modified }: Pick<TreeEntry, 'size' | 'modified'>, files: number): void {
@@ -82,7 +86,7 @@ export class TreeFolder {
     this.modified = Math.max(this.modified, modified)
   }
 
-  /** @param path - below this folder */
+  /** @param path - relative to this folder */
   at(path: string): TreeItem | undefined {
     let item: TreeItem | undefined = this
     for (const part of path.split('/').filter(Boolean))
@@ -90,12 +94,12 @@ export class TreeFolder {
     return item
   }
 
-  /** On the root: a different file with the same path. */
+  /** Returns a different file with the same path, if any; call it on the root. */
   rivalOf({ path }: TreeEntry): TreeEntry | undefined {
-    return this.#rivals.get(path)
+    return this.#conflicts.get(path)
   }
 
-  /** Folders first. */
+  /** Returns the sorted and filtered items, folders first. */
   items({
     sort = 'name',
     order = 'asc',

@@ -1,5 +1,5 @@
 /**
- * Why a path cannot be listed or fetched.
+ * Errors for paths that cannot be listed or fetched.
  */
 import type { ListingState } from '../../wire/listing.ts'
 import { formatPathList, NodeError } from '../api/errors.ts'

@@ -1,5 +1,5 @@
 /**
- * Lists one folder at a time of a peer, of this node's shares, of a finished download, or of a group folder.
+ * Lists a single folder of a peer, of this node's shares, of a finished download, or of a group folder.
  */
 
 import { abortable } from '../../base/abort.ts'
@@ -25,15 +25,15 @@ import { type TreeEntry, TreeFolder, type TreeItem } from './listed-tree.ts'
 import { pathMissing, stillScanning } from './listing-errors.ts'
 import { ListUnsupported, type PeerFolders } from './peer-folders.ts'
 
-const OWN_PLACE = 'shares'
+const OWN_SOURCE = 'shares'
 const DEFAULT_LIMIT = 100
 const MAX_CACHED = 8
-/** A list is reused for this many times its loading time, so that a slow line is not kept busy with it. */
+/** A listing is cached for this multiple of its loading time, so that reloading it does not saturate a slow connection. */
 const REUSE_FACTOR = 20
 const MIN_REUSE_MS = 2_000
 const MAX_REUSE_MS = 5 * 60_000
 const LOAD_MS = 10 * 60_000
-/** How long to wait for a peer to finish scanning a folder, and the pauses between two listings, ms. */
+/** How long to wait for a peer to finish scanning a folder, and the backoff between listing attempts, in ms. */
 const SETTLE_MS = 30_000
 const FIRST_RELIST_MS = 500
 const MAX_RELIST_MS = 4_000
@@ -43,9 +43,9 @@ export interface ListingPorts {
   /** @throws NodeError `not-found` */
   peerNamed(text: string): PeerKey
   folders: Pick<PeerFolders, 'pages' | 'wholeList'> & Partial<Pick<PeerFolders, 'offlineOwner'>>
-  /** Null when the peer does not answer. */
+  /** Whether the peer serves a cid. Null if the peer does not respond. */
   serves(peer: PeerKey, cid: string, signal: AbortSignal): Promise<boolean | null>
-  /** Those cids whose content this node has. */
+  /** Returns the subset of `cids` whose content this node has. */
   held(cids: readonly string[], isGuest: boolean): ReadonlySet<string>
   clock: Clock
   /** @throws NodeError `not-found` */
@@ -54,7 +54,7 @@ export interface ListingPorts {
   ofGroupFolder(id: string, isGuest: boolean): Promise<TreeEntry[]>
 }
 
-/** `listed`: its path in the peer's catalog. */
+/** A download target, with its path in the peer's catalog as `listed`. */
 type ListedTarget = DownloadTarget & { listed: string }
 
 export class Listings {
@@ -66,16 +66,16 @@ export class Listings {
     this.#ports = ports
   }
 
-  /** The entries of a peer, or of this node, have changed. */
+  /** Invalidates the cached listings of a peer, or of this node, after its entries have changed. */
   forget(peer: PeerKey): void {
-    this.#forgetAll(`${peer === this.#ports.self ? OWN_PLACE : peer} `)
+    this.#invalidateAll(`${peer === this.#ports.self ? OWN_SOURCE : peer} `)
   }
 
   forgetGroupFolders(): void {
-    this.#forgetAll('group-folder:')
+    this.#invalidateAll('group-folder:')
   }
 
-  /** Loading ends as soon as `signal` aborts: services that stop earlier may be waiting for a list. */
+  /** Cancels all loading as soon as `signal` aborts, because services that stop earlier may be waiting for a listing. */
   start(signal: AbortSignal): void {
     signal.addEventListener('abort', () => this.#stopped.abort(stoppingError()), { once: true })
   }
@@ -84,18 +84,18 @@ export class Listings {
   async list(request: ListingRequest, given: AskOptions): Promise<Listing> {
     const options = { ...given, offline: request.offline }
     const { offset = 0, limit = DEFAULT_LIMIT } = request
-    const place = this.placeOf(request.place)
-    const path = pathIn(place, request.path)
-    const reading = await this.#read(place, path, request.album ? 'all' : 'children', options)
+    const source = this.placeOf(request.place)
+    const path = pathIn(source, request.path)
+    const reading = await this.#read(source, path, request.album ? 'all' : 'children', options)
     const folder = folderIn(reading, path)
     const items = folder.items(request)
-    const page = items.slice(offset, offset + limit).map(item => itemOf(place, item))
+    const page = items.slice(offset, offset + limit).map(item => itemOf(source, item))
     const own = this.#ports.held(
       page.flatMap(({ cid }) => cid ?? []),
       options.publicOnly === true
     )
     const folders = request.filter && { folders: items.filter(item => item instanceof TreeFolder).length }
-    const offlineOwner = this.#ports.folders.offlineOwner?.(place, options)
+    const offlineOwner = this.#ports.folders.offlineOwner?.(source, options)
     return {
       ...(offlineOwner && { offlineOwner }),
       path: folder.path,
@@ -103,24 +103,28 @@ export class Listings {
       offset,
       files: folder.files,
       size: folder.size,
-      target: targetOf(place, folder),
+      target: targetOf(source, folder),
       ...(reading.listing !== 'whole' && { incomplete: reading.listing }),
       counts: { ...folder.counts(request.album), ...folders },
       items: page.map(item => (own.has(item.cid ?? '') ? { ...item, have: true } : item))
     }
   }
 
-  /** Every file at or below the selected items. @throws as `list` */
+  /**
+   * Returns every file at or below the selected items.
+   *
+   * @throws the same errors as `list`
+   */
   async select(selection: Selection, options: AskOptions): Promise<SelectedFile[]> {
-    const place = this.placeOf(selection.place)
-    const path = pathIn(place, selection.path)
-    const folder = folderIn(await this.#read(place, path, 'children', options), path)
+    const source = this.placeOf(selection.place)
+    const path = pathIn(source, selection.path)
+    const folder = folderIn(await this.#read(source, path, 'children', options), path)
     const files = new Map<string, ListedEntry>()
     for (const name of selection.names ?? ['']) {
       let item = folder.at(name)
       if (item === undefined || item instanceof TreeFolder) {
-        const below = pathIn(place, [path, name].filter(Boolean).join('/'))
-        const reading = await this.#read(place, below, 'all', options)
+        const below = pathIn(source, [path, name].filter(Boolean).join('/'))
+        const reading = await this.#read(source, below, 'all', options)
         if (reading.isUnfinished) throw stillScanning(below || 'a share')
         item = itemIn(reading, below)
       }
@@ -129,33 +133,34 @@ export class Listings {
     return [...files.values()].map(file => ({
       ...file,
       path: folder.path === '' ? file.path : file.path.slice(folder.path.length + 1),
-      target: fileTarget(place, file)
+      target: fileTarget(source, file)
     }))
   }
 
   /**
-   * What `PEER/PATH` means. A download waits for a folder that is being scanned. A follow learns its version from the author.
+   * Resolves `PEER/PATH`. A download waits for a folder that is being scanned, whereas a follow gets the version from the author.
    *
-   * @throws as `list`; NodeError `no-source` when the folder does not settle, or `conflict` for an ambiguous path
+   * @throws the same errors as `list`; NodeError `no-source` if the scan does not finish in time, or `conflict` for an ambiguous
+   *   path
    */
   async resolve(
     peer: PeerKey,
-    typed: string,
+    input: string,
     given: Partial<AskOptions> & { isFollow: boolean; isQueued?: boolean | undefined }
   ): Promise<ListedTarget> {
     const { signal = this.#stopped.signal, publicOnly, isFollow } = given
-    const [place, path] = [this.placeOf(peer), cleanPath(typed)]
+    const [source, path] = [this.placeOf(peer), cleanPath(input)]
     const giveUpAt = this.#ports.clock.steadyNow() + SETTLE_MS
     for (let attempts = 0; ; attempts++) {
       if (attempts > 0) {
         await sleep(this.#ports.clock, backoffMs(attempts - 1, FIRST_RELIST_MS, MAX_RELIST_MS), { signal })
         this.forget(peer)
       }
-      const reading = await this.#read(place, path, 'item', { signal, publicOnly })
+      const reading = await this.#read(source, path, 'item', { signal, publicOnly })
       const mayWait = this.#ports.clock.steadyNow() < giveUpAt
       const isUnscanned = reading.listing === 'scanning' && reading.heads.length === 0
       if (isUnscanned && mayWait) continue
-      // A queued download asks again, so it must not take the path for missing.
+      // A queued download retries, so the path must not be reported as missing.
       if (isUnscanned && given.isQueued) throw stillScanning(path)
       const item = itemIn(reading, path)
       if (isFollow && !(item instanceof TreeFolder))
@@ -163,9 +168,9 @@ export class Listings {
       const [head] = reading.heads
       const folder = folderIdOf(reading, isFollow)
       let cid = head === undefined ? announcedCid(reading.root, item) : head.cid
-      // With the id of the folder, any cid will do.
+      // A follow identifies the folder by its id, so a placeholder cid is sufficient.
       if (isFollow && folder !== undefined) cid ??= await runInSlices(cidOf(new TreeFolder()))
-      if (head === undefined || head.isCopy) cid ??= await this.#deriveCid(place, path, { ...given, signal })
+      if (head === undefined || head.isCopy) cid ??= await this.#deriveCid(source, path, { ...given, signal })
       if (cid !== undefined)
         return {
           cid,
@@ -186,50 +191,59 @@ export class Listings {
     }
   }
 
-  /** From the files. Undefined if the peer does not serve it: an incomplete list yields a cid that nobody will ever have. */
+  /**
+   * Computes a folder's cid from its files. Undefined if the peer does not serve that cid, because an incomplete list yields a
+   * cid that no peer has.
+   */
   async #deriveCid(
-    place: string,
+    source: string,
     path: string,
     options: AskOptions & { isFollow: boolean }
   ): Promise<string | undefined> {
-    const cid = await runInSlices(cidOf(folderIn(await this.#read(place, path, 'all', options), path)))
-    const isCertain = place === OWN_PLACE || options.isFollow
-    return isCertain || (await this.#ports.serves(place, cid, options.signal)) !== false ? cid : undefined
+    const cid = await runInSlices(cidOf(folderIn(await this.#read(source, path, 'all', options), path)))
+    const isCertain = source === OWN_SOURCE || options.isFollow
+    return isCertain || (await this.#ports.serves(source, cid, options.signal)) !== false ? cid : undefined
   }
 
-  /** A PeerId, `shares`, or the place of a download or group folder. @throws NodeError `not-found` */
+  /**
+   * Resolves the source of a listing to a PeerId, `shares`, or the target of a download or group folder.
+   *
+   * @throws NodeError `not-found`
+   */
   placeOf(text: string): string {
-    if (text === OWN_PLACE || text === this.#ports.self) return OWN_PLACE
+    if (text === OWN_SOURCE || text === this.#ports.self) return OWN_SOURCE
     return parseDownloaded(text) !== undefined || isPeerId(text) ? text : this.#ports.peerNamed(text)
   }
 
-  /** The result may hold more than was asked for. */
-  async #read(place: string, path: string, depth: Depth, options: AskOptions): Promise<FolderReading> {
+  /** Reads a path from a source. The result may contain more than was requested. */
+  async #read(source: string, path: string, depth: Depth, options: AskOptions): Promise<FolderReading> {
     const { self, folders, ofDownload, ofGroupFolder } = this.#ports
     const { publicOnly = false } = options
-    const offline = folders.offlineOwner?.(place, options) !== undefined
-    const whole = `${place} ${publicOnly} ${offline}`
-    const local = parseDownloaded(place)
+    const offline = folders.offlineOwner?.(source, options) !== undefined
+    const sourceKey = `${source} ${publicOnly} ${offline}`
+    const local = parseDownloaded(source)
     if (local !== undefined) {
       const entriesOf = local.isGroupFolder ? ofGroupFolder : ofDownload
-      return await this.#cached(whole, options, () => entriesOf(local.id, publicOnly).then(readCompleteTree))
+      return await this.#cached(sourceKey, options, () =>
+        entriesOf(local.id, publicOnly).then(readCompleteTree)
+      )
     }
-    const peer = place === OWN_PLACE ? self : place
+    const peer = source === OWN_SOURCE ? self : source
     const read = (signal: AbortSignal): Promise<FolderReading> =>
       readFolder(folders.pages(peer, path, depth, { signal, publicOnly, offline }), path, depth)
     try {
       // A single item is cheap, and a download needs its current cid.
-      if (depth !== 'item') return await this.#cached(`${whole} ${depth} ${path}`, options, read)
+      if (depth !== 'item') return await this.#cached(`${sourceKey} ${depth} ${path}`, options, read)
       return await read(AbortSignal.any([options.signal, this.#stopped.signal]))
     } catch (error) {
       if (!(error instanceof ListUnsupported)) throw error
-      return await this.#cached(whole, options, signal =>
+      return await this.#cached(sourceKey, options, signal =>
         readCompleteTree(folders.wholeList(peer, { signal, publicOnly }))
       )
     }
   }
 
-  /** Loading continues when `signal` aborts: other callers share it. */
+  /** Returns a cached listing, or loads it. Loading continues if `signal` aborts, because other callers share it. */
   #cached(
     key: string,
     { signal }: AskOptions,
@@ -248,27 +262,27 @@ export class Listings {
     return abortable(reading, signal)
   }
 
-  #forgetAll(prefix: string): void {
+  #invalidateAll(prefix: string): void {
     for (const key of this.#cache.keys()) if (key.startsWith(prefix)) this.#cache.delete(key)
   }
 }
 
-/** Undefined unless it is a folder in exactly one of the peer's own shares. */
+/** Returns the share and path of a folder. Undefined unless the item is a folder in exactly one of the peer's own shares. */
 function folderIdOf({ heads }: FolderReading, isFollow: boolean): DownloadTarget['folder'] {
   const originals = heads.filter(({ isCopy }) => !isCopy)
   const [first, second] = originals
-  // They are equal now, but their later versions may differ.
+  // The shares have equal content now, but their later versions may differ.
   if (isFollow && second !== undefined) throw ambiguousNameError(originals)
   if (first === undefined || second !== undefined || !isFolder(first)) return undefined
   return { share: first.share, path: first.path.split('/').slice(1).join('/') }
 }
 
-/** Downloaded files keep the spelling of the disk. */
-function pathIn(place: string, path = ''): string {
-  return parseDownloaded(place) === undefined ? cleanPath(path) : path
+/** Normalises a path, except for downloaded files, which retain their spelling on disk. */
+function pathIn(source: string, path = ''): string {
+  return parseDownloaded(source) === undefined ? cleanPath(path) : path
 }
 
-function itemOf(place: string, item: TreeItem): ListingItem {
+function itemOf(source: string, item: TreeItem): ListingItem {
   const { name, path, size, modified, mime, restricted } = item
   const isFolder = item instanceof TreeFolder
   const files = isFolder ? item.files : 1
@@ -281,25 +295,25 @@ function itemOf(place: string, item: TreeItem): ListingItem {
     modified,
     mime,
     files,
-    target: targetOf(place, item),
+    target: targetOf(source, item),
     restricted,
-    ...(isPeerId(place) && item.cid && { cid: item.cid }),
+    ...(isPeerId(source) && item.cid && { cid: item.cid }),
     ...(!isFolder && item.tags && { tags: item.tags }),
     ...(!isFolder && audioPropertiesOf(item)),
     ...(!isFolder && author && { author, version: item.cid })
   }
 }
 
-function targetOf(place: string, item: TreeItem): string | null {
-  if (!(item instanceof TreeFolder)) return fileTarget(place, item)
-  return isPeerId(place) && item.path !== '' ? folderTarget(place, item.path) : null
+function targetOf(source: string, item: TreeItem): string | null {
+  if (!(item instanceof TreeFolder)) return fileTarget(source, item)
+  return isPeerId(source) && item.path !== '' ? folderTarget(source, item.path) : null
 }
 
-function fileTarget(place: string, { cid, name, path, restricted }: ListedEntry): string {
-  const local = parseDownloaded(place)
+function fileTarget(source: string, { cid, name, path, restricted }: ListedEntry): string {
+  const local = parseDownloaded(source)
   if (local !== undefined) return downloadedTarget(local, path)
-  // The address tells a download whom to ask, also where the catalog does not have this entry.
-  const addresses = place === OWN_PLACE ? [] : [`/p2p/${place}`]
+  // The address lets a download find the provider even if the catalog does not have this entry.
+  const addresses = source === OWN_SOURCE ? [] : [`/p2p/${source}`]
   return formatLink({ cid, name, ...(restricted && { restricted }), addresses })
 }
 
@@ -323,7 +337,7 @@ function folderIn(reading: FolderReading, path: string): TreeFolder {
   })
 }
 
-/** Without empty parts. Shares list their paths in NFC. */
+/** Removes empty segments and normalises to NFC, the form in which shares list their paths. */
 export function cleanPath(path: string): string {
   return path.normalize().split('/').filter(Boolean).join('/')
 }

@@ -26,7 +26,7 @@ import type { DownloadedPorts } from './downloaded-files.ts'
 /** After waiting this long for a disk, a search uses the recorded state of the files. */
 export const DISK_TIMEOUT_MS = 2_000
 
-/** The date of the entry is not known yet, and the size of a new file is an estimate. */
+/** A possible match. The entry's date is not known yet, and the size of a new file is an estimate. */
 interface Candidate {
   row: PlacedRow
   entry: ListedEntry
@@ -34,27 +34,29 @@ interface Candidate {
 
 export class LocalCopySearch {
   readonly #ports: DownloadedPorts
-  /** The name of the root is among the words. */
+  /** The word filter of each block of rows. It is valid for one root, because it includes the root's name. */
   readonly #filters = new WeakMap<RowBlock, { root: string; filter: WordFilter }>()
 
   constructor(ports: DownloadedPorts) {
     this.#ports = ports
   }
 
-  /** Yields after each block of rows that it has read, also without a match. */
+  /** Yields the matches of each block of rows that it reads, even if there are none. */
   async *matching(query: ParsedQuery): AsyncGenerator<ListedEntry[]> {
-    let isDiskSilent = false
+    let hasDiskTimedOut = false
     for (const copy of this.#copies())
       for (const candidates of this.#candidates(copy, query)) {
         const found = candidates.filter(({ entry }) => matches(query, entry))
-        const present: ListedEntry[] | undefined = isDiskSilent ? undefined : await this.#onDisk(copy, found)
-        isDiskSilent = present === undefined
+        const present: ListedEntry[] | undefined = hasDiskTimedOut
+          ? undefined
+          : await this.#onDisk(copy, found)
+        hasDiskTimedOut = present === undefined
         yield present ?? found.flatMap(asRecorded)
         if (this.#ports.stopped.aborted) return
       }
   }
 
-  /** A finished download is found through its reshare, or not at all. */
+  /** Returns the local copies to search. Finished downloads are excluded, and can be found only through their reshares. */
   #copies(): LocalCopy[] {
     const { placed, downloads } = this.#ports
     const listed = new Set(
@@ -92,20 +94,20 @@ export class LocalCopySearch {
     })
   }
 
-  /** Undefined: the disk has not answered in time. */
+  /** Returns the candidates that exist on disk, with their actual size and date. Undefined if the disk times out. */
   async #onDisk({ root }: LocalCopy, candidates: readonly Candidate[]): Promise<ListedEntry[] | undefined> {
     if (candidates.length === 0) return []
     const { files, clock, stopped, onError } = this.#ports
     using limit = timeLimit(clock, DISK_TIMEOUT_MS, stopped)
-    const looks = candidates.map(async ({ row, entry }) => {
-      const facts = await files.lstat(join(root, savedPathOf(row))).catch(onError)
-      return facts?.kind === 'file' ? { ...entry, size: facts.size, modified: Math.round(facts.mtimeMs) } : []
+    const checks = candidates.map(async ({ row, entry }) => {
+      const stats = await files.lstat(join(root, savedPathOf(row))).catch(onError)
+      return stats?.kind === 'file' ? { ...entry, size: stats.size, modified: Math.round(stats.mtimeMs) } : []
     })
-    return (await abortable(Promise.all(looks), limit.signal).catch(onError))?.flat()
+    return (await abortable(Promise.all(checks), limit.signal).catch(onError))?.flat()
   }
 }
 
-/** Its date is unknown. */
+/** Returns the entry as the index records it, with an unknown date, if the file has been written. */
 function asRecorded({ row, entry }: Candidate): ListedEntry[] {
   return row.written?.cid === entry.cid ? [{ ...entry, modified: 0 }] : []
 }

@@ -1,5 +1,5 @@
 /**
- * Collects the newest folders of the connected peers. A slow peer delays nobody: its answer is kept for the next call.
+ * Collects the newest folders of the connected peers. A slow peer does not block a call: its response is cached for the next one.
  */
 import { abortable } from '../../base/abort.ts'
 import { albumOfExtras, isAudio } from '../../base/hit-folders.ts'
@@ -14,12 +14,12 @@ import type { ListingPorts } from './listings.ts'
 import type { PeerFolders } from './peer-folders.ts'
 
 const WAIT_MS = 1_000
-/** No catalog reports a change of a restricted share, so an answer expires. */
+/** How long a response is cached. It must expire, because the catalog does not report changes to restricted shares. */
 const REUSE_MS = 30_000
-/** A smaller difference between two clocks may be the delay of the answer, ms. */
+/** The minimum clock skew that is corrected, in ms. A smaller difference may be due to response latency. */
 const SKEW_MS = 30_000
 const MAX_FUTURE_DATES = 2_000
-/** Of each folder, for finding its copies. */
+/** The number of files read from each folder, for detecting duplicates. */
 const MAX_FILES = 200
 
 export interface NewFoldersPorts extends Pick<ListingPorts, 'held'> {
@@ -31,25 +31,25 @@ export interface NewFoldersPorts extends Pick<ListingPorts, 'held'> {
 }
 
 interface NewFolder extends Pick<Item, 'path' | 'cid' | 'files' | 'size' | 'restricted'> {
-  /** By this node's clock. */
+  /** The time when the folder was first shared, by this node's clock. */
   since: number
-  /** Its first files, once they are listed. */
+  /** The folder's first files, once they have been listed. */
   content?: Array<{ cid: string; mime: string }> | undefined
 }
 
-interface Answer {
-  /** Undefined until the first answer, and after a failure. */
+interface CachedResponse {
+  /** The peer's newest folders. Undefined until the first response, and after a failure. */
   items?: NewFolder[] | undefined
   isCut?: boolean
   loading?: Promise<void> | undefined
-  /** By `steadyNow`. */
+  /** The expiry time, on the `steadyNow` clock. */
   expiresAt: number
 }
 
 export class NewFolders {
   readonly #ports: NewFoldersPorts
-  readonly #forOwner = new Map<PeerKey, Answer>()
-  readonly #forAccounts = new Map<PeerKey, Answer>()
+  readonly #forOwner = new Map<PeerKey, CachedResponse>()
+  readonly #forAccounts = new Map<PeerKey, CachedResponse>()
   /** When this node first saw each date that was in the future, by peer and date. */
   readonly #futureDates = new Map<string, number>()
 
@@ -57,26 +57,28 @@ export class NewFolders {
     this.#ports = ports
   }
 
-  /** The entries of a peer have changed. */
+  /** Expires a peer's cached responses after its entries have changed. */
   forget(peer: PeerKey): void {
-    for (const answer of [this.#forOwner.get(peer), this.#forAccounts.get(peer)])
-      if (answer !== undefined) answer.expiresAt = -Infinity
+    for (const response of [this.#forOwner.get(peer), this.#forAccounts.get(peer)])
+      if (response !== undefined) response.expiresAt = -Infinity
   }
 
   async news({ signal, publicOnly = false }: AskOptions): Promise<News> {
     const { connected, clock, held, onError } = this.#ports
-    const answers = publicOnly ? this.#forAccounts : this.#forOwner
+    const responses = publicOnly ? this.#forAccounts : this.#forOwner
     const peers = new Set(connected())
-    for (const peer of answers.keys()) if (!peers.has(peer)) answers.delete(peer)
+    for (const peer of responses.keys()) if (!peers.has(peer)) responses.delete(peer)
     for (const peer of peers) {
-      const answer = answers.get(peer) ?? { expiresAt: -Infinity }
-      answers.set(peer, answer)
-      if (answer.expiresAt <= clock.steadyNow()) answer.loading ??= this.#load(peer, answer, publicOnly)
+      const response = responses.get(peer) ?? { expiresAt: -Infinity }
+      responses.set(peer, response)
+      if (response.expiresAt <= clock.steadyNow()) response.loading ??= this.#load(peer, response, publicOnly)
     }
     using limit = timeLimit(clock, WAIT_MS, signal)
-    await abortable(Promise.all(answers.values().map(({ loading }) => loading)), limit.signal).catch(onError)
+    await abortable(Promise.all(responses.values().map(({ loading }) => loading)), limit.signal).catch(
+      onError
+    )
     signal.throwIfAborted()
-    const found = [...answers]
+    const found = [...responses]
       .flatMap(([peerId, { items = [] }]) => items.map(item => ({ peerId, ...item })))
       .sort((a, b) => b.since - a.since)
     const cids = found.flatMap(({ cid, content = [] }) =>
@@ -88,13 +90,13 @@ export class NewFolders {
       ...{ index, since: folder.since, hasAudio: content.some(isAudio) }
     }))
     const rows = groupCopies(copies).map(group => {
-      const offer = bestCopyFirst(group, cid => own.has(cid))
+      const best = bestCopyFirst(group, cid => own.has(cid))
       const since = Math.min(...group.map(copy => copy.since))
       return {
-        ...offer,
-        copies: offer.copies.map(({ index }) => index),
+        ...best,
+        copies: best.copies.map(({ index }) => index),
         since,
-        hasAudio: offer.copies[0].hasAudio
+        hasAudio: best.copies[0].hasAudio
       }
     })
     return {
@@ -103,16 +105,16 @@ export class NewFolders {
         have: own.has(folder.cid ?? '') || undefined
       })),
       rows: rows.sort((a, b) => b.since - a.since),
-      cut: [...answers].flatMap(([peer, { items, isCut }]) => (items && isCut ? peer : [])),
-      unanswered: [...answers].flatMap(([peer, { items, loading }]) => (items && !loading ? [] : peer))
+      cut: [...responses].flatMap(([peer, { items, isCut }]) => (items && isCut ? peer : [])),
+      unanswered: [...responses].flatMap(([peer, { items, loading }]) => (items && !loading ? [] : peer))
     }
   }
 
-  async #load(peer: PeerKey, answer: Answer, publicOnly: boolean): Promise<void> {
+  async #load(peer: PeerKey, response: CachedResponse, publicOnly: boolean): Promise<void> {
     const { folders, clock, stopped, onError } = this.#ports
     const options = { signal: stopped, publicOnly }
-    const known = new Map(answer.items?.map(({ cid, content }) => [cid, content]))
-    answer.expiresAt = clock.steadyNow() + REUSE_MS
+    const known = new Map(response.items?.map(({ cid, content }) => [cid, content]))
+    response.expiresAt = clock.steadyNow() + REUSE_MS
     const page = await folders.newest(peer, options).catch(error => void onError(error))
     const skew = (page?.now ?? clock.now()) - clock.now()
     const items = page?.items.map((item): NewFolder => {
@@ -121,23 +123,26 @@ export class NewFolders {
       const since = this.#dateOf(peer, item, Math.abs(skew) > SKEW_MS ? skew : 0)
       return { path, cid, files, size, since, restricted, content: cid ? known.get(cid) : undefined }
     })
-    // Version 0.5.0 does not say whether it cut its list, and lists artwork separately.
-    answer.isCut = page?.now === undefined ? items?.length === MAX_NEW_FOLDERS : page.isCut === true
-    answer.items = items
+    // Version 0.5.0 does not report whether it truncated its list, and lists artwork separately.
+    response.isCut = page?.now === undefined ? items?.length === MAX_NEW_FOLDERS : page.isCut === true
+    response.items = items
     try {
       for (const item of items ?? []) item.content ??= await this.#contentOf(peer, item.path, options)
     } catch (error) {
       onError(error)
     }
     const albums = new Set(items?.flatMap(({ path, content }) => (content?.some(isAudio) ? path : [])))
-    answer.items = items?.filter(({ path }) => {
+    response.items = items?.filter(({ path }) => {
       const album = albumOfExtras(path, albums.has(path))
       return album === path || !albums.has(album)
     })
-    answer.loading = undefined
+    response.loading = undefined
   }
 
-  /** A date in the future counts from when it was first seen, so that it ages like any other. */
+  /**
+   * Returns an item's date by this node's clock. A future date is replaced by the time when it was first seen, so that it ages
+   * normally.
+   */
   #dateOf(peer: PeerKey, { since = 0 }: Item, skew: number): number {
     const now = this.#ports.clock.now()
     const key = `${peer} ${since}`

@@ -31,15 +31,18 @@ import { timeLimit } from '../timing/time-limit.ts'
 import { sleep } from '../timing/timers.ts'
 import { pathMissing, tooManyItems } from './listing-errors.ts'
 
-/** For one page, including the waits of a busy peer. A page takes 8 s at 128 kbit/s. */
+/** The timeout for one page, including retries while the peer is busy. A page takes 8 s at 128 kbit/s. */
 const PAGE_MS = 30_000
 const MIN_RETRY_MS = 10
-/** Of one list. A peer could otherwise fill the disk with restricted cids. */
+/** The maximum number of items in one listing. A peer could otherwise fill the disk with restricted cids. */
 const MAX_ITEMS = 3_000_000
-/** A download can start without this answer, from other sources. */
-const NAME_MS = 2_000
-/** The same where the answer is required. `get` with several rows shows no progress meanwhile. */
-const NAMESAKE_MS = 8_000
+/**
+ * The timeout for an optional unique-name request. It is short, because the download can start from other sources without the
+ * response.
+ */
+const OPTIONAL_NAME_TIMEOUT_MS = 2_000
+/** The timeout for a required unique-name request. `get` with several rows shows no progress meanwhile. */
+const REQUIRED_NAME_TIMEOUT_MS = 8_000
 /** A peer that ignores `newest` has nothing to list after this position. */
 const END = { path: '\uffff', share: 'z' }
 
@@ -47,12 +50,12 @@ export interface PeerFoldersPorts {
   clock: Clock
   self: PeerKey
   ownPage(request: FolderRequest): FolderPage
-  /** Undefined unless the peer is an offline member of the group, and this node keeps its list. */
+  /** Returns a peer's kept list. Undefined unless the peer is an offline member of the group and this node stores its list. */
   kept?(peer: PeerKey): { owner: OfflineMember; page(request: FolderRequest): FolderPage } | undefined
   /** Dials the peer if necessary, and keeps that connection open. @throws NodeError `unreachable` */
   reach(peer: PeerKey, signal: AbortSignal): Promise<AsyncDisposable | undefined>
   request(peer: PeerKey, request: LibraryMessage, signal: AbortSignal): Promise<LibraryMessage>
-  /** Of a connected peer, from its catalog. */
+  /** Reads the complete file list of a connected peer from its catalog. */
   wholeList(peer: PeerKey, options: AskOptions): AsyncIterable<ListedEntry>
   restrictedCids: Pick<RestrictedCids, 'add'>
   isBlocked(cid: string): boolean
@@ -60,7 +63,7 @@ export interface PeerFoldersPorts {
   onError(error: unknown): void
 }
 
-/** Versions up to 0.3.0 send only their whole list. */
+/** Thrown for versions up to 0.3.0, which can send only their complete file list. */
 export class ListUnsupported extends Error {}
 
 export class PeerFolders {
@@ -70,38 +73,42 @@ export class PeerFolders {
     this.#ports = ports
   }
 
-  /** Defined if a request with these options is answered from a kept list. */
+  /** Returns the offline member if a request with these options is served from its kept list, and otherwise undefined. */
   offlineOwner(peer: PeerKey, options: AskOptions): OfflineMember | undefined {
     return options.offline ? this.#ports.kept?.(peer)?.owner : undefined
   }
 
-  /** Answers without the network, if that is possible. */
+  /** Returns a function that reads the peer's pages locally, or undefined if the network is needed. */
   #localPages(peer: PeerKey, { offline }: AskOptions): PeerFoldersPorts['ownPage'] | undefined {
     const { self, ownPage, kept } = this.#ports
     return peer === self ? ownPage : offline ? kept?.(peer)?.page : undefined
   }
 
-  /** At least one. @throws ListUnsupported before the first; NodeError `unreachable` or `bad-content` */
+  /**
+   * Yields the pages of a listing, at least one.
+   *
+   * @throws ListUnsupported before the first page; NodeError `unreachable` or `bad-content`
+   */
   async *pages(peer: PeerKey, path: string, depth: Depth, options: AskOptions): AsyncGenerator<FolderPage> {
     const { self, reach } = this.#ports
     const { signal, publicOnly } = options
     const local = this.#localPages(peer, options)
     await using connections = new AsyncDisposableStack()
     const pageOf = async (request: FolderRequest): Promise<FolderPage> =>
-      local?.(request) ?? (await this.#ask(peer, { ...request, publicOnly }, signal))
+      local?.(request) ?? (await this.#requestPage(peer, { ...request, publicOnly }, signal))
     const readTops = async (): Promise<Item[]> => (await pageOf({ path, depth: 'item' })).items
     let count = 0
     let tops: Item[] | undefined
-    let meant: string | undefined
+    let selectedShare: string | undefined
     for (let after: Item | undefined; ; await yieldTurn(undefined, { signal })) {
       if (local === undefined) connections.use(await reach(peer, signal))
       const page = await pageOf({ path, depth, after })
       if (page.more)
         tops ??= path === '' ? await readTops() : page.items.filter(item => pathWithin(path, item) === path)
-      // A file that was moved between two pages may be in neither.
+      // A file that was moved between two page requests may be missing from both pages.
       else if (tops !== undefined && !isDeepStrictEqual(tops, await readTops())) page.listing = 'scanning'
-      meant ??= page.items.find(item => item.keepsName && item.path === path)?.share
-      const shown = { ...page, items: page.items.filter(({ share }) => share === (meant ?? share)) }
+      selectedShare ??= page.items.find(item => item.keepsName && item.path === path)?.share
+      const shown = { ...page, items: page.items.filter(({ share }) => share === (selectedShare ?? share)) }
       yield peer === self ? shown : await this.#admit(peer, shown)
       if (!page.more) return
       after = page.items.at(-1)
@@ -111,9 +118,9 @@ export class PeerFolders {
   }
 
   /**
-   * The items at some paths, one for each share that has the path. A peer with version 0.4.0 answers only one path per request.
+   * Yields the items at each path, one for each share that has the path. Version 0.4.0 responds for only one path per request.
    *
-   * @throws as `pages`
+   * @throws the same errors as `pages`
    */
   async *items(
     peer: PeerKey,
@@ -125,28 +132,28 @@ export class PeerFolders {
     const local = this.#localPages(peer, options)
     await using _connection =
       local !== undefined || paths.length === 0 ? undefined : await reach(peer, signal)
-    for (const left = new Set(paths); left.size > 0; await yieldTurn(undefined, { signal })) {
+    for (const remaining = new Set(paths); remaining.size > 0; await yieldTurn(undefined, { signal })) {
       let bytes = 0
-      const [path = '', ...also] = [...left.values().take(MAX_ALSO_PATHS)].filter(each => {
+      const [path = '', ...also] = [...remaining.values().take(MAX_ALSO_PATHS)].filter(each => {
         bytes += Buffer.byteLength(each)
         return bytes < MAX_LIBRARY_FRAME_BYTES / 4
       })
       const request = { path, also, depth: 'item' as const, publicOnly }
-      const page = local?.(request) ?? (await this.#ask(peer, request, signal))
+      const page = local?.(request) ?? (await this.#requestPage(peer, request, signal))
       const { items, more } = peer === self ? page : await this.#admit(peer, page)
       const byPath = Map.groupBy(items, item => item.path)
       // The next page may have more items at the last path.
       if (more && byPath.size > 1) byPath.delete(items.at(-1)?.path ?? '')
       if (!more && !byPath.has(path)) byPath.set(path, [])
-      const before = left.size
-      yield* byPath.entries().filter(([found]) => left.delete(found))
-      if (left.size === before) return
+      const before = remaining.size
+      yield* byPath.entries().filter(([found]) => remaining.delete(found))
+      if (remaining.size === before) return
     }
   }
 
   /** The newest folders of a connected peer. @throws NodeError `unreachable` or `bad-content` */
   async newest(peer: PeerKey, { signal, publicOnly }: AskOptions): Promise<FolderPage> {
-    const page = await this.#ask(
+    const page = await this.#requestPage(
       peer,
       { path: '', depth: 'item', newest: true, after: END, publicOnly },
       signal
@@ -157,20 +164,24 @@ export class PeerFolders {
     return await this.#admit(peer, { ...page, items })
   }
 
-  /** Undefined if the peer makes no thumbnails. The picture is not verified. @throws NodeError `unreachable` */
+  /**
+   * Requests a thumbnail. Undefined if the peer does not support thumbnails. The image is not verified.
+   *
+   * @throws NodeError `unreachable`
+   */
   async thumbnail(
     peer: PeerKey,
     request: ThumbnailRequest,
     signal: AbortSignal
   ): Promise<Thumbnail | undefined> {
     await using _connection = await this.#ports.reach(peer, signal)
-    const answer = await this.#request(
+    const response = await this.#request(
       peer,
       { type: 'get-thumbnail', ...request },
       'sent no thumbnail',
       signal
     )
-    return answer.type === 'thumbnail' ? { jpeg: answer.jpeg, kind: answer.kind } : undefined
+    return response.type === 'thumbnail' ? { jpeg: response.jpeg, kind: response.kind } : undefined
   }
 
   async *wholeList(peer: PeerKey, options: AskOptions): AsyncGenerator<ListedEntry> {
@@ -178,7 +189,11 @@ export class PeerFolders {
     yield* this.#ports.wholeList(peer, options)
   }
 
-  /** The entries at and below a path, in path order. @throws NodeError `not-found`, or as `pages` */
+  /**
+   * Yields the entries at and below a path, in path order.
+   *
+   * @throws NodeError `not-found`, or the same errors as `pages`
+   */
   async *entries(peer: PeerKey, path: string, options: BrowseOptions): AsyncGenerator<ListedEntry> {
     const { collapseAbove, summary = {} } = options
     let isFound = path === ''
@@ -205,10 +220,12 @@ export class PeerFolders {
   }
 
   /**
-   * Of the share with a name and cid; undefined if no other share has that name, or if the peer does not say.
+   * Returns the unique name of the share with this name and cid. Undefined if no other share has that name, or if the peer does
+   * not report it.
    *
    * @param options.unanswered - see `ResolveOptions`
-   * @throws NodeError `unreachable`, only with `hasNamesake`: without an answer, two shares could be saved into one folder
+   * @throws NodeError `unreachable`, only with `hasNamesake`, because without a response two shares could be saved into one
+   *   folder
    */
   async uniqueName(
     peer: PeerKey,
@@ -216,7 +233,7 @@ export class PeerFolders {
     { unanswered, ...options }: Partial<AskOptions> & { unanswered?: Map<PeerKey, number> }
   ): Promise<string | undefined> {
     const given = options.signal ?? new AbortController().signal
-    const waitMs = hasNamesake ? NAMESAKE_MS : NAME_MS
+    const waitMs = hasNamesake ? REQUIRED_NAME_TIMEOUT_MS : OPTIONAL_NAME_TIMEOUT_MS
     const hasFailed = (unanswered?.get(peer) ?? 0) >= waitMs
     using limit = timeLimit(this.#ports.clock, waitMs, given)
     try {
@@ -244,7 +261,11 @@ export class PeerFolders {
     return 0
   }
 
-  /** Repeats the request while the peer is busy. @param failure - what the error says of the peer */
+  /**
+   * Sends a request, and retries it while the peer is busy.
+   *
+   * @param failure - the error text that follows the peer's name
+   */
   async #request(
     peer: PeerKey,
     message: LibraryMessage,
@@ -255,9 +276,9 @@ export class PeerFolders {
     using limit = timeLimit(clock, PAGE_MS, signal)
     try {
       for (;;) {
-        const answer = await request(peer, message, limit.signal)
-        if (answer.type !== 'busy') return answer
-        await sleep(clock, Math.min(MIN_RETRY_MS + answer.retryMs, PAGE_MS), { signal: limit.signal })
+        const response = await request(peer, message, limit.signal)
+        if (response.type !== 'busy') return response
+        await sleep(clock, Math.min(MIN_RETRY_MS + response.retryMs, PAGE_MS), { signal: limit.signal })
       }
     } catch (cause) {
       signal.throwIfAborted()
@@ -268,17 +289,17 @@ export class PeerFolders {
     }
   }
 
-  async #ask(peer: PeerKey, request: FolderRequest, signal: AbortSignal): Promise<FolderPage> {
+  async #requestPage(peer: PeerKey, request: FolderRequest, signal: AbortSignal): Promise<FolderPage> {
     const { nameOf } = this.#ports
     const failure = request.after ? 'stopped sending its file list' : 'cannot be reached'
-    const answer = await this.#request(peer, { type: 'list', ...request }, failure, signal)
-    if (answer.type === 'unsupported' && request.newest) return { items: [], more: false, listing: 'whole' }
-    if (answer.type === 'unsupported' && request.after === undefined) throw new ListUnsupported()
-    if (answer.type === 'listed' && answers(answer, request)) return answer
+    const response = await this.#request(peer, { type: 'list', ...request }, failure, signal)
+    if (response.type === 'unsupported' && request.newest) return { items: [], more: false, listing: 'whole' }
+    if (response.type === 'unsupported' && request.after === undefined) throw new ListUnsupported()
+    if (response.type === 'listed' && isValidResponse(response, request)) return response
     throw new NodeError({ code: 'bad-content', message: `${nameOf(peer)} sent an invalid file list` })
   }
 
-  /** A restricted cid is saved as such before anybody sees it, so that it is never flooded. */
+  /** Removes blocked items, and records restricted cids before the caller sees them, so that they are never flooded. */
   async #admit(peer: PeerKey, page: FolderPage): Promise<FolderPage> {
     const { restrictedCids, isBlocked } = this.#ports
     const items = page.items.filter(({ cid }) => cid === undefined || !isBlocked(cid))
@@ -291,7 +312,7 @@ export class PeerFolders {
   }
 }
 
-/** The cid of a folder that is not built is empty. */
+/** Converts an item to an entry. The cid is empty for a folder that has not been built yet. */
 export function entryOf(item: Item): ListedEntry {
   const { cid = '', path, size, mime, modified, restricted } = item
   const entry = { cid, name: posix.basename(path), path, size, mime, modified, ...audioPropertiesOf(item) }
@@ -302,13 +323,13 @@ export function entryOf(item: Item): ListedEntry {
   }
 }
 
-/** The item's path, beginning as `requested` does. Undefined if it is not at or below that. */
+/** Returns the item's path, in the same form as `requested`. Undefined if the item is not at or below `requested`. */
 export function pathWithin(requested: string, item: Item): string | undefined {
   if (requested === '') return needsUniquePath(item) ? uniquePath(item) : item.path
   return [item.path, uniquePath(item)].find(path => `${path}/`.startsWith(`${requested}/`))
 }
 
-function answers(
+function isValidResponse(
   { items }: FolderPage,
   { path, also = [], after, publicOnly, newest }: FolderRequest
 ): boolean {

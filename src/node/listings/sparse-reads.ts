@@ -1,5 +1,5 @@
 /**
- * Reads single blocks of a peer's file without downloading it, as for the thumbnail at the start of a photo.
+ * Reads single blocks of a peer's file without downloading it, e.g. for the thumbnail at the start of a photo.
  */
 
 import type { Clock } from '../../base/ports.ts'
@@ -14,7 +14,7 @@ import { timeLimit } from '../timing/time-limit.ts'
 import { sleep } from '../timing/timers.ts'
 
 const MAX_PEERS = 3
-/** To reach a peer and get its list of blocks, ms. */
+/** The timeout for connecting to a peer and fetching the manifest, in ms. */
 const OPEN_MS = 10_000
 const LIMIT_POLL_MS = 100
 
@@ -28,10 +28,10 @@ export interface SparsePorts {
 }
 
 /**
- * Asks only peers that are known to have the file. Searching, queueing and retrying are left to a download.
+ * Opens a block reader on a peer that is known to have the file. Searching, queueing and retrying are left to a download.
  *
- * @param download - starts one; used as soon as a peer fails, and for a file of one block
- * @throws as `download`
+ * @param download - starts a download; the fallback if a peer fails, or if the file has only one block
+ * @throws the same errors as `download`
  */
 export async function readSparsely(
   { cid, name = cid, from }: DownloadTarget,
@@ -105,10 +105,10 @@ class SparseReader implements BlockReader {
     const length = blockLength(this.manifest.size, block)
     while (limit.mayAsk() === 0) await sleep(this.#ports.clock, LIMIT_POLL_MS, { signal })
     limit.onAsked(length)
-    const answer = await this.#session.block(this.manifest.root, block, { length, signal, isPrompt: true })
-    if (answer.kind === 'refused') throw new SourceRefused(answer)
-    if (!verifyBlock(this.manifest, block, answer.bytes))
+    const response = await this.#session.block(this.manifest.root, block, { length, signal, isPrompt: true })
+    if (response.kind === 'refused') throw new SourceRefused(response)
+    if (!verifyBlock(this.manifest, block, response.bytes))
       throw new ContentError({ code: 'changed', name: this.name })
-    return answer.bytes
+    return response.bytes
   }
 }

@@ -1,22 +1,27 @@
 /**
- * Decides whether a connection is alive. Every received byte counts, so a slow line is never mistaken for a dead one. Pure.
+ * Decides whether a connection is alive. Every received byte counts, so a slow connection is never mistaken for a dead one. Pure.
  */
 
-/** Silence after which an idle connection is pinged, and one that has just carried data, ms. */
+/** The time without received data before a ping is sent, for an idle connection and for one that has just carried data, in ms. */
 const IDLE_PING_MS = 15_000
 const BUSY_PING_MS = 2_000
 /** Bytes, in either direction, that count as a transfer. */
 const BUSY_BYTES = 16 * 1024
-/** Silence after a ping from which a transfer is stalled, and after which any connection is dead, ms. */
+/**
+ * The time without received data after a ping before a transfer counts as stalled, and before any connection counts as dead, in
+ * ms.
+ */
 const STALLED_MS = 4_000
 const DEAD_MS = 25_000
-/** A gap between two checks from which this process was suspended or blocked, and the peer is not to blame, ms. */
+/**
+ * A longer gap between two checks means that this process was suspended or blocked, so it does not count against the peer. In ms.
+ */
 const OWN_PAUSE_MS = 3_000
 
 export interface ConnectionActivity {
   bytesRead: number
   bytesSent: number
-  /** When the oldest unanswered ping was sent. */
+  /** The time when the oldest unacknowledged ping was sent. */
   probedAt: number | undefined
 }
 
@@ -24,7 +29,7 @@ export type LivenessVerdict = 'alive' | 'ping' | 'stalled' | 'dead'
 
 export class Liveness {
   #checkedAt: number
-  #heardAt: number
+  #receivedAt: number
   #bytesRead = 0
   /** Bytes in both directions at the last ping. */
   #bytesAtPing = 0
@@ -32,22 +37,22 @@ export class Liveness {
 
   constructor(now: number) {
     this.#checkedAt = now
-    this.#heardAt = now
+    this.#receivedAt = now
   }
 
-  /** Call it about once a second. */
+  /** Returns the connection's state. Call it about once a second. */
   check({ bytesRead, bytesSent, probedAt }: ConnectionActivity, now: number): LivenessVerdict {
-    if (bytesRead !== this.#bytesRead || now - this.#checkedAt > OWN_PAUSE_MS) this.#heardAt = now
+    if (bytesRead !== this.#bytesRead || now - this.#checkedAt > OWN_PAUSE_MS) this.#receivedAt = now
     this.#bytesRead = bytesRead
     this.#checkedAt = now
     const isBusy = bytesRead + bytesSent - this.#bytesAtPing >= BUSY_BYTES
     if (probedAt === undefined) {
-      if (now - this.#heardAt < (isBusy ? BUSY_PING_MS : IDLE_PING_MS)) return 'alive'
+      if (now - this.#receivedAt < (isBusy ? BUSY_PING_MS : IDLE_PING_MS)) return 'alive'
       this.#wasBusy = isBusy
       this.#bytesAtPing = bytesRead + bytesSent
       return 'ping'
     }
-    const silentMs = now - Math.max(this.#heardAt, probedAt)
+    const silentMs = now - Math.max(this.#receivedAt, probedAt)
     if (silentMs >= DEAD_MS) return 'dead'
     return silentMs >= STALLED_MS && (isBusy || this.#wasBusy) ? 'stalled' : 'alive'
   }

@@ -1,32 +1,32 @@
 /**
- * Limits the unacknowledged bytes of one connection to what its line delivers in about half a second. Without a limit, file
- * data fills the buffers of the kernel and the routers, and every other message waits behind it (decision 28).
+ * Limits the unacknowledged bytes of one connection to what its link delivers in about half a second. Without a limit, file data
+ * fills the buffers of the kernel and the routers, and every other message waits behind it (decision 28).
  *
- * Pure. A probe is a ping that follows the data; its answer acknowledges everything sent before it.
+ * Pure. A probe is a ping sent after the data; its response acknowledges everything sent before it.
  */
 
 /** One second at 128 kbit/s. */
 const MIN_WINDOW_BYTES = 16 * 1024
-/** More than the stream windows of a transfer together, so that a fast line is never limited. */
+/** Larger than the combined stream windows of a transfer, so that a fast link is never limited. */
 const MAX_WINDOW_BYTES = 8 * 1024 * 1024
-/** Queueing delay that the window aims for, beyond a second round trip, ms. Covers pauses of either event loop. */
+/** The target queueing delay on top of two round trips, in ms. It absorbs event-loop stalls on either side. */
 const QUEUE_MS = 400
 const FRAMES_PER_WINDOW = 2
 /** Writes up to this size are control messages, and never wait for the window. */
 const URGENT_BYTES = 4 * 1024
 const MAX_PROBES = 16
-/** Time after which a measured rate counts for 1/e, ms. */
+/** The time constant of the measured rate's exponential decay, in ms. */
 const RATE_MEMORY_MS = 500
-/** Less may pass a traffic shaper in one burst, and proves no higher rate. */
+/** A smaller sample may pass through a traffic shaper in one burst, so it cannot raise the measured rate. */
 const BURST_BYTES = 128 * 1024
 
 interface Probe {
   at: number
-  /** Bytes sent in all before it. */
+  /** The total number of bytes sent before the probe. */
   sent: number
-  /** Those that were unacknowledged then. */
+  /** The number of unacknowledged bytes when the probe was sent. */
   inFlight: number
-  /** The window held data back since the previous probe. */
+  /** Whether the window has held back data since the previous probe. */
   isLimited: boolean
 }
 
@@ -41,17 +41,17 @@ export class SendWindow {
   #rate = 0
   #rateAt = 0
 
-  /** Round trip without our own queue; undefined before the first answer. */
+  /** The round-trip time without this node's own queueing delay. Undefined before the first probe response. */
   get rttMs(): number | undefined {
     return this.#baseRttMs
   }
 
-  /** A lower bound of what the line recently delivered, bytes/s. */
+  /** Returns a lower bound of the link's recent throughput, in bytes/s. */
   rate(now: number): number {
     return this.#rate * Math.exp((this.#rateAt - now) / RATE_MEMORY_MS)
   }
 
-  /** When the oldest unanswered probe was sent. */
+  /** The time when the oldest unacknowledged probe was sent. */
   get probedAt(): number | undefined {
     return this.#probes[0]?.at
   }
@@ -60,7 +60,7 @@ export class SendWindow {
     return this.#sent - this.#probed >= this.#frameBytes && this.#probes.length < MAX_PROBES
   }
 
-  /** Size of the next frame of a write of `bytes`; 0 when it has to wait for an acknowledgement. */
+  /** Returns the size of the next frame for a write of `bytes`, or 0 if the write must wait for an acknowledgement. */
   allow(bytes: number): number {
     if (bytes <= URGENT_BYTES) return bytes
     const allowed = this.#sent - this.#acknowledged < this.#size ? Math.min(bytes, this.#frameBytes) : 0
@@ -79,7 +79,7 @@ export class SendWindow {
     this.#isLimited = false
   }
 
-  /** The oldest probe was answered. */
+  /** Handles the response to the oldest probe. */
   onAnswer(now: number): void {
     const probe = this.#probes.shift()
     if (probe === undefined) return
@@ -87,9 +87,9 @@ export class SendWindow {
     const acknowledged = probe.sent - this.#acknowledged
     this.#acknowledged = probe.sent
     const rttMs = Math.max(0.1, now - probe.at)
-    // A delay at the smallest window comes from other traffic. Yielding to it would starve this connection.
-    const isForeign = isLimited && this.#size === MIN_WINDOW_BYTES && rttMs > this.#targetMs
-    this.#baseRttMs = isForeign ? rttMs / 2 : Math.min(rttMs, this.#baseRttMs ?? rttMs)
+    // A delay at the minimum window is caused by other traffic. Backing off for it would starve this connection.
+    const isCrossTraffic = isLimited && this.#size === MIN_WINDOW_BYTES && rttMs > this.#targetMs
+    this.#baseRttMs = isCrossTraffic ? rttMs / 2 : Math.min(rttMs, this.#baseRttMs ?? rttMs)
     if (acknowledged < URGENT_BYTES) return
     this.#measure(inFlight, rttMs, now)
     const fitting = (inFlight * this.#targetMs) / rttMs

@@ -60,7 +60,7 @@ export class AccessRequests implements AccessApi {
     const target = resolve(text, blocks)?.target
     const block = blocks.find(each => each.target === target)
     if (block !== undefined) return await this.#ports.access.blocks.remove(block)
-    // Unknown text is not repeated, because it may be a secret.
+    // Unrecognised input is not echoed, because it may be a secret.
     const peers = this.#knownPeers().map(({ target, name }) => ({ peerId: target, nickname: name }))
     const name = target ?? (peersNamed(text, peers).map(peerName).join(', ') || 'that name')
     throw notFound(`${name} is not blocked; see: p2pnode blocks`)
@@ -87,9 +87,13 @@ export class AccessRequests implements AccessApi {
   }
 }
 
-/** Nicknames come last, because peers choose them. @throws NodeError `conflict` for an ambiguous name */
-function resolve(typed: string, known: readonly Named[]): Named | undefined {
-  const text = typed.trim()
+/**
+ * Resolves input to a subnet, peer or cid. Nicknames are tried last, because peers choose their own.
+ *
+ * @throws NodeError `conflict` for an ambiguous name
+ */
+function resolve(input: string, known: readonly Named[]): Named | undefined {
+  const text = input.trim()
   const subnet = parseSubnet(text)
   if (subnet !== undefined) return { kind: 'subnet', target: subnet }
   const id = text.replace(/^\/(.*\/)?p2p\//, '')

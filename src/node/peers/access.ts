@@ -11,9 +11,9 @@ import { StrikeList } from './strike-list.ts'
 
 /** Where one connection comes from. */
 export interface ConnectionOrigin {
-  /** Undefined over a relay. */
+  /** The remote IP address. Undefined for a relayed connection. */
   ip: string | undefined
-  /** Empty if it is not local. Several if the address is ambiguous. */
+  /** The local networks that the address belongs to. Empty if it is not local; several if it is ambiguous. */
   networks: 'this-machine' | LocalNetwork[]
 }
 
@@ -32,12 +32,12 @@ export function allows(audience: Audience, { peer, isBlocked, lan }: PeerTrust):
 export interface AccessPorts {
   blocks: Blocks
   lan: LanTrust
-  /** Undefined in the open network. */
+  /** The group membership. Undefined in the open network. */
   group?: Pick<Membership, 'isMember' | 'isRemoved' | 'onChange'> | undefined
-  /** Of its open connections. */
+  /** Returns the origins of the peer's open connections. */
   originsOf(peer: PeerKey): ConnectionOrigin[]
   runsP2pnode(peer: PeerKey): boolean
-  /** The clock of the strikes, ms. */
+  /** Returns the time on the clock used for strikes, in ms. */
   now(): number
 }
 
@@ -47,7 +47,7 @@ export class Access {
   readonly strikes = new StrikeList()
   /** Peers that the owner named with `--bootstrap`, `--pledge-for` or `connect`. */
   readonly named = new Set<PeerKey>()
-  /** Peers that the owner has disconnected, and not connected since. */
+  /** Peers that the owner has disconnected and has not reconnected since. */
   readonly shunned = new Set<PeerKey>()
   readonly #ports: AccessPorts
 
@@ -81,7 +81,7 @@ export class Access {
     return this.blocks.has(id)
   }
 
-  /** Whether an offer is left out of searches and lists, whoever reported it. */
+  /** Whether a provider entry is omitted from searches and lists, regardless of which peer reported it. */
   isHidden({ provider, cid }: { provider: PeerKey; cid: string }): boolean {
     return this.#ports.group?.isRemoved(provider) === true || this.isBlocked(provider) || this.isBlocked(cid)
   }
@@ -91,17 +91,17 @@ export class Access {
     return !this.isBlocked(peer) && !this.strikes.isOut(peer, this.#ports.now())
   }
 
-  /** In a group, only members are. The open network admits every peer. */
+  /** Whether a peer is admitted to the network. A group admits only its members; the open network admits every peer. */
   isAdmitted(peer: PeerKey): boolean {
     return this.#ports.group?.isMember(peer) ?? true
   }
 
-  /** Whether `--pledge` serves a peer without naming it: a member of the group, or a peer on a trusted LAN. */
+  /** Whether a peer may use `--pledge` storage without being named: a member of the group, or a peer on a trusted LAN. */
   mayStore(peer: PeerKey): boolean {
     return this.allows(this.#ports.group === undefined ? 'lan' : 'all', peer)
   }
 
-  /** Whether a peer may be chosen to keep copies. */
+  /** Whether a peer may be chosen to hold replicas. */
   mayHold(peer: PeerKey): boolean {
     const { isBlocked, lan } = this.standing(peer)
     return !isBlocked && (lan !== 'untrusted' || this.#ports.group !== undefined || this.named.has(peer))
@@ -111,7 +111,7 @@ export class Access {
     return this.mayConnect(peer) && this.isAdmitted(peer) && this.#ports.runsP2pnode(peer)
   }
 
-  /** Called when blocks, trust or members have changed, so that running work can be checked again. */
+  /** Registers a listener for changes to blocks, LAN trust or group removals, so that running work can be rechecked. */
   onChange(listener: (block?: Block) => void): void {
     this.blocks.onChange(listener)
     this.lan.onChange(listener)

@@ -1,11 +1,13 @@
 /**
- * Who may be told which addresses of others, and is believed when telling them.
+ * Address scopes, which determine the third-party addresses that may be sent to a peer and accepted from it.
  */
 
-/** Who can use an address: this process, this machine, its LAN, everybody. */
+/** The scope from which an address is reachable: this process, this machine, its LAN, or the Internet. */
 export type AddressScope = 'memory' | 'loopback' | 'private' | 'public'
 
-/** By where a peer is itself, nearest first: nothing of our LAN is for who is not there. */
+/**
+ * The scopes visible to a peer, by the peer's own scope, narrowest first. LAN addresses are hidden from peers outside the LAN.
+ */
 export const VISIBLE_SCOPES: Readonly<Record<AddressScope, readonly AddressScope[]>> = {
   memory: ['memory', 'loopback', 'private', 'public'],
   loopback: ['loopback', 'private', 'public'],

@@ -8,7 +8,7 @@ import { badInput } from '../api/errors.ts'
 import { TaskLanes } from '../timing/task-lanes.ts'
 import { inSubnets } from './subnet.ts'
 
-/** The list is rewritten on every change. */
+/** The maximum size of the blocklist, which is rewritten on every change. */
 const MAX_BLOCKS = 2_000
 
 export class Blocks {
@@ -26,7 +26,7 @@ export class Blocks {
   }
 
   async start(): Promise<void> {
-    this.#use(await this.#store.load())
+    this.#setList(await this.#store.load())
   }
 
   list(): Block[] {
@@ -42,7 +42,7 @@ export class Blocks {
     return this.#hasIp(ip)
   }
 
-  /** A peer has this address too. If it is blocked, so is the peer, until the node stops. */
+  /** Records another IP address of a peer. If the address is blocked, the peer is blocked too until the node stops. */
   locate(peer: PeerKey, ip: string): void {
     if (this.has(peer) || !this.hasIp(ip)) return
     const block = this.#list.find(({ kind, target }) => kind === 'subnet' && inSubnets([target])(ip)) as Block
@@ -77,13 +77,13 @@ export class Blocks {
 
   async #commit(list: Block[], changed: Block): Promise<Block> {
     await this.#store.save(list)
-    this.#use(list)
+    this.#setList(list)
     for (const [peer, block] of this.#located) if (block === changed) this.#located.delete(peer)
     for (const listener of this.#listeners) listener(changed)
     return changed
   }
 
-  #use(list: Block[]): void {
+  #setList(list: Block[]): void {
     this.#list = list
     this.#ids = new Set(list.flatMap(({ target, peers = [] }) => [target, ...peers]))
     this.#hasIp = inSubnets(list.flatMap(({ kind, target }) => (kind === 'subnet' ? target : [])))

@@ -1,43 +1,44 @@
 /**
- * Whom to dial, and when again: every peer or address that we heard of, with a back-off for each.
+ * The dial schedule: every discovered peer or address, each with its own backoff.
  *
- * Pure. Somebody who was a neighbour, or whom the user named, is tried for ever; others until they failed often.
+ * Pure. Former neighbours and peers that the user named are retried indefinitely; other candidates are dropped after repeated
+ * failures.
  */
 
 import { backoffMs } from '../../base/backoff.ts'
 import type { PeerKey, Random } from '../../base/ports.ts'
 
-/** How we know a candidate, best first. */
+/** How a candidate was discovered, in order of priority. */
 export type CandidateSource = 'user' | 'neighbour' | 'lan' | 'memory' | 'referral'
 
 export interface DialCandidate {
-  /** PeerId, or for an address without one the address itself. */
+  /** The PeerId, or the address if it contains no PeerId. */
   key: string
   peer: PeerKey | undefined
-  /** Dialled instead of what the peer store knows, when set. */
+  /** If set, the address to dial instead of those in the peer store. */
   address: string | undefined
   source: CandidateSource
   failures: number
-  /** ms; not before. */
+  /** The earliest time of the next dial, in ms. */
   dialAt: number
-  /** When a dial of ours led to the last connection, ms. */
+  /** The time of the last successful outbound dial, in ms. */
   connectedAt: number
 }
 
-/** Candidates remembered. At about 200 bytes each; a node needs a dozen. */
+/** The maximum number of candidates. Each takes about 200 bytes, and a node needs about a dozen. */
 const MAX_CANDIDATES = 1_000
 const FIRST_RETRY_MS = 1_000
-/** Longest pause between two tries, ms: for those the user asked for, those who were neighbours, and the rest. */
-const LONGEST_RETRY_MS: Record<CandidateSource, number> = {
+/** The maximum backoff between dials for each candidate source, in ms. */
+const MAX_RETRY_MS: Record<CandidateSource, number> = {
   user: 4_000,
   neighbour: 30_000,
   lan: 30_000,
   memory: 10 * 60_000,
   referral: 10 * 60_000
 }
-/** A connection that ends sooner, ms, was none: the other side turned us away. */
-const SHORTEST_CONNECTION_MS = 5_000
-/** Tries that somebody heard of only once gets. */
+/** A connection that closes within this time counts as a failed dial, because the peer has rejected it. In ms. */
+const MIN_CONNECTION_MS = 5_000
+/** The number of failed dials after which a candidate is dropped, unless the user named it or it was a neighbour. */
 const MAX_FAILURES = 8
 const RANK: readonly CandidateSource[] = ['user', 'neighbour', 'lan', 'memory', 'referral']
 
@@ -49,7 +50,10 @@ export class DialBook {
     this.#random = random
   }
 
-  /** Adds a candidate, due at once; a known one is due at once only if `fresh` (it has just been heard on the LAN, say). */
+  /**
+   * Adds a candidate that is due immediately. A known candidate's dial is moved up only if it is `fresh`, e.g. just discovered on
+   * the LAN.
+   */
   add(
     found: {
       peer?: PeerKey | undefined
@@ -64,9 +68,9 @@ export class DialBook {
     const known = this.#candidates.get(key)
     if (known !== undefined) {
       if (RANK.indexOf(found.source) < RANK.indexOf(known.source)) known.source = found.source
-      // One that has just turned us away is heard on the LAN all the time.
-      const isNews = found.fresh === true && now - known.connectedAt >= LONGEST_RETRY_MS.lan
-      if (isNews) known.dialAt = Math.min(known.dialAt, now + FIRST_RETRY_MS)
+      // A peer that has just rejected a connection keeps being rediscovered on the LAN, which must not cancel its backoff.
+      const isRediscovered = found.fresh === true && now - known.connectedAt >= MAX_RETRY_MS.lan
+      if (isRediscovered) known.dialAt = Math.min(known.dialAt, now + FIRST_RETRY_MS)
       return
     }
     if (this.#candidates.size >= MAX_CANDIDATES) this.#evict()
@@ -86,7 +90,7 @@ export class DialBook {
     this.#candidates.delete(key)
   }
 
-  /** Candidates whose time has come, best source first, without those in `skip`. */
+  /** Returns the candidates that are due, best source first, except those that `skip` matches. */
   due(now: number, skip: (candidate: DialCandidate) => boolean): DialCandidate[] {
     return [...this.#candidates.values()]
       .filter(candidate => candidate.dialAt <= now && !skip(candidate))
@@ -100,20 +104,20 @@ export class DialBook {
     candidate.peer = peer
   }
 
-  /** Says whether it is given up. */
+  /** Records a failed dial. Returns whether the candidate was dropped. */
   onFailed(key: string, now: number): boolean {
     const candidate = this.#candidates.get(key)
     if (candidate === undefined) return false
     candidate.failures++
-    const isWanted = candidate.source === 'user' || candidate.source === 'neighbour'
-    if (!isWanted && candidate.failures >= MAX_FAILURES) return this.#candidates.delete(key)
-    const pause = backoffMs(candidate.failures - 1, FIRST_RETRY_MS, LONGEST_RETRY_MS[candidate.source])
-    // A whole network that lost the same peer should not come back in the same instant.
-    candidate.dialAt = now + pause * (0.75 + this.#random.next() / 2)
+    const isPermanent = candidate.source === 'user' || candidate.source === 'neighbour'
+    if (!isPermanent && candidate.failures >= MAX_FAILURES) return this.#candidates.delete(key)
+    const backoff = backoffMs(candidate.failures - 1, FIRST_RETRY_MS, MAX_RETRY_MS[candidate.source])
+    // Add jitter, so that nodes that lost the same peer do not all redial it simultaneously.
+    candidate.dialAt = now + backoff * (0.75 + this.#random.next() / 2)
     return false
   }
 
-  /** What failed until now says nothing of what comes: everybody is due at once. */
+  /** Resets the backoff of all candidates and makes them due immediately, because earlier failures no longer apply. */
   retry(now: number): void {
     for (const candidate of this.#candidates.values()) {
       candidate.failures = 0
@@ -121,11 +125,11 @@ export class DialBook {
     }
   }
 
-  /** A connection ended: the first try comes soon, unless it had only just begun. */
+  /** Schedules a prompt redial of a disconnected peer, unless the connection was short-lived, which counts as a failure. */
   onDisconnected(peer: PeerKey, now: number): void {
     for (const [key, candidate] of this.#candidates) {
       if (candidate.peer !== peer) continue
-      if (now - candidate.connectedAt < SHORTEST_CONNECTION_MS) {
+      if (now - candidate.connectedAt < MIN_CONNECTION_MS) {
         this.onFailed(key, now)
         continue
       }
@@ -134,7 +138,9 @@ export class DialBook {
     }
   }
 
-  /** Throws out who failed most among the least wanted; never one whom the user named. */
+  /**
+   * Evicts the candidate with the most failures among those of the lowest priority. Never evicts a candidate that the user named.
+   */
   #evict(): void {
     let worst: DialCandidate | undefined
     for (const candidate of this.#candidates.values()) {

@@ -13,20 +13,23 @@ const UNKNOWN_GATEWAY = "its router's MAC address cannot be read"
 /** A network that this machine is on. */
 export interface LocalNetwork {
   subnet: string
-  /** `public` applies to IPv4 only: homes have public IPv6 addresses. */
+  /** The network's scope. `public` applies to IPv4 only, because home networks also have public IPv6 addresses. */
   scope: 'private' | 'public' | 'link-local'
-  /** Changes when the machine leaves the network or sleeps. Null while there are no current facts about the network. */
+  /**
+   * An id of the current attachment, which changes when the machine leaves the network or sleeps. Null while there is no current
+   * information about the network.
+   */
   attachment: number | null
   /** The hardware address of the default gateway, if it is on this network and known. */
   gateway: string | null
-  /** It has a gateway, or may have one, whose hardware address cannot be read. */
+  /** Whether the network has, or may have, a gateway whose hardware address cannot be read. */
   isGatewayUnknown: boolean
-  /** All hardware addresses known on it. A router is still recognised here when a VPN takes the default route. */
+  /** All known hardware addresses on the network. They identify the router even when a VPN takes the default route. */
   neighbours: readonly string[]
 }
 
 export interface SavedTrust {
-  /** The one implicit grant has been made, or the owner has chosen. */
+  /** Whether the one-time implicit grant has been made, or the owner has chosen the trusted networks. */
   isDecided: boolean
   networks: Array<{
     subnet: string
@@ -36,7 +39,10 @@ export interface SavedTrust {
   }>
 }
 
-/** With `attachment`, it lasts only that long and is not saved: nothing would tell the network from another with its subnet. */
+/**
+ * A trusted network. A grant with `attachment` lasts only for that attachment and is not saved, because the network could not be
+ * distinguished from another with the same subnet.
+ */
 type Grant = SavedTrust['networks'][number] & { attachment?: number | null }
 
 export interface LanTrustPorts {
@@ -44,15 +50,15 @@ export interface LanTrustPorts {
   store: { load(): Promise<SavedTrust | undefined>; save(trust: SavedTrust): Promise<void> }
   networks: {
     list(): LocalNetwork[]
-    /** Of all local interfaces, including the IPv6 prefixes that `list` omits. */
+    /** Returns the subnets of all local interfaces, including the IPv6 prefixes that `list` omits. */
     subnets(): string[]
-    /** Looks the hardware addresses up again. Never rejects. */
+    /** Refreshes the hardware addresses. Never rejects. */
     refresh(): Promise<void>
     hasPeers(network: LocalNetwork): boolean
   }
-  /** `--trust-lan`: subnets, or `any`. They are not saved. */
+  /** The `--trust-lan` values: subnets, or `any`. They are not saved. */
   configured: readonly string[]
-  /** A node has run in this data folder before. */
+  /** Whether a node has run in this data folder before. */
   hasRun: boolean
   clock: Clock
   onGranted(subnet: string): void
@@ -66,7 +72,7 @@ export class LanTrust {
   readonly #listeners: Array<() => void> = []
   #refreshing: Promise<void> | undefined
   #saved: { isDecided: boolean; networks: Grant[] } = { isDecided: false, networks: [] }
-  /** During the first start of a data folder from a release that trusted every LAN. */
+  /** True during the first start after an upgrade from a version that trusted every LAN. */
   #isUpgrading = false
   #isUsed = false
   #lastTrusted = ''
@@ -87,7 +93,11 @@ export class LanTrust {
     if (saved === undefined && !hasRun) await store.save(this.#saved).catch(onError)
   }
 
-  /** Call when all features have loaded their state. @returns whether its result is stored */
+  /**
+   * Completes the upgrade. Call it when all features have loaded their state.
+   *
+   * @returns false if the trusted networks could not be saved
+   */
   async endUpgrade(): Promise<boolean> {
     const saving = this.#isUpgrading ? this.#save(this.#saved) : Promise.resolve()
     const isSaved = await saving.then(() => true, this.#ports.onError)
@@ -99,7 +109,7 @@ export class LanTrust {
     await this.#changes.idle()
   }
 
-  /** @param ip - of a peer on the network; `--trust-lan` may name only a part of it */
+  /** @param ip - the address of a peer on the network, because `--trust-lan` may cover only part of the network */
   isTrusted(network: LocalNetwork, ip?: string): boolean {
     const inner = (ip && parseSubnet(ip)) ?? network.subnet
     return (
@@ -113,22 +123,23 @@ export class LanTrust {
     this.#listeners.push(listener)
   }
 
-  /** A feature depends on the LAN. The first time in a data folder, the present private networks become trusted. Never rejects. */
+  /**
+   * Records that a feature depends on the LAN. The first call for a data folder trusts the current private networks. Never
+   * rejects.
+   */
   async use(): Promise<void> {
     if (this.#isUsed && this.#saved.isDecided) return
     this.#isUsed = true
     await this.#change(present => {
       if (this.#saved.isDecided) return undefined
       if (this.#configured.length > 0) return []
-      const granted = withoutStrayLinks(present).filter(
-        ({ scope }) => scope !== 'public' || this.#isUpgrading
-      )
+      const granted = preferRouted(present).filter(({ scope }) => scope !== 'public' || this.#isUpgrading)
       for (const { subnet } of granted) this.#ports.onGranted(subnet)
       return granted.map(network => ({ ...this.#record(network), isInherited: network.scope === 'public' }))
     }).catch(this.#ports.onError)
   }
 
-  /** Notices a move to another network, and binds trusted networks to gateways that were unknown. Never rejects. */
+  /** Detects a move to another network, and binds trusted networks to gateways that were previously unknown. Never rejects. */
   async refresh(): Promise<void> {
     if (this.#saved.networks.length === 0) return
     this.#refreshing ??= this.#change(present => {
@@ -152,7 +163,7 @@ export class LanTrust {
     await this.#change(present => {
       const chosen =
         text === undefined
-          ? withoutStrayLinks(present).filter(({ scope }) => scope !== 'public')
+          ? preferRouted(present).filter(({ scope }) => scope !== 'public')
           : present.filter(({ subnet }) => containsSubnet(checked(text), subnet))
       if (chosen.length === 0) {
         const which = text === undefined ? 'a private network' : checked(text)
@@ -227,7 +238,7 @@ export class LanTrust {
       )
     if (!this.#isUsed) return unmatched
     const untrusted = present.filter(network => !this.isTrusted(network))
-    // Bridges of containers come and go, and deserve no warning while they are idle.
+    // Container bridges are transient, so they get no warning while they have no peers.
     const withheld = untrusted.filter(
       network =>
         untrusted.length === present.length ||
@@ -242,7 +253,7 @@ export class LanTrust {
       ...unmatched,
       ...withheld.map(({ subnet, isGatewayUnknown }): Problem => {
         const why = isGatewayUnknown ? ` (${UNKNOWN_GATEWAY}, so the network cannot be recognised)` : ''
-        // The network may then be the bridge of a container.
+        // If a `--trust-lan` subnet is unmatched, this network may be a container bridge, so do not suggest trusting it.
         const advice = unmatched.length > 0 ? '' : `; to trust the network: p2pnode lan trust ${subnet}`
         return {
           reason: 'untrusted-network',
@@ -306,8 +317,8 @@ function overlaps(one: string, other: string): boolean {
   return containsSubnet(one, other) || containsSubnet(other, one)
 }
 
-/** Link-local networks all look alike, so they count only where there is nothing else. */
-function withoutStrayLinks(networks: LocalNetwork[]): LocalNetwork[] {
+/** Removes link-local networks unless there are no others, because they are indistinguishable from each other. */
+function preferRouted(networks: LocalNetwork[]): LocalNetwork[] {
   const routed = networks.filter(({ scope }) => scope !== 'link-local')
   return routed.length > 0 ? routed : networks
 }

@@ -1,11 +1,11 @@
 /**
- * Who becomes a neighbour, and which of two links between the same two nodes stays.
+ * Decides which peers become neighbours, and which of two simultaneous links between the same nodes is retained.
  */
 import type { PeerKey } from '../../base/ports.ts'
 
-/** Neighbours at most, whoever opened the link. */
+/** The maximum number of neighbours, inbound and outbound. */
 export const MAX_NEIGHBOURS = 32
-/** Two links crossed when the second one shows up within this time, ms. */
+/** Two links count as simultaneous if the second one is opened within this time, in ms. */
 export const CROSSING_MS = 5_000
 
 export interface LinkRequestState {
@@ -15,23 +15,23 @@ export interface LinkRequestState {
   maxNeighbours: number
 }
 
-/** Why a peer cannot be a neighbour now; undefined: it can. */
-export function refusalOf(facts: LinkRequestState): 'blocked' | 'full' | undefined {
-  if (facts.isStruckOut) return 'blocked'
-  return !facts.isNeighbour && facts.neighbours >= facts.maxNeighbours ? 'full' : undefined
+/** Returns the reason for refusing a peer as a neighbour, or undefined if it can be accepted. */
+export function refusalOf(state: LinkRequestState): 'blocked' | 'full' | undefined {
+  if (state.isStruckOut) return 'blocked'
+  return !state.isNeighbour && state.neighbours >= state.maxNeighbours ? 'full' : undefined
 }
 
-/** Our link to a peer, when that peer says Hello on another one. */
+/** The state of this node's outbound link to a peer when that peer sends Hello on another link. */
 export interface OwnLink {
-  /** Our Hello is out, and not answered yet. */
+  /** Whether this node has sent its Hello and is awaiting the response. */
   isAsked: boolean
-  /** How long ago the link that we opened was accepted, ms. */
+  /** The time since the outbound link was accepted, in ms. */
   age: number | undefined
 }
 
 /**
- * Both sides opened a link at once: the one of the smaller PeerId stays. Ours counts as opened when its Hello is out; so
- * of two links exactly one is declined, whatever comes first.
+ * Whether this node's link wins when both sides open one simultaneously. The link opened by the smaller PeerId wins. A link
+ * counts as opened once its Hello is sent, so exactly one of the two is declined, regardless of message order.
  */
 export function keepsOwnLink(self: PeerKey, peer: PeerKey, { isAsked, age }: OwnLink): boolean {
   return self < peer && (isAsked || (age !== undefined && age < CROSSING_MS))

@@ -1,5 +1,5 @@
 /**
- * What it takes to stay connected.
+ * The connection and link interfaces that the supervisor depends on.
  */
 import type { PeerKey } from '../../base/ports.ts'
 import type { PeerPath } from '../api/api.ts'
@@ -7,33 +7,33 @@ import type { PeerPath } from '../api/api.ts'
 export interface ConnectedPeer {
   peer: PeerKey
   direction: 'inbound' | 'outbound'
-  /** ms since the epoch. */
+  /** The time when the connection was opened, in ms since the epoch. */
   since: number
-  /** It told us that it speaks our protocols. */
+  /** Whether the peer has reported that it supports the p2pnode protocols. */
   speaks: boolean
   path: PeerPath
 }
 
-/** Open connections, and what it takes to have more. */
+/** Lists, opens and closes connections, and stores peer addresses. */
 export interface Contacts {
   list(): ConnectedPeer[]
-  /** Dials an address, or a peer by the addresses that are known. */
+  /** Dials an address, or a peer at its known addresses. */
   dial(
     target: { address?: string | undefined; peer?: PeerKey | undefined },
     signal: AbortSignal
   ): Promise<PeerKey>
   hangUp(peer: PeerKey): Promise<void>
-  /** Peers of earlier runs. */
+  /** Returns the peers stored by earlier runs. */
   remembered(): Promise<PeerKey[]>
-  /** Keeps addresses of a peer that the user gave. */
+  /** Stores peer addresses that the user supplied. */
   remember(peer: PeerKey, addresses: string[]): Promise<void>
   /**
-   * Keeps of the addresses that somebody else told, or that were heard on the LAN, those that may be believed.
+   * Stores the acceptable addresses among those that another peer reported or that were discovered on the LAN.
    *
-   * @returns false when there are none
+   * @returns false if none is acceptable
    */
   learn(peer: PeerKey, addresses: string[], from: PeerKey | 'lan'): Promise<boolean>
-  /** Nobody answers at the addresses of this peer: they go, unless we have met there. */
+  /** Deletes the addresses of an unreachable peer, unless this node has connected to it before. */
   forget(peer: PeerKey): Promise<void>
 }
 

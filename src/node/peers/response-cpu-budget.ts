@@ -1,47 +1,53 @@
 /**
- * How long this node may work on answers to its neighbours. What a query costs in messages says little of that: one
- * for a common word, which a stranger can send hundreds of times a second, looks at 100,000 entries.
+ * Limits the CPU time that this node spends on responses to its neighbours. Message counts are a poor measure of that cost: a
+ * query for a common word scans 100,000 entries, and an untrusted peer can send hundreds per second.
  */
 
 import { PeerBuckets } from '../../base/peer-buckets.ts'
 import type { PeerKey } from '../../base/ports.ts'
 import { TokenBucket } from '../../base/token-bucket.ts'
 
-/** For all neighbours together: ms of work. Less than half of a core. */
+/** The budget for all neighbours combined, in ms of CPU time: less than half of a core. */
 export const RESPONSE_CPU_RATE = { perSecond: 400, burst: 1_000 }
-/** For one of them: eight that ask for the worst can take it all. Some searches at once of a person who types. */
+/**
+ * The budget for one neighbour. Eight neighbours sending worst-case queries can exhaust the total. The burst allows several quick
+ * searches from a user who is typing.
+ */
 export const NEIGHBOUR_RESPONSE_CPU_RATE = { perSecond: 50, burst: 250 }
-/** For one peer that asks this node alone, and may page through a large library. */
-const REQUESTER_ANSWER_TIME = { perSecond: 200, burst: 500 }
-/** Neighbours whose time is known, those who left included; the one silent longest makes room. */
+/** The budget for one peer that sends requests directly to this node, and may page through a large library. */
+const REQUESTER_RESPONSE_CPU_RATE = { perSecond: 200, burst: 500 }
+/** The maximum number of tracked neighbours, including former ones. The least recently active one is evicted. */
 const MAX_NEIGHBOURS = 256
 
-/** `query`: sent to many nodes. `request`: addressed to this one. */
+/** A `query` is sent to many nodes; a `request` is addressed to this node only. */
 export type ResponseKind = 'query' | 'request'
 
 export class ResponseCpuBudget {
   readonly #all: TokenBucket
   readonly #peers = {
     query: new PeerBuckets(NEIGHBOUR_RESPONSE_CPU_RATE, MAX_NEIGHBOURS),
-    request: new PeerBuckets(REQUESTER_ANSWER_TIME, MAX_NEIGHBOURS)
+    request: new PeerBuckets(REQUESTER_RESPONSE_CPU_RATE, MAX_NEIGHBOURS)
   }
 
   constructor(now: number) {
     this.#all = new TokenBucket(RESPONSE_CPU_RATE, now)
   }
 
-  /** Whether there is time for a query of this neighbour. How much it takes is known only afterwards. */
+  /** Whether any budget is left for this peer. The cost of a response is known only afterwards. */
   isLeft(peer: PeerKey, now: number, kind: ResponseKind = 'query'): boolean {
     return this.#all.available(now) > 0 && this.#peers[kind].of(peer, now).available(now) > 0
   }
 
-  /** Until there is time for a request of this peer, ms. */
+  /** Returns the time until the budget allows a request from this peer, in ms. */
   waitMs(peer: PeerKey, now: number): number {
     return Math.max(this.#all.waitMs(1, now), this.#peers.request.of(peer, now).waitMs(1, now))
   }
 
-  /** Works on an answer for a neighbour, and charges it this thread's processor time: a busy machine is nobody's fault. */
-  charge<Answer>(peer: PeerKey, work: () => Answer, now: () => number, kind: ResponseKind = 'query'): Answer {
+  /**
+   * Runs `work` and charges the peer for this thread's CPU time, not wall time, so that a busy machine does not count against the
+   * peer.
+   */
+  charge<Result>(peer: PeerKey, work: () => Result, now: () => number, kind: ResponseKind = 'query'): Result {
     const start = process.threadCpuUsage()
     try {
       return work()

@@ -1,5 +1,5 @@
 /**
- * Peers that broke rules: three strikes keep a peer out for a while.
+ * Tracks protocol violations by peers. Three strikes ban a peer temporarily.
  */
 
 import type { PeerKey } from '../../base/ports.ts'
@@ -7,13 +7,16 @@ import { setMostRecent } from '../../base/set-most-recent.ts'
 
 export const MAX_STRIKES = 3
 export const BAN_MS = 10 * 60_000
-/** Peers remembered; the one struck longest ago is forgotten first. A new identity costs nothing anyway. */
+/**
+ * The maximum number of tracked peers; the one with the oldest strike is evicted first. An evicted peer gains little, because a
+ * new identity is free.
+ */
 const MAX_PEERS = 1_024
 
 export class StrikeList {
   readonly #strikes = new Map<PeerKey, { count: number; at: number }>()
 
-  /** True: that was the third, and the peer is out from now on. Strikes are forgiven after the same time as a ban. */
+  /** Adds a strike. Returns true if it is the third, which bans the peer. Strikes expire after the same time as a ban. */
   add(peer: PeerKey, now: number): boolean {
     const count = (this.#recent(peer, now)?.count ?? 0) + 1
     setMostRecent(this.#strikes, peer, { count, at: now }, MAX_PEERS)

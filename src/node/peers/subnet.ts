@@ -3,7 +3,9 @@
  */
 import { BlockList, isIP, isIPv4, SocketAddress } from 'node:net'
 
-/** The canonical form, without host bits. A single address counts as a subnet. Undefined for any other text. */
+/**
+ * Returns the canonical form of a subnet, without host bits. A single address counts as a subnet. Undefined for any other text.
+ */
 export function parseSubnet(text: string): string | undefined {
   const [, ip = '', length] = /^([\d.]+|[\da-f:]+)(?:\/(\d{1,3}))?$/i.exec(text) ?? []
   if (isIP(ip) === 0) return undefined
@@ -16,9 +18,13 @@ export function parseSubnet(text: string): string | undefined {
   return `${new SocketAddress({ address, family: 'ipv6' }).address}/${prefix}`
 }
 
-/** Returns a test for addresses. @param subnets - as `parseSubnet` returns them */
+/**
+ * Returns a predicate that checks whether an address is in any of the subnets.
+ *
+ * @param subnets - in the form that `parseSubnet` returns
+ */
 export function inSubnets(subnets: readonly string[]): (ip: string) => boolean {
-  // One list would also match IPv4 addresses against ::/0.
+  // A single list for both families would also match IPv4 addresses against ::/0.
   const lists = { ipv4: new BlockList(), ipv6: new BlockList() }
   for (const subnet of subnets) {
     const [ip = '', prefix] = subnet.split('/')

@@ -1,5 +1,5 @@
 /**
- * Keeps this node connected: dials whom discovery finds, keeps 6 to 12 neighbours, comes back after every loss.
+ * Keeps this node connected: dials discovered peers, maintains 6 to 12 neighbours, and reconnects after a disconnection.
  */
 
 import type { Clock, PeerKey, Random } from '../../base/ports.ts'
@@ -11,46 +11,49 @@ import type { ConnectedPeer, Contacts, SupervisedLinks } from './ports.ts'
 
 /** Below this number of neighbours the supervisor looks for more. */
 export const MIN_NEIGHBOURS = 6
-/** Neighbours by our own choice; others may make us theirs beyond it. */
+/** The maximum number of neighbours up to which this node opens links. Inbound links may exceed it. */
 export const MAX_CHOSEN_NEIGHBOURS = 12
-/** Dials under way. */
+/** The maximum number of concurrent dials. */
 const MAX_DIALS = 8
 const DIAL_TIMEOUT_MS = 10_000
 const TICK_MS = 1_000
-/** Pause after a peer refused to be our neighbour, or its link broke, ms. */
+/** The delay before another link attempt, after a link has failed and after a peer has refused one, in ms. */
 const LINK_RETRY_MS = 5_000
 const REFUSED_RETRY_MS = 60_000
-const LONGEST_REFUSED_MS = 10 * 60_000
-/** A peer that we dialled and that did not say in this time what it speaks is asked all the same, ms: on a busy machine the saying gets lost. */
-const UNTOLD_PATIENCE_MS = 6_000
-/** Whoever dialled opens the link. We open one to a caller who did not, ms after it came. */
-const CALLER_PATIENCE_MS = 3_000
-/** Time after the start in which a first neighbour is expected: from two rounds of mDNS, and from a bootstrap peer that starts late. */
+const MAX_REFUSED_RETRY_MS = 10 * 60_000
+/**
+ * How long to wait for a dialled peer to report its protocols before opening a link anyway, in ms. The report can be lost on a
+ * busy machine.
+ */
+const IDENTIFY_TIMEOUT_MS = 6_000
+/** How long to wait for an inbound peer to open the link before this node opens one, in ms. Normally the dialler opens it. */
+const INBOUND_LINK_WAIT_MS = 3_000
+/** How long after startup a first neighbour is expected: from two rounds of mDNS, and from a bootstrap peer that starts late. */
 const LAN_JOIN_MS = 3_000
 const BOOTSTRAP_JOIN_MS = 30_000
 
 export interface SupervisorOptions {
   self: PeerKey
-  /** Addresses that are dialled for ever. */
+  /** Addresses that are redialled indefinitely. */
   bootstrap: string[]
   /** Addresses from a group's invitation. Dialed like `bootstrap`, but members are often offline, so failures are not reported. */
   members?: string[] | undefined
-  /** False: dials nobody but `bootstrap` and `connect`. */
+  /** If false, only bootstrap addresses, `members` and peers passed to `connect` are dialled. */
   dial: boolean
-  /** LAN discovery is running. */
+  /** Whether LAN discovery is running. */
   discovers?: boolean
-  /** Neighbours by our own choice. Default: MAX_CHOSEN_NEIGHBOURS. */
+  /** The maximum number of neighbours up to which this node opens links. Default: MAX_CHOSEN_NEIGHBOURS. */
   maxChosen?: number | undefined
-  /** Where the owner's choice of peers is recorded. */
+  /** Records the peers that the owner has named or disconnected. */
   access?: Pick<Access, 'named' | 'shunned'>
   contacts: Contacts
   links: SupervisedLinks
   clock: Clock
   random: Random
-  /** PeerId at the end of a multiaddr, if there is one. */
+  /** Returns the PeerId at the end of a multiaddr, if there is one. */
   peerOf(address: string): PeerKey | undefined
   log(message: string): void
-  /** What the user should know. */
+  /** Reports a warning to the user. */
   warn(message: string): void
 }
 
@@ -60,8 +63,8 @@ export class Supervisor {
   readonly #dialling = new Set<string>()
   readonly #linking = new Map<PeerKey, Promise<void>>()
   readonly #linkAt = new Map<PeerKey, number>()
-  /** Peers that the user disconnected: neither dialled nor let in until the user connects them. */
-  readonly #shunned: Set<PeerKey>
+  /** Peers that the user disconnected. They are neither dialled nor accepted until the user reconnects them. */
+  readonly #disconnected: Set<PeerKey>
   /** Connected peers that have no free neighbour slot. */
   readonly #full = new Set<PeerKey>()
   /** Why the last dial of each bootstrap address, and of each member in the invitation, failed. */
@@ -74,7 +77,7 @@ export class Supervisor {
 
   constructor(options: SupervisorOptions) {
     this.#options = options
-    this.#shunned = options.access?.shunned ?? new Set()
+    this.#disconnected = options.access?.shunned ?? new Set()
     this.#book = new DialBook(options.random)
   }
 
@@ -83,7 +86,7 @@ export class Supervisor {
     this.#startedAt = this.#options.clock.timers.uptime()
     const now = this.#options.clock.steadyNow()
     for (const address of this.#options.bootstrap) this.#addAddress(address, now)
-    // By PeerId, so that every address of a member is tried, including those learned later.
+    // Add members by PeerId, so that all their addresses are tried, including those learned later.
     for (const [peer, addresses] of Map.groupBy(this.#options.members ?? [], this.#options.peerOf)) {
       if (peer === undefined) continue
       await this.#options.contacts.remember(peer, addresses)
@@ -103,9 +106,12 @@ export class Supervisor {
     await Promise.allSettled(this.#work)
   }
 
-  /** How long to wait for a first neighbour before asking again, ms. Not positive once none is expected. */
+  /**
+   * Returns how long to wait for a first neighbour before calling this again, in ms. Zero or negative once no neighbour is
+   * expected.
+   */
   joiningMs(): number {
-    // The word index can still answer a node that gets no neighbour.
+    // A node that gets no neighbour can still search through the word index.
     if (this.#wasRefused || this.#maxChosen === 0) return 0
     const { bootstrap, discovers } = this.#options
     const windowMs = bootstrap.length > 0 ? BOOTSTRAP_JOIN_MS : discovers === true ? LAN_JOIN_MS : 0
@@ -128,7 +134,7 @@ export class Supervisor {
     ]
   }
 
-  /** Somebody was heard on the LAN, or named by the peer `from`. */
+  /** Handles a peer that was discovered on the LAN, or referred by the peer `from`. */
   async found(peer: PeerKey, addresses: string[], from: PeerKey | 'lan'): Promise<void> {
     if (!this.#options.dial || peer === this.#options.self) return
     if (!(await this.#options.contacts.learn(peer, addresses, from))) return
@@ -137,15 +143,15 @@ export class Supervisor {
     this.tick()
   }
 
-  /** Dials what the user named, and keeps to it from now on. */
+  /** Dials an address that the user supplied, and redials the peer whenever it disconnects. */
   async connect(address: string, signal: AbortSignal): Promise<PeerKey> {
     const known = this.#options.peerOf(address)
-    if (known !== undefined) this.#shunned.delete(known)
+    if (known !== undefined) this.#disconnected.delete(known)
     const peer = await this.#options.contacts.dial({ address }, signal)
-    this.#shunned.delete(peer)
+    this.#disconnected.delete(peer)
     this.#options.access?.named.add(peer)
     await this.#link(peer, signal)
-    // Whoever does not want us says so by hanging up, once it knows who we are.
+    // A peer that rejects this node closes the connection once the handshake has identified it.
     if (!this.#options.contacts.list().some(contact => contact.peer === peer)) {
       throw new Error(
         'it closed the connection immediately; its user may have disconnected or blocked this node'
@@ -156,7 +162,7 @@ export class Supervisor {
   }
 
   async disconnect(peer: PeerKey): Promise<void> {
-    this.#shunned.add(peer)
+    this.#disconnected.add(peer)
     this.#book.remove(peer)
     await this.#options.contacts.hangUp(peer)
   }
@@ -167,19 +173,19 @@ export class Supervisor {
     this.#book.onDisconnected(peer, this.#options.clock.steadyNow())
   }
 
-  /** This machine is elsewhere: whoever could not be reached from where it was may be now. */
+  /** Resets all dial backoffs, e.g. after a network change, because unreachable peers may now be reachable. */
   retry(): void {
     this.#book.retry(this.#options.clock.steadyNow())
     this.tick()
   }
 
   onNeighbour(peer: PeerKey): void {
-    if (this.#options.dial && !this.#shunned.has(peer)) {
+    if (this.#options.dial && !this.#disconnected.has(peer)) {
       this.#book.add({ peer, source: 'neighbour' }, this.#options.clock.steadyNow())
     }
   }
 
-  /** Looks at what is there and acts. Cheap; called on every change and once per second. */
+  /** Dials the due candidates and opens missing links. Cheap; called on every change and once per second. */
   tick(): void {
     if (this.#signal === undefined || this.#signal.aborted) return
     const contacts = new Map(this.#options.contacts.list().map(contact => [contact.peer, contact]))
@@ -201,12 +207,13 @@ export class Supervisor {
     const now = this.#options.clock.steadyNow()
     const skip = ({ key, peer }: DialCandidate): boolean =>
       this.#dialling.has(key) ||
-      (peer !== undefined && (contacts.has(peer) || this.#shunned.has(peer) || peer === this.#options.self))
+      (peer !== undefined &&
+        (contacts.has(peer) || this.#disconnected.has(peer) || peer === this.#options.self))
     let chosen = this.#options.links.neighbours().length + this.#dialling.size
     for (const candidate of this.#book.due(now, skip)) {
       if (this.#dialling.size >= MAX_DIALS) return
-      const most = candidate.source === 'lan' ? this.#maxChosen : MIN_NEIGHBOURS
-      if (candidate.source !== 'user' && chosen >= most) continue
+      const target = candidate.source === 'lan' ? this.#maxChosen : MIN_NEIGHBOURS
+      if (candidate.source !== 'user' && chosen >= target) continue
       chosen++
       this.#run(this.#dial(candidate))
     }
@@ -221,8 +228,8 @@ export class Supervisor {
       if (candidate.source === 'user') this.#options.access?.named.add(peer)
       this.failures.delete(candidate.address ?? key)
       this.#book.onConnected(key, peer, this.#options.clock.steadyNow())
-      // An address without a PeerId has led to one whom the user disconnected.
-      if (this.#shunned.has(peer)) await this.#options.contacts.hangUp(peer)
+      // An address without a PeerId may lead to a peer that the user disconnected.
+      if (this.#disconnected.has(peer)) await this.#options.contacts.hangUp(peer)
     } catch (err) {
       const { message } = err as Error
       if (candidate.source === 'user') this.failures.set(candidate.address ?? key, err as Error)
@@ -235,7 +242,10 @@ export class Supervisor {
     }
   }
 
-  /** A mistyped address would else look like an empty network. Told once, as it is dialled for ever. */
+  /**
+   * Warns if a bootstrap dial fails, because a mistyped address would otherwise look like an empty network. Warns only once,
+   * because it is redialled indefinitely.
+   */
   #warnOfFirstFailure({ address, failures }: DialCandidate, reason: string): void {
     if (
       this.#signal?.aborted !== false ||
@@ -251,39 +261,40 @@ export class Supervisor {
     const neighbours = new Set(this.#options.links.neighbours())
     let chosen = neighbours.size + this.#linking.size
     for (const { peer, direction, since, speaks, path } of contacts.values()) {
-      // A link would hold one of the relay's few circuits for good.
+      // A link would permanently occupy one of the relay's few circuits.
       if (path === 'relayed' && chosen > 0) continue
-      // `since` is a date, and the clock may have been set back.
+      // `since` is a wall-clock time, and the clock may have been set back.
       const ageMs = Math.abs(this.#options.clock.now() - since)
-      const mayLink = speaks || (direction === 'outbound' && ageMs >= UNTOLD_PATIENCE_MS)
-      if (!mayLink || neighbours.has(peer) || this.#linking.has(peer) || this.#shunned.has(peer)) continue
+      const mayLink = speaks || (direction === 'outbound' && ageMs >= IDENTIFY_TIMEOUT_MS)
+      if (!mayLink || neighbours.has(peer) || this.#linking.has(peer) || this.#disconnected.has(peer))
+        continue
       if ((this.#linkAt.get(peer) ?? 0) > now) continue
-      const waited = direction === 'outbound' || (ageMs >= CALLER_PATIENCE_MS && chosen < MIN_NEIGHBOURS)
+      const waited = direction === 'outbound' || (ageMs >= INBOUND_LINK_WAIT_MS && chosen < MIN_NEIGHBOURS)
       if (!waited || chosen >= this.#maxChosen) continue
       chosen++
       this.#run(this.#link(peer, this.#signal as AbortSignal))
     }
   }
 
-  /** Resolves when the peer has answered, whoever asked it first. */
+  /** Opens a link, or joins the attempt in flight. Resolves when the peer has responded or the attempt has failed. */
   #link(peer: PeerKey, signal: AbortSignal): Promise<void> {
     if (this.#options.links.neighbours().includes(peer)) return Promise.resolve()
-    const underway = this.#linking.get(peer)
-    if (underway !== undefined) return underway
-    const asked = this.#ask(peer, signal).finally(() => this.#linking.delete(peer))
-    this.#linking.set(peer, asked)
-    return asked
+    const inFlight = this.#linking.get(peer)
+    if (inFlight !== undefined) return inFlight
+    const attempt = this.#requestLink(peer, signal).finally(() => this.#linking.delete(peer))
+    this.#linking.set(peer, attempt)
+    return attempt
   }
 
-  async #ask(peer: PeerKey, signal: AbortSignal): Promise<void> {
+  async #requestLink(peer: PeerKey, signal: AbortSignal): Promise<void> {
     try {
       using limit = timeLimit(this.#options.clock, DIAL_TIMEOUT_MS, signal)
-      const answer = await this.#options.links.open(peer, limit.signal)
-      const pause = answer === 'neighbour' ? LINK_RETRY_MS : refusalPauseMs(answer.retryAfterS)
-      if (answer !== 'neighbour' && answer.refused === 'full') this.#full.add(peer)
+      const outcome = await this.#options.links.open(peer, limit.signal)
+      const delayMs = outcome === 'neighbour' ? LINK_RETRY_MS : refusalDelayMs(outcome.retryAfterS)
+      if (outcome !== 'neighbour' && outcome.refused === 'full') this.#full.add(peer)
       else this.#full.delete(peer)
-      this.#linkAt.set(peer, this.#options.clock.steadyNow() + pause)
-      if (answer !== 'neighbour') await this.#onRefused(peer, answer.refused, answer.addresses)
+      this.#linkAt.set(peer, this.#options.clock.steadyNow() + delayMs)
+      if (outcome !== 'neighbour') await this.#onRefused(peer, outcome.refused, outcome.addresses)
     } catch (err) {
       this.#linkAt.set(peer, this.#options.clock.steadyNow() + LINK_RETRY_MS)
       this.#options.log(`no link to ${peer}: ${(err as Error).message}`)
@@ -312,7 +323,7 @@ export class Supervisor {
   }
 }
 
-function refusalPauseMs(retryAfterS: number | undefined): number {
+function refusalDelayMs(retryAfterS: number | undefined): number {
   if (retryAfterS === undefined) return REFUSED_RETRY_MS
-  return Math.min(LONGEST_REFUSED_MS, Math.max(LINK_RETRY_MS, retryAfterS * 1_000))
+  return Math.min(MAX_REFUSED_RETRY_MS, Math.max(LINK_RETRY_MS, retryAfterS * 1_000))
 }
