@@ -1,12 +1,12 @@
 /**
- * Marks name the paths that an author has published, but cannot offer now. Pure.
+ * Marks identify the paths that an author has published, but cannot currently serve. Pure.
  */
 
 import { sha256 } from '../../content/index.ts'
 import { bytesToHex } from '../../wire/fields.ts'
 import { UNREADABLE_HASH_BYTES } from '../../wire/limits.ts'
 
-/** The same for the author's name of a path and for its portable form on a follower's disk. */
+/** Returns a hash that is the same for the author's spelling of a path and for its portable form on a follower's disk. */
 export function pathHash(parts: readonly string[], safeName: (name: string) => string): string {
   const portable = parts.map(part =>
     safeName(part)
@@ -18,8 +18,8 @@ export function pathHash(parts: readonly string[], safeName: (name: string) => s
 }
 
 /**
- * At most `limit` marks that cover all of `paths`. The deepest are replaced by their folder first, and among those the ones
- * that share a folder with the most others. Undefined when even the top level has too many.
+ * Returns at most `limit` marks that cover all of `paths`. The deepest paths are replaced by their parent folder first, starting
+ * with the folders that contain the most marks. Returns undefined if even the top level has too many.
  */
 export function collapseMarks(paths: readonly string[], limit: number): string[] | undefined {
   const marks = new Set(paths)
@@ -41,7 +41,7 @@ export function collapseMarks(paths: readonly string[], limit: number): string[]
   return [...marks]
 }
 
-/** Whether a path, or a folder above it, is one that the author cannot offer now. @param marks - `unreadable` of a version */
+/** Whether the author cannot currently serve a path or one of its ancestors. @param marks - the version's `unreadable` list */
 export function isMarked(
   marks: ReadonlySet<string>,
   parts: readonly string[],

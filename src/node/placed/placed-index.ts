@@ -1,88 +1,102 @@
 /**
- * The one record of what downloads and follows have written to disk. It decides what may be replaced, removed, reused and reshared.
+ * The authoritative record of the files that downloads and follows have written to disk. It determines which files may be
+ * replaced, removed, reused and reshared.
  */
 import type { FolderNodes } from '../holdings/ports.ts'
 
-/** The files of one owner: a download with its updates, or a follow. */
+/** The files written by one download (including its updates) or one follow. */
 export interface LocalCopy {
   id: string
-  /** The requested path. Empty for the files of a reshare that no download is known for. */
+  /** The requested path. Empty for a reshare whose download is unknown. */
   target: string
-  /** The paths of the rows are inside it: the downloaded folder, or the folder around a single file. */
+  /** The folder that row paths are relative to: the downloaded folder, or the parent of a single file. */
   root: string
   isFolder: boolean
-  /** The version that the rows want. */
+  /** The cid of the version that the rows' `wanted` fields describe. */
   cid?: string | undefined
-  /** Where that version came from. */
+  /** The origin of the version in `cid`. */
   origin?: FileOrigin | undefined
-  /** A run has reached its end, so the next one may skip what has not changed. */
+  /** Whether a download run has completed, so that the next run may skip unchanged files. */
   hasFinished?: boolean | undefined
-  /** The patterns as they were typed, and as they apply inside the folder. */
+  /** The `--only` patterns, as the user typed them and relative to the folder. */
   only?: { typed: string[]; inside: string[] } | undefined
-  /** Its last run listed only some named files, so its rows and nodes do not describe the whole version. */
+  /** Whether the last run listed only selected files, so that the rows and nodes do not describe the complete version. */
   isSelection?: boolean | undefined
-  /** The author, share and path, where they are known. */
+  /** Identifies the source by author, share and path, if they are known. */
   identity?: string | undefined
-  /** It is or was a follow's. */
+  /** Set if this local copy belongs, or once belonged, to a follow. */
   follow?: FollowSettings | undefined
   shrinking?: DeletionSeries | undefined
-  /** The share or reshare that offers its files, and `root` without symlinks. It stays after `unshare`, so that no update makes a new one. */
+  /**
+   * The share or reshare that serves these files, and the real path of `root`. It is retained after `unshare`, so that updates do
+   * not share the files again.
+   */
   share?: ShareLink | undefined
 }
 
 export interface ShareLink {
   id: string
   real: string
-  /** In a tree of downloads: the path of the downloaded file or folder inside it. */
+  /** The path of the downloaded file or folder within the share, if the share is a tree of downloads. */
   branch?: string | undefined
 }
 
-/** The share of a copy whose record was lost. It may have been unshared, so only a reshare that is still listed offers it. */
+/**
+ * The share id of a local copy whose record was lost. The user may have unshared it, so it is served only by a reshare that is
+ * still listed.
+ */
 export const UNKNOWN_SHARE = 'unknown'
 
 /** A series of updates that remove files from a followed folder. One deletion by its author may arrive as many versions. */
 export interface DeletionSeries {
   /** The largest number of files during the series. */
   from: number
-  /** When the series ends unless more files are removed, ms since the epoch. Null while it needs confirmation. */
+  /**
+   * The time at which the series ends unless more files are removed, in ms since the epoch. Null while the series awaits
+   * confirmation.
+   */
   until: number | null
-  /** While it needs confirmation: how many files were removed before it did. */
+  /** The number of files removed before the series needed confirmation. Set only while it awaits confirmation. */
   lost?: number | undefined
-  /** The user has declined a part of it, so every further deletion needs confirmation. */
+  /** Whether the user has declined part of the series, so that every further deletion needs confirmation. */
   isDeclined?: boolean | undefined
 }
 
 export interface FollowSettings {
-  /** Of the follow. */
+  /** The id of the follow. */
   id: string
   /** The version that `marks` belong to. */
   cid: string
-  /** Hashes of the paths that its author has, but cannot offer now. */
+  /** Hashes of the paths that the author has, but cannot currently serve. */
   marks: string[]
   keepsDeleted: boolean
-  /** The author was restored: what the version lacks or replaces is kept, with the note RESTORED. */
+  /**
+   * Whether the author's node was restored from a backup. Files that the version lacks or replaces are then retained, with the
+   * note RESTORED.
+   */
   isDiverged?: boolean | undefined
-  /** Existing files that equal the author's become the follow's. */
+  /** Whether the follow adopts existing files that are identical to the author's. */
   isAdopting: boolean
 }
 
 /**
- * The peers to whom this node may reveal that it has a file's content.
+ * The peers to which this node may reveal that it has a file's content.
  *
- * - `public`: anyone
- * - `from PEER…`: the peers that sent it privately
- * - `local`: nobody
- * - `changed`: nobody; an earlier version found that the public file was edited
+ * - `public`: any peer
+ * - `from PEER…`: the peers that sent the file privately
+ * - `local`: no peer
+ * - `changed`: no peer; an earlier p2pnode version found that the public file was edited
  */
 export type FileOrigin = 'public' | 'local' | 'changed' | `from ${string}`
 
 /**
- * Why a file is not simply as its author has it.
+ * The reason why a local file differs from the author's version.
  *
- * - `pending`: the next run deals with it; `waiting`: the last run could not, and `note` says why
- * - `edited`: changed here only; `conflict`: on both sides; `orphan`: changed here, and deleted by the author
- * - `skipped`: updates never write there
- * - `unavailable`: the author cannot offer it now; `kept`: the author has deleted it, and this copy keeps everything
+ * - `pending`: the next run will process the file; `waiting`: the last run could not, and `note` gives the reason
+ * - `edited`: changed locally only; `conflict`: changed on both sides; `orphan`: changed locally, and deleted by the author
+ * - `skipped`: updates never write to this path
+ * - `unavailable`: the author cannot currently serve the file; `kept`: the author deleted it, but this local copy retains deleted
+ *   files
  */
 export type RowState =
   | 'pending'
@@ -96,32 +110,32 @@ export type RowState =
 
 /** Content on disk, and how to recognise it without hashing. */
 export interface WrittenContent {
-  /** Empty for a file of version 0.1.0, until it is hashed. */
+  /** Empty for a file written by p2pnode 0.1.0, until the file is hashed. */
   cid: string
   size: number
   /** See `TargetStats.stamp`. Null while a write could still go unnoticed. */
   stamp: string | null
-  /** Of the blocks, packed; null for a single block. */
+  /** The concatenated block digests. Null for a single-block file. */
   digests: Uint8Array | null
 }
 
 export interface PlacedRow {
-  /** The author's path. That of a folder ends in `/`, and that of the root is empty. */
+  /** The author's path. A folder's path ends in `/`, and the root's path is empty. */
   source: string
-  /** Inside the root, with `/`. It stays the same for as long as the row exists. */
+  /** The local path relative to the root, with `/` separators. It never changes while the row exists. */
   path: string
-  /** The last part of `path` is not the author's name. */
+  /** Whether the last segment of `path` differs from the author's file name. */
   isRenamed: boolean
-  /** Where the author's file is, because another file is at `path`. */
+  /** The path at which the author's file was saved, if another file occupies `path`. */
   savedAs: string | null
-  /** Null when the version does not have it. */
+  /** The content in the target version. Null if that version does not have the file. */
   wanted: { cid: string; size: number } | null
-  /** What was last put there. */
+  /** The content that was last written to disk. */
   written: WrittenContent | null
-  /** The cid of a file that may have been put there since. */
+  /** The cid of a file that is being placed, and may already have replaced `written`. */
   placing: string | null
   origin: FileOrigin
-  /** It was there already, so it is never replaced or removed. */
+  /** Whether the file existed before the download, in which case it is never replaced or removed. */
   isUsers: boolean
   state: RowState | null
   note: string | null
@@ -131,7 +145,7 @@ export interface PlacedRow {
 export interface StoredNode {
   folder: string
   slots: string
-  /** Null deletes it. */
+  /** Null deletes the node. */
   bytes: Uint8Array | null
 }
 
@@ -140,46 +154,46 @@ export interface IndexChange {
   rows?: Iterable<PlacedRow>
   /** Existing rows of which only `placing` has changed. */
   placing?: Iterable<Pick<PlacedRow, 'source' | 'placing'>>
-  /** Sources. */
+  /** The `source` of each row to delete. */
   dropped?: Iterable<string>
   /** Folders whose nodes are deleted before `nodes` are written. */
   cleared?: Iterable<string>
   nodes?: Iterable<StoredNode>
-  /** It survives a power cut, with all earlier changes. */
+  /** Whether this change and all earlier ones must survive a power failure. */
   isDurable?: boolean
 }
 
 /** Paths are compared without regard to case and Unicode form. Every method may throw NodeError `disk`. */
 export interface PlacedIndex {
   copy(id: string): LocalCopy | undefined
-  /** Oldest first. */
+  /** Returns the matching local copies, oldest first. */
   copies(of?: { target: string } | { share: string }): LocalCopy[]
   create(copy: LocalCopy): void
-  /** One transaction. */
+  /** Applies the change in one transaction. */
   write(id: string, change: IndexChange): void
-  /** Makes all changes survive a power cut. Simultaneous calls share one write. */
+  /** Makes all changes durable. Concurrent calls share one write. */
   sync(): Promise<void>
   drop(id: string): void
-  /** Of the files that are wanted, and the number that are written. */
+  /** Returns the number and total size of the wanted files, and the number of written files. */
   totals(id: string): { files: number; bytes: number; written: number }
   row(id: string, source: string): PlacedRow | undefined
-  /** By where the author's file is: `savedAs`, or else `path`. */
+  /** Returns the rows whose file is saved at a path (`savedAs` if set, otherwise `path`). */
   at(id: string, path: string): PlacedRow[]
-  /** As `at`, for everything inside a folder. */
+  /** Like `at`, but returns the rows of everything inside a folder. */
   below(id: string, path: string): Iterable<PlacedRow>
-  /** The rows whose source begins with `prefix`. */
+  /** Returns the rows whose source begins with `prefix`. */
   rows(id: string, prefix?: string): Iterable<PlacedRow>
   blocks(id: string): Iterable<RowBlock>
   rowsIn(id: string, block: RowBlock): PlacedRow[]
   withCid(id: string, cid: string): PlacedRow[]
   withState(id: string, states: readonly RowState[], limit?: number): PlacedRow[]
   renamed(id: string, limit?: number): PlacedRow[]
-  /** The rows of the folders that have nodes. */
+  /** Returns the rows of the folders that have stored directory nodes. */
   folders(id: string): PlacedRow[]
   node(id: string, folder: string, slots: string): Uint8Array | undefined
-  /** Breadth first. */
+  /** Returns a folder's directory nodes in breadth-first order. */
   nodes(id: string, folder: string): Uint8Array[]
-  /** The root comes first. */
+  /** Returns the directory nodes of all folders, starting with the root. */
   allNodes(id: string): FolderNodes
 }
 
@@ -203,7 +217,7 @@ export function newRow(source: string, path: string): PlacedRow {
 export const AWAITING_CONFIRMATION = 'held'
 export const RESTORED = 'restored'
 
-/** A file that its author has lost in a restore, so that this may be the only copy. */
+/** Whether the author lost the file when restoring a backup, so that it may exist only on this node. */
 export function isLostByAuthor({ note }: PlacedRow): boolean {
   return note === RESTORED
 }
@@ -212,28 +226,28 @@ export function isFolderRow({ source }: Pick<PlacedRow, 'source'>): boolean {
   return source === '' || source.endsWith('/')
 }
 
-/** Whether it came from a public source, and is still in the author's version. */
+/** Whether the file came from a public source and is still in the author's version. */
 export function isPublicFile(row: PlacedRow): boolean {
   const isPublic = row.origin === 'public' || row.origin === 'changed'
   return isPublic && row.written !== null && row.wanted !== null && !isFolderRow(row)
 }
 
-/** Its latest version is not public, although some of its files may have been. */
+/** Whether the latest version of a local copy is not public. Some of its files may have been public earlier. */
 export function isPrivateCopy({ origin = 'public' }: LocalCopy): boolean {
   return origin !== 'public'
 }
 
-/** Where the author's file is. */
+/** Returns the local path of the author's file. */
 export function savedPathOf({ savedAs, path }: PlacedRow): string {
   return savedAs ?? path
 }
 
-/** Equal for paths that some disks cannot tell apart. */
+/** Returns a key that is equal for paths that some file systems cannot distinguish. */
 export function pathKey(path: string): string {
   return path.normalize().toLowerCase()
 }
 
-/** A few rows of one copy. It is replaced by another object when one of them is added or changed. */
+/** A range of rows of one local copy. The object is replaced whenever a row in the range is added or changed. */
 export interface RowBlock {
   first: number
   last: number

@@ -1,5 +1,5 @@
 /**
- * Writes a large change to the index in several transactions, so that the node keeps answering meanwhile.
+ * Writes a large change to the index in several transactions, so that the node stays responsive.
  */
 import { setImmediate as yieldTurn } from 'node:timers/promises'
 import type { IndexChange, PlacedIndex, PlacedRow } from './placed-index.ts'
@@ -7,7 +7,8 @@ import type { IndexChange, PlacedIndex, PlacedRow } from './placed-index.ts'
 export const SLICE_ROWS = 2_000
 
 /**
- * Until the last transaction, the copy counts as unfinished: after a crash, the next run compares every row with its version.
+ * Writes the rows in slices. The local copy is marked unfinished until the last transaction, so after a crash the next run
+ * compares every row with its version.
  *
  * @param rows - read one slice at a time
  * @throws NodeError `disk`, or the reason of `signal`

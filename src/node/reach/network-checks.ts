@@ -1,5 +1,5 @@
 /**
- * What `doctor` concludes from the status of a node. Pure.
+ * Derives the network checks of `doctor` from a node's status. Pure.
  */
 import { withReason } from '../../base/reasons.ts'
 import type { DoctorCheck, Status } from '../api/api.ts'
@@ -8,7 +8,7 @@ import { bootstrapAdvice, firewallAdvice, LISTEN, mayBeFirewalled, type ReachSta
 const ONLINE = 'not needed now, because this node is connected to other peers. Before the next start, '
 
 const NO_MEMBER = 'no other member of the group is running on this LAN, and members elsewhere cannot be found'
-const ALONE = {
+const NO_NEIGHBOUR_ADVICE = {
   open: 'start another node on this LAN, or start this one with --bootstrap and the address of a running node',
   removed: 'this node was removed from its group',
   off: NO_MEMBER,
@@ -19,21 +19,21 @@ const ALONE = {
 
 export function networkChecks(
   { addresses, neighbours, reach, warningDetails }: Status,
-  facts: ReachStatus
+  reachStatus: ReachStatus
 ): DoctorCheck[] {
-  const unreached = bootstrapAdvice(facts)
-  const firewall = mayBeFirewalled(facts)
-    ? `; if other nodes cannot join this one, ${firewallAdvice(facts)}`
+  const unreached = bootstrapAdvice(reachStatus)
+  const firewall = mayBeFirewalled(reachStatus)
+    ? `; if other nodes cannot join this one, ${firewallAdvice(reachStatus)}`
     : ''
-  const none =
-    (facts.bootstrap ?? []).length === 0 && unreached === undefined
-      ? ALONE[facts.internet?.state ?? 'open'] + firewall
+  const noNeighbourReason =
+    (reachStatus.bootstrap ?? []).length === 0 && unreached === undefined
+      ? NO_NEIGHBOUR_ADVICE[reachStatus.internet?.state ?? 'open'] + firewall
       : (unreached ?? 'the bootstrap node is connected, but has not accepted this node as a neighbour')
   const listening =
     addresses.join(', ') ||
     'the node is not listening on any address: check the --listen option and whether the port is in use'
   // Loopback is a valid choice for a node that has neighbours there.
-  const isIsolated = facts.isLoopbackOnly === true && !facts.hasAddress && neighbours === 0
+  const isIsolated = reachStatus.isLoopbackOnly === true && !reachStatus.hasAddress && neighbours === 0
   // The neighbours or bootstrap check already reports an unreached address.
   const advice = reach.advice === unreached ? null : reach.advice
   return [
@@ -45,14 +45,14 @@ export function networkChecks(
     {
       name: 'neighbours',
       ok: neighbours > 0,
-      detail: neighbours > 0 ? `${neighbours}` : `none yet: ${none}`
+      detail: neighbours > 0 ? `${neighbours}` : `none yet: ${noNeighbourReason}`
     },
     ...(neighbours > 0 && unreached !== undefined
       ? [
           {
             name: 'bootstrap',
-            ok: facts.isOnline,
-            detail: facts.isOnline ? `${ONLINE}${unreached}` : unreached
+            ok: reachStatus.isOnline,
+            detail: reachStatus.isOnline ? `${ONLINE}${unreached}` : unreached
           }
         ]
       : []),

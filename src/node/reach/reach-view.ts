@@ -1,5 +1,5 @@
 /**
- * How others reach this node, in words: who has tried, and the one thing that would make it better. Pure.
+ * Describes how peers can reach this node, which peer last tested that, and the most useful improvement. Pure.
  */
 
 import { formatBytes } from '../../base/format-bytes.ts'
@@ -8,14 +8,14 @@ import { dhtName } from '../../base/rendezvous-nodes.ts'
 import type { QuotaUse } from '../../reach/relay-quota.ts'
 import type { ReachView } from '../api/api.ts'
 
-/** Why a router that answers mapping requests provides no complete mapping. */
+/** The reason why a router that responds to port mapping requests provides no complete mapping. */
 export type RouterObstacle =
   | { kind: 'refused'; reason: string }
-  /** `ip` is its private external address, if it reports one. */
+  /** `ip` is the router's private external address, if it reports one. */
   | { kind: 'double-nat'; ip: string | undefined }
   | { kind: 'tcp-only' }
 
-/** A peer is relayed because a router gives each connection another port. */
+/** A peer whose connection is relayed because a router assigns a different port to each connection (symmetric NAT). */
 export interface RandomPorts {
   router: 'own' | 'peer'
   peer: PeerKey
@@ -23,17 +23,20 @@ export interface RandomPorts {
 
 export interface HostStatus {
   isLoopbackOnly?: boolean
-  /** The machine is on a network, and has no IPv4 address there. */
+  /** Whether the machine is on a network, but has no IPv4 address. */
   isIPv6Only?: boolean
-  /** `refusal`: the node there has answered, but is in another network. */
+  /** The bootstrap addresses. `refusal` is set if the node at an address responded, but belongs to another network. */
   bootstrap?: readonly { address: string; isConnected: boolean; refusal?: string; failure?: string }[]
-  /** A proxy, certificate or web server that stops a WebSocket to a bootstrap node or a member. */
+  /** A proxy, certificate or web server problem that blocks a WebSocket connection to a bootstrap node or a member. */
   obstacle?: { message: string; advice: string } | undefined
   /** The name of a proxy variable that is set. Its value may contain a password. */
   proxyVariable?: string | undefined
 }
 
-/** Of a member. `unanswered`: the group's option is on, but this node's user has not agreed to it. */
+/**
+ * The state of a group member's Internet option. `unanswered` means that the group has enabled it, but this node's user has not
+ * agreed.
+ */
 export type InternetStatus =
   | { state: 'off' | 'unanswered' | 'failing' | 'removed' }
   | { state: 'on'; nodes: readonly string[] }
@@ -44,23 +47,23 @@ export interface ReachStatus extends HostStatus {
   router?: RouterObstacle | undefined
   mappedPort?: ReachView['mappedPort']
   isMappingOff?: boolean
-  /** It tells an address on the Internet. */
+  /** Whether this node announces a public address. */
   hasAddress: boolean
-  /** Its public addresses are WebSockets or, if it has none, its connections to the Internet. */
+  /** Whether all of this node's public addresses (or, if it has none, its Internet connections) use WebSockets. */
   isWebSocketOnly?: boolean
-  /** The last time that somebody tried to call that address. */
+  /** The latest attempt by a peer to dial this node's public address. */
   test?: { by: PeerKey; at: number; succeeded: boolean } | undefined
-  /** Over which others reach it. */
+  /** The relays through which peers reach this node. */
   relays: readonly PeerKey[]
-  /** WebRTC is available, for the paths that TCP hole punching cannot open. */
+  /** Whether WebRTC is available, for direct connections that TCP hole punching cannot open. */
   findsPaths: boolean
   randomPorts?: RandomPorts | undefined
-  /** It is connected with anybody on the Internet. */
+  /** Whether this node is connected to any peer on the Internet. */
   isOnline: boolean
-  /** A peer on the Internet has dialled it, and is still connected. */
+  /** Whether a peer on the Internet has dialled this node and is still connected. */
   hasInbound?: boolean
   isRelayOff?: boolean
-  /** The TCP port on which it listens. */
+  /** The TCP port on which this node listens. */
   port?: number | undefined
 }
 
@@ -74,41 +77,41 @@ export const LISTEN =
 /** 100.64.0.0/10 (RFC 6598). */
 const CARRIER_GRADE = /^100\.(6[4-9]|[7-9]\d|1[01]\d|12[0-7])\./
 
-export function reachView(facts: ReachStatus, nameOf: (peer: PeerKey) => string, now: number): ReachView {
-  const { hasAddress, test, relays, randomPorts, isLoopbackOnly } = facts
+export function reachView(status: ReachStatus, nameOf: (peer: PeerKey) => string, now: number): ReachView {
+  const { hasAddress, test, relays, randomPorts, isLoopbackOnly } = status
   const tried = test && { peerId: test.by, at: test.at, succeeded: test.succeeded }
-  const dht = facts.internet?.state === 'on' ? dhtName(facts.internet.nodes) : undefined
+  const dht = status.internet?.state === 'on' ? dhtName(status.internet.nodes) : undefined
   const indirectly = relays.length > 0 ? 'relay' : dht === undefined ? 'lan' : 'rendezvous'
   const by = hasAddress && test?.succeeded !== false ? 'address' : indirectly
-  const [who, when] = test === undefined ? ['', ''] : [nameOf(test.by), ago(now - test.at)]
+  const [tester, when] = test === undefined ? ['', ''] : [nameOf(test.by), ago(now - test.at)]
   const failed =
     hasAddress && test?.succeeded === false
-      ? `; ${who} could not connect to this node's public address ${when}`
+      ? `; ${tester} could not connect to this node's public address ${when}`
       : ''
-  const relayOff = withholdsRelay(facts)
+  const relayOff = isReachableWithRelayOff(status)
     ? '; relaying is off, so peers behind routers cannot connect to each other through this node'
     : ''
   const details = {
     address:
       (test === undefined
         ? 'possibly from anywhere (not tested yet)'
-        : `from anywhere (confirmed by ${who} ${when})`) + relayOff,
+        : `from anywhere (confirmed by ${tester} ${when})`) + relayOff,
     relay: `from anywhere, directly or through the ${relays.length === 1 ? 'relay' : 'relays'} ${relays.map(nameOf).join(' and ')}, within a daily quota${failed}${randomPortsNote(randomPorts, nameOf)}`,
     rendezvous: `from anywhere, by members, through ${dht}`,
     lan: `from this ${isLoopbackOnly ? 'machine' : 'LAN'} only${failed}`
   }
-  const missing = unreachedBootstrap(facts)
+  const missing = unreachedBootstrap(status)
   return {
     by,
     detail: details[by],
     test: tried ?? null,
-    advice: adviceFor(facts, by),
-    ...(facts.mappedPort && { mappedPort: facts.mappedPort }),
+    advice: adviceFor(status, by),
+    ...(status.mappedPort && { mappedPort: status.mappedPort }),
     ...(missing.length > 0 && { unreachedBootstrap: missing })
   }
 }
 
-/** For the owner of a relay. */
+/** Returns the warnings about used-up quotas for the operator of a relay. */
 export function quotaWarnings({
   totalBytes,
   networkBytes,
@@ -120,9 +123,9 @@ export function quotaWarnings({
   if (isTotalUsedUp)
     return [`the relay has nearly or fully used its daily quota of ${formatBytes(totalBytes)}, ${effect}`]
   if (networksUsedUp === 0) return []
-  const who = networksUsedUp === 1 ? '1 network has' : `${networksUsedUp} networks have`
+  const subject = networksUsedUp === 1 ? '1 network has' : `${networksUsedUp} networks have`
   return [
-    `${who} nearly or fully used the daily relay quota of ${formatBytes(networkBytes)} per network, ${effect} (each network gets a sixteenth of SIZE)`
+    `${subject} nearly or fully used the daily relay quota of ${formatBytes(networkBytes)} per network, ${effect} (each network gets a sixteenth of SIZE)`
   ]
 }
 
@@ -130,12 +133,12 @@ export function unreachedBootstrap({ bootstrap = [] }: HostStatus): string[] {
   return bootstrap.filter(({ isConnected }) => !isConnected).map(({ address }) => address)
 }
 
-/** Whether only a receiver on this node's own network can look up its codes. */
+/** Whether only receivers on this node's local network can look up its transfer codes. */
 export function isLocalOnly({ isOnline, bootstrap = [], internet }: ReachStatus): boolean {
   return !isOnline && bootstrap.length === 0 && internet?.state !== 'on'
 }
 
-/** It has a public address, and nothing shows that peers can dial it. */
+/** Whether this node has a public address, but no evidence that peers can dial it. */
 export function mayBeFirewalled({ hasAddress, test, hasInbound, isWebSocketOnly }: ReachStatus): boolean {
   return hasAddress && !isWebSocketOnly && test?.succeeded !== true && hasInbound !== true
 }
@@ -144,14 +147,14 @@ export function firewallAdvice({ port = 4801 }: ReachStatus): string {
   return `make sure that the firewalls of this machine and its router or hosting provider allow inbound TCP and UDP on port ${port}`
 }
 
-function withholdsRelay({ isRelayOff, hasInbound }: ReachStatus): boolean {
+function isReachableWithRelayOff({ isRelayOff, hasInbound }: ReachStatus): boolean {
   return isRelayOff === true && hasInbound === true
 }
 
-/** What to do about bootstrap addresses without a connection; undefined when there are none. */
-export function bootstrapAdvice(facts: ReachStatus): string | undefined {
-  const { bootstrap = [], proxyVariable, isOnline, isIPv6Only, obstacle } = facts
-  const missing = unreachedBootstrap(facts)
+/** Returns advice on bootstrap addresses that are not connected, or undefined if there is none to give. */
+export function bootstrapAdvice(status: ReachStatus): string | undefined {
+  const { bootstrap = [], proxyVariable, isOnline, isIPv6Only, obstacle } = status
+  const missing = unreachedBootstrap(status)
   if (missing.length === 0)
     return obstacle && !isOnline ? `${obstacle.advice}: ${obstacle.message}` : undefined
   const refused = bootstrap.find(({ isConnected, refusal }) => !isConnected && refusal !== undefined)
@@ -170,25 +173,25 @@ export function bootstrapAdvice(facts: ReachStatus): string | undefined {
   return `${check}; if the port is blocked on this network, use a wss:// address`
 }
 
-function adviceFor(facts: ReachStatus, by: ReachView['by']): string | null {
-  const { hasAddress, router, findsPaths, isOnline, isLoopbackOnly, bootstrap = [] } = facts
-  const unreached = isOnline ? undefined : bootstrapAdvice(facts)
-  if (by === 'rendezvous') return bootstrapAdvice(facts) ?? null
+function adviceFor(status: ReachStatus, by: ReachView['by']): string | null {
+  const { hasAddress, router, findsPaths, isOnline, isLoopbackOnly, bootstrap = [] } = status
+  const unreached = isOnline ? undefined : bootstrapAdvice(status)
+  if (by === 'rendezvous') return bootstrapAdvice(status) ?? null
   if (by === 'address') {
     if (unreached !== undefined) return unreached
-    if (withholdsRelay(facts)) return RELAY_ON
+    if (isReachableWithRelayOff(status)) return RELAY_ON
     if (router?.kind === 'tcp-only') return MAP_UDP
-    return mayBeFirewalled(facts) ? firewallAdvice(facts) : null
+    return mayBeFirewalled(status) ? firewallAdvice(status) : null
   }
-  if (hasAddress && (router === undefined || router.kind === 'tcp-only')) return firewallAdvice(facts)
-  if (by === 'relay' && facts.isWebSocketOnly) return null
+  if (hasAddress && (router === undefined || router.kind === 'tcp-only')) return firewallAdvice(status)
+  if (by === 'relay' && status.isWebSocketOnly) return null
   if (isLoopbackOnly) return LISTEN
   if (by === 'lan' && !isOnline) {
     if (unreached !== undefined) return unreached
-    const join = facts.internet === undefined ? JOIN : GROUP_ADVICE[facts.internet.state]
-    if (bootstrap.length === 0) return router === undefined ? join : `${join}; or ${routerAdvice(facts)}`
+    const join = status.internet === undefined ? JOIN : GROUP_ADVICE[status.internet.state]
+    if (bootstrap.length === 0) return router === undefined ? join : `${join}; or ${routerAdvice(status)}`
   }
-  return findsPaths ? routerAdvice(facts) : `${routerAdvice(facts)}; also ${INSTALL}`
+  return findsPaths ? routerAdvice(status) : `${routerAdvice(status)}; also ${INSTALL}`
 }
 
 function randomPortsNote(found: RandomPorts | undefined, nameOf: (peer: PeerKey) => string): string {

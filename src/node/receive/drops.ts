@@ -1,5 +1,5 @@
 /**
- * Files uploaded from a browser. They wait in a private folder until they are sent from there, or shared item by item.
+ * Files uploaded from a browser. They are staged in a private folder until they are sent from it, or shared item by item.
  */
 
 import { join } from 'node:path'
@@ -25,10 +25,10 @@ import { TaskLanes } from '../timing/task-lanes.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import { type AddedFolders, type IncomingFiles, SHARED_FOLDER } from './incoming-files.ts'
 
-/** Among the downloads: where shared items are kept. */
+/** The subfolder of the downloads folder that stores shared items. */
 const FOLDER = 'dropped'
 const MAX_OPEN_DROPS = 64
-/** Top-level files and folders of a shared drop. Each becomes a share. */
+/** The maximum number of top-level files and folders in a shared drop. Each becomes a share. */
 const MAX_ITEMS = 1_000
 const ID_BYTES = 16
 /** How long a restricted drop waits for its cids, to warn about content that is already public. */
@@ -55,32 +55,34 @@ export interface DropPorts {
 
 export class Drops implements DropsApi {
   readonly #ports: DropPorts
-  /** By id: the real path, and the signal of the latest stream that keeps it open. */
+  /** The open drops by id: each drop's real path, and the signal of the latest stream that keeps it open. */
   readonly #open = new Map<string, { folder: string; signal: AbortSignal }>()
-  /** Work on one drop takes turns, and so do changes of the staging folder. */
-  readonly #turns = new TaskLanes(1)
+  /** Serialises the operations on each drop, and the changes to the staging folder. */
+  readonly #lanes = new TaskLanes(1)
 
   constructor(ports: DropPorts) {
     this.#ports = ports
   }
 
-  /** Deletes what a crash has left. */
+  /** Deletes staged files left by a crash. */
   async start(): Promise<void> {
     await this.#remove(this.#ports.staging)
   }
 
-  /** After `incoming` has stopped. */
+  /** Deletes all open drops. Call it after `incoming` has stopped. */
   async stop(): Promise<void> {
     this.#open.clear()
-    await this.#turns.idle()
+    await this.#lanes.idle()
     await this.#remove(this.#ports.staging)
   }
 
-  /** A drop outlasts its stream until its uploads have ended, so a paused upload leaves time to `resume` it. */
+  /**
+   * Opens a drop. It outlives its stream until its uploads have ended, so the caller can `resume` it while an upload is paused.
+   */
   async *open({ signal }: { signal: AbortSignal }, resume?: string): AsyncGenerator<DropEvent> {
     const { random, folders, staging } = this.#ports
     const id = resume ?? Buffer.from(random.bytes(ID_BYTES)).toString('hex')
-    await this.#turns.run(staging, async () => {
+    await this.#lanes.run(staging, async () => {
       if (resume !== undefined) return void this.#open.set(id, { folder: this.#folderOf(id), signal })
       if (this.#open.size >= MAX_OPEN_DROPS)
         throw new NodeError({
@@ -99,7 +101,7 @@ export class Drops implements DropsApi {
     file: FileToAdd,
     { signal }: { signal: AbortSignal }
   ): Promise<AddedFile & { item: string }> {
-    return await this.#turns.run(id, async () => {
+    return await this.#lanes.run(id, async () => {
       const folder = this.#folderOf(id)
       const added = await this.#ports.incoming.write(folder, file, signal)
       return { ...added, item: join(folder, itemOf(pathInside(folder, added.path))) }
@@ -108,15 +110,15 @@ export class Drops implements DropsApi {
 
   async share(id: string, { to, account, signal }: DropShareOptions): Promise<SharedDrop> {
     const { downloads, shares, folders, guestItems } = this.#ports
-    const { moved, files, leftOut } = await this.#turns.run(id, async () => {
+    const { moved, files, leftOut } = await this.#lanes.run(id, async () => {
       const folder = this.#folderOf(id)
-      const { items, files, leftOut } = await this.#survey(folder, signal)
+      const { items, files, leftOut } = await this.#scan(folder, signal)
       const joinsShare = await this.#joinsShare(to)
       const destination = join(downloads, joinsShare ? SHARED_FOLDER : FOLDER)
       if (!joinsShare) await folders.exclude(destination)
-      // Ignore files stay, because their rules may include a file that looks like a secret.
+      // Ignore files are not deleted, because their rules may re-include a file that looks like a secret.
       for (const { path } of leftOut) if (!IGNORE_FILE.test(path)) await folders.remove(join(folder, path))
-      // A share outlives its deleted file, and would offer a new one at that path to its own audience.
+      // A share outlives its deleted file, and would serve a new file at that path to its own audience.
       const reserved = new Set(shares.list().map(({ path }) => path))
       const moved = new Map<string, string>()
       try {
@@ -151,10 +153,10 @@ export class Drops implements DropsApi {
    */
   async #joinsShare(to: Audience): Promise<boolean> {
     const { downloads, shares } = this.#ports
-    const around = await shares.around(join(downloads, FOLDER))
-    if (around === undefined) return false
+    const enclosing = await shares.around(join(downloads, FOLDER))
+    if (enclosing === undefined) return false
     const advice = 'Stop sharing that folder, or send the files with a code.'
-    if (!isDeepStrictEqual(around.to, to))
+    if (!isDeepStrictEqual(enclosing.to, to))
       throw badInput(
         'to',
         `Nothing was shared. Dropped files are stored in your downloads folder, which is shared with another audience. ${advice}`
@@ -162,11 +164,11 @@ export class Drops implements DropsApi {
     if (to === 'all' && (await shares.around(downloads)) !== undefined) return true
     throw new NodeError({
       code: 'conflict',
-      message: `Nothing was shared. Dropped files are stored in ${around.path}, which is shared, so they cannot have their own audience. ${advice}`
+      message: `Nothing was shared. Dropped files are stored in ${enclosing.path}, which is shared, so they cannot have their own audience. ${advice}`
     })
   }
 
-  /** The files whose content this node also serves to everyone. @param moved - the path of each item */
+  /** Returns the files whose content this node also serves publicly. @param moved - the new path of each item */
   async #publicAmong(
     files: readonly string[],
     moved: ReadonlyMap<string, string>,
@@ -186,14 +188,14 @@ export class Drops implements DropsApi {
         }
       }
     } catch (error) {
-      // The drop is shared. Only the warning is incomplete.
+      // The drop has already been shared. Only the warning is incomplete.
       onError(error)
     }
     return found
   }
 
   /** Applies the rules of a shared folder to the whole drop, because a share of a single file excludes nothing. */
-  async #survey(
+  async #scan(
     folder: string,
     signal: AbortSignal
   ): Promise<{ items: Set<string>; files: string[]; leftOut: SharedDrop['leftOut'] }> {
@@ -231,8 +233,8 @@ export class Drops implements DropsApi {
 
   async #close(id: string): Promise<void> {
     const { staging } = this.#ports
-    await this.#turns.run(id, () =>
-      this.#turns.run(staging, async () => {
+    await this.#lanes.run(id, () =>
+      this.#lanes.run(staging, async () => {
         if (this.#open.get(id)?.signal.aborted && this.#open.delete(id))
           await this.#remove(this.#open.size === 0 ? staging : join(staging, id))
       })

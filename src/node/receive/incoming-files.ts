@@ -1,6 +1,6 @@
 /**
- * Saves every file that is uploaded to this node: into the shared folder among the downloads, a group folder, a drop, or the folder
- * of an upload page.
+ * Saves every file that is uploaded to this node: into the shared subfolder of the downloads folder, a group folder, a drop, or
+ * the folder of an upload page.
  */
 import { join } from 'node:path'
 import type { Clock } from '../../base/ports.ts'
@@ -15,15 +15,15 @@ import type { Shares } from '../share/shares.ts'
 import { TaskLanes } from '../timing/task-lanes.ts'
 import type { ReceivedFile, ReceivedFiles } from './receive-ports.ts'
 
-/** Others see this name. */
+/** This folder name is visible to peers. */
 export const SHARED_FOLDER = 'shared'
 
 export interface FileWriter {
   /**
-   * Writes a file whole or not at all, beside what has its name already.
+   * Writes a file atomically, under another name if its name is taken.
    *
-   * @param names - folders in `folder`, then the file; any text
-   * @throws NodeError `disk`; the reason of `signal`; what `bytes` throws
+   * @param names - the subfolders of `folder`, then the file name; unsanitised
+   * @throws NodeError `disk`; the reason of `signal`; any error from `bytes`
    */
   write(file: {
     folder: string
@@ -34,9 +34,9 @@ export interface FileWriter {
   }): Promise<{ path: string; size: number }>
 }
 
-/** All but `remove` throw NodeError `disk`. */
+/** Folder operations for uploads. Every method except `remove` throws NodeError `disk` on failure. */
 export interface AddedFolders {
-  /** False when something other than an empty folder is there. */
+  /** Creates an empty folder. Returns false if something other than an empty folder exists at the path. */
   createEmpty(path: string): Promise<boolean>
   /** Creates a folder that other users cannot read and no share includes. @returns its real path */
   createPrivate(path: string): Promise<string>
@@ -63,8 +63,8 @@ export interface IncomingPorts {
 
 export class IncomingFiles {
   readonly #ports: IncomingPorts
-  /** Two first files must not both share the folder. */
-  readonly #turns = new TaskLanes(1)
+  /** Prevents two concurrent first uploads from both sharing the folder. */
+  readonly #lanes = new TaskLanes(1)
   readonly #stopping = new AbortController()
 
   constructor(ports: IncomingPorts) {
@@ -75,7 +75,10 @@ export class IncomingFiles {
     this.#stopping.abort(stoppingError())
   }
 
-  /** Publishes the file. @throws NodeError `bad-input` for no name; `not-found` or `conflict` for a folder that is not shared; `disk` */
+  /**
+   * Saves and publishes the file. @throws NodeError `bad-input` for a missing name; `not-found` or `conflict` for a folder that
+   * is not shared; `disk`
+   */
   async add(
     { groupFolder, modified, ...file }: FileToAdd & GroupFolderUpload,
     { signal }: { signal: AbortSignal }
@@ -93,7 +96,7 @@ export class IncomingFiles {
         signal
       })
     }
-    const folder = await this.#turns.run(SHARED_FOLDER, () => this.#sharedFolder())
+    const folder = await this.#lanes.run(SHARED_FOLDER, () => this.#sharedFolder())
     const added = await this.write(folder, file, signal)
     if ((await shares.around(folder)) === undefined)
       throw conflict(`${added.path} was saved, but its folder is no longer shared`)
@@ -101,18 +104,18 @@ export class IncomingFiles {
     return added
   }
 
-  /** Saves it as the user's own file. */
+  /** Saves an upload as the user's own file. */
   write(folder: string, { path, bytes, size }: FileToAdd, signal: AbortSignal): Promise<AddedFile> {
     return this.#ports.writer.write({
       folder,
       names: namesOf(path),
       bytes,
       size,
-      signal: this.#until(signal)
+      signal: this.#withStopSignal(signal)
     })
   }
 
-  /** Saves it as a private download: only a share with `includeReceived`, such as that of a group folder, includes it. */
+  /** Saves an upload as a private download. Only a share with `includeReceived`, such as that of a group folder, includes it. */
   async keepPrivate({
     modified,
     ...file
@@ -121,7 +124,7 @@ export class IncomingFiles {
     let content = ''
     const saved = await files.write({
       ...file,
-      signal: this.#until(file.signal),
+      signal: this.#withStopSignal(file.signal),
       modified: modified !== undefined && modified < clock.now() ? modified : undefined,
       beforePlacing: async (part, cid) => {
         content = cid
@@ -135,7 +138,7 @@ export class IncomingFiles {
     return saved
   }
 
-  #until(signal: AbortSignal): AbortSignal {
+  #withStopSignal(signal: AbortSignal): AbortSignal {
     return AbortSignal.any([signal, this.#stopping.signal])
   }
 
@@ -149,7 +152,10 @@ export class IncomingFiles {
     return await futureRealPath(own.path, scanner)
   }
 
-  /** Only an empty folder is newly shared: one with files may have been withdrawn, or belong to someone else. */
+  /**
+   * Returns the shared upload folder. Only an empty folder is newly shared, because a folder with files may have been unshared or
+   * have another owner.
+   */
   async #sharedFolder(): Promise<string> {
     const { downloads, shares, folders } = this.#ports
     for (let number = 1; ; number++) {
@@ -162,7 +168,7 @@ export class IncomingFiles {
   }
 }
 
-/** The folders of an uploaded file, then its name. @throws NodeError `bad-input` when there is none */
+/** Splits an upload's path into its folders and file name. @throws NodeError `bad-input` if the path is empty */
 function namesOf(path: string): string[] {
   const names = path.split('/').filter(name => name !== '')
   if (names.length === 0) throw badInput('path', 'the file needs a name, such as summer.jpg')

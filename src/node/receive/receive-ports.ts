@@ -1,18 +1,18 @@
 /**
- * What receiving from a browser needs from outside.
+ * The ports needed to receive files from a browser.
  */
 
 import type { FileToAdd } from '../api/api.ts'
 import type { UploadFailure } from '../api/upload-words.ts'
 import type { ResumableUploads, UploadBytes } from './resumable-uploads.ts'
 
-/** How long a paused upload can still be continued after the address has expired, ms. */
+/** How long a paused upload can still be resumed after the URL has expired, in ms. */
 export const EXPIRY_GRACE_MS = 2 * 60_000
 
-/** What a browser says about a file. Names are any text. */
+/** The file metadata that a browser sends. Names are unsanitised. */
 export interface UploadedFile {
   name: string
-  /** The folders around it, outermost first. */
+  /** The parent folders, outermost first. */
   folder: readonly string[]
   size: number | undefined
   /** Milliseconds since the epoch. */
@@ -20,9 +20,9 @@ export interface UploadedFile {
 }
 
 export interface SavedUpload {
-  /** Its path inside the inbox, with `/`. */
+  /** The file's path inside the inbox, with `/` separators. */
   name: string
-  /** That file already had this content, so nothing was added. */
+  /** Set if the file at that path already had this content, so that nothing was added. */
   duplicate?: true
 }
 
@@ -31,17 +31,17 @@ export type UploadResult = SavedUpload | { failure: UploadFailure }
 /** The audience of the uploads. `name` is the group folder's name; `recipient` names its group, or the creator of an inbox. */
 export type UploadAudience = { kind: 'group' | 'inbox'; name: string; recipient: string } | { kind: 'share' }
 
-/** Where a browser uploads to. */
+/** The destination of a browser's uploads. */
 export interface WebInbox {
-  /** Of the receiving node. */
+  /** The nickname of the receiving node. */
   nickname: string
-  /** Undefined when the uploads stay private. */
+  /** Returns the audience of the uploads, or undefined if they stay private. */
   audience(): Promise<UploadAudience | undefined>
   /** Aborts when the inbox closes. Bodies that are still arriving must fail then. */
   signal: AbortSignal
-  /** Milliseconds until no new upload is accepted. Infinity when the address does not expire. */
+  /** Returns the time until new uploads are refused, in ms, or Infinity if the URL does not expire. */
   remainingMs(): number
-  /** Fails when `bytes` break off. */
+  /** Saves an upload. Rejects if `bytes` is interrupted. */
   save(file: UploadedFile, bytes: UploadBytes): Promise<SavedUpload>
   uploads: ResumableUploads<UploadResult>
 }
@@ -53,24 +53,27 @@ export interface InboxListener {
 
 export interface ReceivedFile extends Omit<FileToAdd, 'path'> {
   folder: string
-  /** A result of `nameOf`. */
+  /** The file name, sanitised by `nameOf`. */
   name: string
-  /** Results of `nameOf`: the folders between `folder` and the file. */
+  /** The folders between `folder` and the file, sanitised by `nameOf`. */
   subfolders: readonly string[]
   /** Milliseconds since the epoch. */
   modified: number | undefined
   signal: AbortSignal
-  /** Called with the complete part file, before it gets its name. @returns paths that it must not take */
+  /** Called with the complete part file, before it gets its final name. @returns the paths that the file must not be given */
   beforePlacing(part: string, cid: string): Promise<readonly string[]>
 }
 
 export interface ReceivedFiles {
-  /** A file name that is safe on every system, and not hidden. */
+  /** Returns a file name that is safe on every system, and not hidden. */
   nameOf(text: string): string
   /** Creates the folder if necessary. @throws NodeError `disk` when nothing can be saved there */
   prepare(folder: string): Promise<void>
-  /** Writes a file whole or not at all, never overwrites, and adds no copy of an equal file of that name. @throws NodeError `disk`; what `bytes` throws */
+  /**
+   * Writes a file atomically. Never overwrites, and does not duplicate an identical file of the same name. @throws NodeError
+   * `disk`; any error from `bytes`
+   */
   write(file: ReceivedFile): Promise<{ path: string; size: number; duplicate?: true }>
-  /** Deletes the part files that a crash has left. Never rejects. */
+  /** Deletes part files left by a crash. Never rejects. */
   removeLeftovers(): Promise<void>
 }

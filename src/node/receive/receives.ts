@@ -27,16 +27,18 @@ import {
 } from './receive-ports.ts'
 import { ResumableUploads, type UploadBytes } from './resumable-uploads.ts'
 
-/** Each has its own listener. */
+/** Limited because each inbox has its own listener. */
 const MAX_INBOXES = 8
-/** Per inbox. The page sends one file at a time, so this is the number of phones. */
+/**
+ * The limit per inbox. The upload page sends one file at a time, so this is the number of devices that can upload concurrently.
+ */
 export const MAX_CONCURRENT_UPLOADS = 8
 /** How long an upload waits for a phone whose screen is locked, ms. */
 export const MAX_PAUSE_MS = 12 * 60 * 60_000
-/** Per inbox, failed ones included. It also bounds the events that wait for a slow consumer. */
+/** The limit per inbox, including failed uploads. It also bounds the events buffered for a slow consumer. */
 const MAX_UPLOADS = 20_000
 const PROGRESS_MS = 200
-const CHECK_MS = 1_000
+const EXPIRY_CHECK_MS = 1_000
 
 export interface ReceivesPorts {
   nickname: string
@@ -63,7 +65,7 @@ export class Receives {
   }
 
   start(): void {
-    // In the background: the disk may be a network disk that does not respond.
+    // Not awaited, because the folder may be on an unresponsive network disk.
     void this.#ports.files.removeLeftovers()
   }
 
@@ -73,7 +75,7 @@ export class Receives {
     await Promise.all([...this.#open].map(inbox => inbox.closed))
   }
 
-  /** Runs until the address expires, or throws the reason of `signal`. @throws NodeError `bad-input`, `disk`, `busy`, `stopping` */
+  /** Runs until the URL expires, or throws the reason of `signal`. @throws NodeError `bad-input`, `disk`, `busy`, `stopping` */
   async *receive(request: ReceiveRequest, options: { signal: AbortSignal }): AsyncGenerator<ReceiveEvent> {
     const ended = new AbortController()
     const signal = AbortSignal.any([options.signal, this.#stopping.signal, ended.signal])
@@ -101,7 +103,7 @@ export class Receives {
     }
   }
 
-  /** @returns the real path */
+  /** Validates and creates the destination folder. @returns its real path */
   async #prepare(given: string): Promise<string> {
     const { scanner, dataFolder, files } = this.#ports
     if (typeof given !== 'string' || !isAbsolute(given))
@@ -113,8 +115,8 @@ export class Receives {
         `${given} is inside the data folder of this node; choose another folder`,
         'data-folder'
       )
-    const there = await scanner.inspect(folder)
-    if (typeof there !== 'string' && there.kind === 'file')
+    const existing = await scanner.inspect(folder)
+    if (typeof existing !== 'string' && existing.kind === 'file')
       throw badInput('folder', `${given} is a file, not a folder`, 'not-a-folder')
     await files.removeLeftovers()
     await files.prepare(folder)
@@ -125,12 +127,12 @@ export class Receives {
 /** One upload page. It closes when `signal` aborts or it has expired, whether or not its events are being read. */
 class Inbox {
   readonly url: Promise<string>
-  /** Never rejects. */
+  /** Resolves when the inbox has closed. Never rejects. */
   readonly closed: Promise<void>
   readonly #ports: ReceivesPorts
   readonly #folder: string
   readonly #signal: AbortSignal
-  /** Running and paused ones. */
+  /** The running and paused uploads. */
   readonly #saving = new Set<Promise<unknown>>()
   readonly #uploads: ResumableUploads<UploadResult>
   /** The latest unread event of each upload, by its number. */
@@ -183,7 +185,7 @@ class Inbox {
     }
   }
 
-  /** By the time of day, which unlike a timer advances while the computer sleeps. */
+  /** Uses the wall clock, which unlike a timer advances while the computer sleeps. */
   #remainingMs(): number {
     const remaining = this.#expiresAt - this.#ports.clock.now()
     if (remaining <= 0) this.#expired.abort()
@@ -193,7 +195,7 @@ class Inbox {
   async #closeAtEnd(opening: Promise<AsyncDisposable>): Promise<void> {
     await using _listener = await opening
     const end = AbortSignal.any([this.#signal, this.#expired.signal])
-    const cancel = this.#ports.clock.timers.every(CHECK_MS, () => this.#abandonOverdue())
+    const cancel = this.#ports.clock.timers.every(EXPIRY_CHECK_MS, () => this.#abandonOverdue())
     if (!end.aborted) await once(end, 'abort')
     await Promise.allSettled(this.#saving)
     cancel()

@@ -1,6 +1,6 @@
 /**
- * Uploads that may arrive in several requests, by the ids that their senders chose. Between two requests the bytes wait instead
- * of failing, so whatever saves them sees one stream.
+ * Uploads that may span several requests, keyed by sender-chosen ids. Between requests the byte stream pauses instead of failing,
+ * so its consumer sees one continuous stream.
  */
 import { crc32 } from 'node:zlib'
 import { abortable } from '../../base/abort.ts'
@@ -8,12 +8,12 @@ import type { Clock } from '../../base/ports.ts'
 import { setMostRecent } from '../../base/set-most-recent.ts'
 import { badInput } from '../api/errors.ts'
 
-/** Each has a part file; beyond this number the oldest is deleted. */
+/** Each paused upload has a part file. Beyond this limit, the oldest upload is deleted. */
 export const MAX_PAUSED_UPLOADS = 16
-/** Results that can be requested again. */
+/** The number of results that are retained, so that senders can request them again. */
 const MAX_RESULTS = 256
 
-/** `offset`: the upload is paused, and continues there. Undefined: it is unknown. */
+/** An upload's result, or the `offset` at which a paused upload resumes. Undefined if the upload is unknown. */
 export type UploadState<Saved> = Saved | { offset: number } | undefined
 export type UploadBytes = AsyncIterable<Uint8Array> & { onPause?: (offset: number) => void }
 
@@ -22,13 +22,13 @@ export interface Piece {
   id: string
   /** The id of a paused upload that this one takes over. */
   from?: string | undefined
-  /** Equal for the pieces of one file. */
+  /** Identifies the file. It is the same for all chunks of one file. */
   file: string
-  /** Of the whole file. */
+  /** The size of the complete file. */
   size: number
   offset: number
   bytes: AsyncIterable<Uint8Array>
-  /** Ends the request if it is still arriving. */
+  /** Aborts the request if its body is still arriving. */
   cut(): void
 }
 
@@ -41,7 +41,7 @@ interface Ports {
 export class ResumableUploads<Saved> {
   readonly #ports: Ports
   readonly #results = new Map<string, Promise<Saved>>()
-  /** Oldest first. `state` is that after the latest piece. */
+  /** The unfinished uploads, oldest first. `state` is the state after the latest chunk. */
   readonly #unfinished = new Map<
     string,
     { bytes: JoinedBytes; saved: Promise<Saved>; state: Promise<UploadState<Saved>> }
@@ -51,31 +51,34 @@ export class ResumableUploads<Saved> {
     this.#ports = ports
   }
 
-  /** @param save - called for the first piece only @throws what `save` throws */
-  async put(piece: Piece, save: (bytes: UploadBytes) => Promise<Saved>): Promise<UploadState<Saved>> {
-    const { id, from = id } = piece
+  /** Starts or resumes an upload. @param save - called for the first chunk only @throws any error from `save` */
+  async put(chunk: Piece, save: (bytes: UploadBytes) => Promise<Saved>): Promise<UploadState<Saved>> {
+    const { id, from = id } = chunk
     const known = this.#unfinished.get(from)
-    if (known?.bytes.piece.file === piece.file) {
+    if (known?.bytes.piece.file === chunk.file) {
       const state = await this.get(from)
-      // It has ended, or another request has continued it in the meantime.
+      // The upload has ended, or another request has resumed it in the meantime.
       if (this.#unfinished.get(from) !== known) return await this.#results.get(from)
-      if (known.bytes.offset !== piece.offset) return state
+      if (known.bytes.offset !== chunk.offset) return state
       if (from !== id && this.#unfinished.has(id)) return undefined
       this.#unfinished.delete(from)
-      return await this.#append(piece, known.bytes, known.saved)
+      return await this.#append(chunk, known.bytes, known.saved)
     }
-    if (piece.offset > 0 || this.#unfinished.has(id)) return undefined
-    const bytes = new JoinedBytes(piece, this.#ports)
+    if (chunk.offset > 0 || this.#unfinished.has(id)) return undefined
+    const bytes = new JoinedBytes(chunk, this.#ports)
     const saved = save(bytes)
     const end = (): void => {
       this.#unfinished.delete(bytes.piece.id)
       void this.remember(bytes.piece.id, saved)
     }
     saved.then(end, end)
-    return await this.#append(piece, bytes, saved)
+    return await this.#append(chunk, bytes, saved)
   }
 
-  /** The sender asks once it has given up on a request, which may still look open from here. So that request is ended. */
+  /**
+   * Returns an upload's state, and aborts its current request. A sender queries the state only after giving up on that request,
+   * which may still appear open to this node.
+   */
   async get(id: string): Promise<UploadState<Saved>> {
     const known = this.#unfinished.get(id)
     known?.bytes.piece.cut()
@@ -91,7 +94,7 @@ export class ResumableUploads<Saved> {
     return result
   }
 
-  /** Oldest first. */
+  /** Returns the paused uploads, oldest first. */
   paused(): JoinedBytes[] {
     return [...this.#unfinished.values()].flatMap(({ bytes }) => (bytes.pausedAt === undefined ? [] : bytes))
   }
@@ -106,34 +109,34 @@ export class ResumableUploads<Saved> {
       if (now >= deadlineOf(bytes.pausedAt ?? now) || age >= MAX_PAUSED_UPLOADS) bytes.abandon()
   }
 
-  #append(piece: Piece, bytes: JoinedBytes, saved: Promise<Saved>): Promise<UploadState<Saved>> {
-    const state = Promise.race([saved, bytes.append(piece)])
-    this.#unfinished.set(piece.id, { bytes, saved, state })
+  #append(chunk: Piece, bytes: JoinedBytes, saved: Promise<Saved>): Promise<UploadState<Saved>> {
+    const state = Promise.race([saved, bytes.append(chunk)])
+    this.#unfinished.set(chunk.id, { bytes, saved, state })
     return state
   }
 }
 
 class JoinedBytes implements UploadBytes {
-  /** The latest. */
+  /** The most recent chunk. */
   piece: Piece
-  /** The number and the CRC-32 of the bytes that the reader has taken. */
+  /** The count and the CRC-32 of the bytes that the reader has consumed. */
   offset = 0
   checksum = 0
-  /** Set while the stream waits for the next piece. */
+  /** The time at which the stream paused. Set only while it waits for the next chunk. */
   pausedAt: number | undefined
   onPause?: (offset: number) => void
   readonly #ports: Ports
   readonly #abandoned = new AbortController()
   #next = Promise.withResolvers<(state: { offset: number }) => void>()
 
-  constructor(piece: Piece, ports: Ports) {
-    this.piece = piece
+  constructor(chunk: Piece, ports: Ports) {
+    this.piece = chunk
     this.#ports = ports
   }
 
-  /** Resolves only if the piece ends before the file does. */
-  append(piece: Piece): Promise<{ offset: number }> {
-    this.piece = piece
+  /** Appends a chunk. Resolves only if the chunk ends before the end of the file. */
+  append(chunk: Piece): Promise<{ offset: number }> {
+    this.piece = chunk
     this.pausedAt = undefined
     return new Promise(this.#next.resolve)
   }
@@ -147,13 +150,13 @@ class JoinedBytes implements UploadBytes {
     const { clock, onError } = this.#ports
     const signal = AbortSignal.any([this.#ports.signal, this.#abandoned.signal])
     for (;;) {
-      const answer = await abortable(this.#next.promise, signal)
+      const reportPause = await abortable(this.#next.promise, signal)
       this.#next = Promise.withResolvers()
       try {
-        for await (const chunk of this.piece.bytes) {
-          this.offset += chunk.byteLength
-          this.checksum = crc32(chunk, this.checksum)
-          yield chunk
+        for await (const data of this.piece.bytes) {
+          this.offset += data.byteLength
+          this.checksum = crc32(data, this.checksum)
+          yield data
         }
       } catch (error) {
         signal.throwIfAborted()
@@ -162,7 +165,7 @@ class JoinedBytes implements UploadBytes {
       if (this.offset >= this.piece.size) return
       this.pausedAt = clock.now()
       this.onPause?.(this.offset)
-      answer({ offset: this.offset })
+      reportPause({ offset: this.offset })
     }
   }
 }

@@ -1,5 +1,5 @@
 /**
- * Takes the audits of copies on other nodes from the holder's rehash to a verdict. See ../../replicas/audit.ts.
+ * Drives the audit of each remote replica from the holder's rehash to a verdict. See ../../replicas/audit.ts.
  *
  *   request-rehash ──▶ await-rehash ──▶ prove ──▶ passed, or failed
  *          ▲──holder restarted──┘ ▲──unsure──┘
@@ -19,15 +19,18 @@ import type { ReplicaContext } from './replica-context.ts'
 import type { ReplicaPlacer } from './replica-placer.ts'
 
 const PROOFS_PER_PEER = 4
-/** The slowest rehash that is waited for, bytes per ms. */
+/** The slowest rehash rate that an audit waits for, in bytes per ms. */
 const SLOWEST_REHASH = 1_000
-/** How long a holder without rehashing may have every byte and not serve it, ms. It never serves a folder in which it renamed a file. */
+/**
+ * How long a holder that cannot rehash may have every byte without serving the replica, in ms. Such a holder never serves a
+ * folder in which it renamed a file.
+ */
 const UNSERVED_MS = 15_000
 
 export class Auditor {
   readonly #ports: ReplicaContext & { placer: ReplicaPlacer }
   readonly #proofs = new TaskLanes<PeerKey>(PROOFS_PER_PEER)
-  /** Holders that were told to fetch a file again, and have not passed an audit since. */
+  /** The holders that were made to fetch a file again, and have not passed an audit since. */
   readonly #refetching = new WeakMap<ReplicatedFile, Set<PeerKey>>()
 
   constructor(ports: ReplicaContext & { placer: ReplicaPlacer }) {
@@ -38,14 +41,14 @@ export class Auditor {
     await this.#proofs.idle()
   }
 
-  /** Replaces any audit in progress. */
+  /** Starts an audit, replacing any audit in progress. */
   begin({ holder }: RemoteReplica): void {
     holder.audit = { begunAt: this.#ports.clock.now(), step: 'request-rehash' }
   }
 
   beginIfDue({ file, holder }: RemoteReplica, intervalMs: number): void {
     if (!isAuditDue(holder, this.#ports.clock.now(), intervalMs)) return
-    // The node that placed a new copy has just had it verified. The other holders only sample it.
+    // The node that created a new replica has just had it verified. The other holders only sample it.
     if (file.copy !== undefined && holder.auditedAt === undefined)
       holder.audit = { begunAt: null, step: 'await-rehash' }
     else this.begin({ file, holder })
@@ -54,16 +57,16 @@ export class Auditor {
   /**
    * Advances the audit that was in progress when the holder was polled.
    *
-   * @param heldBytes - of all copies at that holder, which rehashes them in turn
+   * @param heldBytes - the total size of all replicas at that holder, which rehashes them sequentially
    */
   onAnswer(
-    holding: RemoteReplica,
+    replica: RemoteReplica,
     audit: Audit,
     { state, bytes, rehash }: KeptItem,
     heldBytes: number
   ): void {
     const { uptime, options, onError } = this.#ports
-    const { file, holder } = holding
+    const { file, holder } = replica
     holder.isSampledOnly = rehash === undefined
     if (holder.audit !== audit || audit.step === 'prove' || (state !== 'here' && bytes < file.order.size))
       return
@@ -72,17 +75,17 @@ export class Auditor {
       state !== 'here' && holder.isSampledOnly && bytes > 0
         ? UNSERVED_MS + file.order.size / SLOWEST_REHASH
         : Math.max(UNSERVED_MS, options.reserveMs) + heldBytes / SLOWEST_REHASH
-    if (uptime() - audit.completeAt > limitMs) this.conclude(holding, 'failed')
+    if (uptime() - audit.completeAt > limitMs) this.conclude(replica, 'failed')
     else if (state !== 'here') return
     else if (rehash === 'running') audit.step = 'await-rehash'
     else if (rehash === 'none' && audit.begunAt !== null) audit.step = 'request-rehash'
     else {
       audit.step = 'prove'
-      this.#proofs.run(holder.peer, () => this.#prove(holding, audit)).catch(onError)
+      this.#proofs.run(holder.peer, () => this.#prove(replica, audit)).catch(onError)
     }
   }
 
-  /** A failed copy is replaced, but stays listed: it may be repaired, or be all that is left. */
+  /** Records the verdict. A failed replica is replaced but stays listed, because it may be repaired or be the last one left. */
   conclude({ file, holder }: RemoteReplica, verdict: 'passed' | 'failed'): void {
     const { files, placer, clock } = this.#ports
     if (verdict === 'passed') {
@@ -95,16 +98,16 @@ export class Auditor {
     files.changed(file)
   }
 
-  async #prove(holding: RemoteReplica, audit: Audit): Promise<void> {
+  async #prove(replica: RemoteReplica, audit: Audit): Promise<void> {
     const { proofs, files, signal } = this.#ports
-    const { file, holder } = holding
+    const { file, holder } = replica
     const isCurrent = (): boolean => holder.audit === audit && file.holders.includes(holder)
     if (!isCurrent()) return
     const sample =
       holder.isSampledOnly === true && audit.begunAt !== null ? AUDIT_SAMPLES.wide : AUDIT_SAMPLES.spot
     const proof = await proofs.ask(holder.peer, file.order.cid, { sample, first: holder.badBlock, signal })
     if (!isCurrent()) return
-    if (proof.verdict === 'passed') return this.conclude(holding, 'passed')
+    if (proof.verdict === 'passed') return this.conclude(replica, 'passed')
     if (proof.verdict !== 'failed') {
       audit.step = 'await-rehash'
       return files.notify(file)
@@ -114,12 +117,12 @@ export class Auditor {
     if (holder.verdict === 'passed') holder.verdict = undefined
     files.changed(file)
     // A rehash makes the holder find the damage and repair it.
-    if (holder.isSampledOnly !== true && isFirstFailure) return this.begin(holding)
-    if (holder.isSampledOnly === true) await this.#refetch(holding)
-    this.conclude(holding, 'failed')
+    if (holder.isSampledOnly !== true && isFirstFailure) return this.begin(replica)
+    if (holder.isSampledOnly === true) await this.#refetch(replica)
+    this.conclude(replica, 'failed')
   }
 
-  /** A holder without rehashing cannot repair its copy. If an intact one exists, the bad one is deleted and placed again. */
+  /** Has a damaged replica deleted and sent again, if an intact source exists. A holder that cannot rehash cannot repair it. */
   async #refetch({ file, holder }: RemoteReplica): Promise<void> {
     const { self, client, proofs, signal } = this.#ports
     const { cid, author } = file.order
@@ -129,8 +132,8 @@ export class Auditor {
       if ((await proofs.ask(source, cid, { sample: AUDIT_SAMPLES.all, signal })).verdict !== 'passed')
         continue
       this.#refetching.set(file, tried.add(holder.peer))
-      const answer = await client.request(holder.peer, { type: 'drop', items: [{ cid, author }] })
-      if (answer?.type === 'kept') file.holders = file.holders.filter(each => each !== holder)
+      const response = await client.request(holder.peer, { type: 'drop', items: [{ cid, author }] })
+      if (response?.type === 'kept') file.holders = file.holders.filter(each => each !== holder)
       return
     }
   }

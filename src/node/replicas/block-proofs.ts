@@ -23,7 +23,7 @@ import { localSession } from '../download/sources/local-session.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import type { ErrorReporter, Proof, Proofs } from './ports.ts'
 
-/** Enough for a block at 2 KiB/s. The session gives up on a silent peer much sooner. */
+/** Enough for a block at 2 KiB/s. The session times out much sooner if the peer sends nothing. */
 const REQUEST_TIMEOUT_MS = 10 * 60_000
 const NOT_FOUND: Refused = { kind: 'refused', reason: 'not-found' }
 
@@ -69,7 +69,7 @@ export class BlockProofs implements Proofs {
     }
   }
 
-  /** What this node serves to everybody. */
+  /** Returns a session over the content that this node serves publicly. */
   #ownSession(): Session {
     const { own, self } = this.#ports
     const open = async (cid: string): Promise<Session | undefined> => {
@@ -84,36 +84,38 @@ export class BlockProofs implements Proofs {
   }
 }
 
-/** Depth first, in random order, until the sample is complete. Missing or wrong content throws ContentError. */
+/**
+ * Walks the DAG depth first, in random order, until the sample is complete. Throws ContentError for missing or corrupt content.
+ */
 class ProofWalk {
-  /** What was requested last. */
+  /** The most recently requested block. */
   at: BlockRef | undefined
   readonly #session: Session
-  readonly #left: AuditSample
+  readonly #remaining: AuditSample
   readonly #clock: Clock
   readonly #random: Random
   readonly #signal: AbortSignal
 
   constructor(session: Session, wanted: AuditSample, clock: Clock, random: Random, signal: AbortSignal) {
     this.#session = session
-    this.#left = { ...wanted }
+    this.#remaining = { ...wanted }
     this.#clock = clock
     this.#random = random
     this.#signal = signal
   }
 
   get #isComplete(): boolean {
-    return this.#left.bytes <= 0 || this.#left.requests <= 0
+    return this.#remaining.bytes <= 0 || this.#remaining.requests <= 0
   }
 
-  /** @param options.block - of a file: only this one */
+  /** @param options.block - if `cid` is a file, the only block to verify */
   async visit(cid: string, { depth = 0, block }: { depth?: number; block?: number } = {}): Promise<void> {
     if (depth > MAX_PATH_DEPTH) throw missing(cid)
     const { codec, digest } = parseCid(cid)
     if (codec === 'raw') return await this.#verifyBlock({ cid, block: 0 }, digest)
     const nodes = await this.#readNodes(cid)
     if (nodes instanceof ManifestVerifier) return await this.#visitFile(nodes.manifest(), block)
-    for (const link of sample(nodes.entries, this.#left.requests, this.#random)) {
+    for (const link of sample(nodes.entries, this.#remaining.requests, this.#random)) {
       if (this.#isComplete) return
       await this.visit(cidText(link.codec, link.digest), { depth: depth + 1 })
     }
@@ -145,20 +147,20 @@ class ProofWalk {
     const { bytes } = await this.#request(at, signal => this.#session.block(cid, block, { signal, length }))
     if (Buffer.compare(sha256(bytes), digest) !== 0)
       throw new ContentError({ code: 'bad-block', root: cid, block })
-    this.#left.bytes -= bytes.length
+    this.#remaining.bytes -= bytes.length
   }
 
-  async #request<Answer extends { kind: 'end' | 'block' }>(
+  async #request<Reply extends { kind: 'end' | 'block' }>(
     at: BlockRef,
-    send: (signal: AbortSignal) => Promise<Answer | Refused>
-  ): Promise<Answer> {
+    send: (signal: AbortSignal) => Promise<Reply | Refused>
+  ): Promise<Reply> {
     this.#signal.throwIfAborted()
     this.at = at
-    this.#left.requests--
+    this.#remaining.requests--
     using limit = timeLimit(this.#clock, REQUEST_TIMEOUT_MS, this.#signal)
-    const answer = await send(limit.signal)
-    if (answer.kind !== 'refused') return answer
-    throw answer.reason === 'busy' ? new Error('the peer is busy') : missing(at.cid)
+    const response = await send(limit.signal)
+    if (response.kind !== 'refused') return response
+    throw response.reason === 'busy' ? new Error('the peer is busy') : missing(at.cid)
   }
 }
 

@@ -12,20 +12,20 @@ import { stampOf } from '../holdings/stamp.ts'
 import type { IncomingFiles } from '../receive/incoming-files.ts'
 import type { FileMetadata, ShareScanner } from '../share/share-ports.ts'
 
-/** Inside the folder of added files. */
+/** The subfolder for encrypted copies, inside the shared upload folder. */
 const FOLDER = 'encrypted'
 const NAME = /^[0-9a-f]{16}\.p2pe$/
 
-/** What the link of an encrypted put adds to its cid. */
+/** The fields that the link of an encrypted put carries in addition to its cid. */
 export interface PutKey {
   key: Uint8Array
-  /** Of the original. */
+  /** The name of the original file. */
   name: string
 }
 
-/** Keys by the name of the encrypted copy, which the signed order contains too. */
+/** Stores keys by the name of the encrypted copy. The signed order contains the same name. */
 export interface PutKeyStore {
-  /** Durable when it resolves. @throws NodeError `disk` */
+  /** Saves a key durably. @throws NodeError `disk` */
   save(copyName: string, key: PutKey): Promise<void>
   find(copyName: string): Promise<PutKey | undefined>
 }
@@ -61,15 +61,15 @@ export class EncryptedCopies {
    */
   async make(path: string, signal: AbortSignal): Promise<string> {
     const { added, keys, random } = this.#ports
-    const facts = await this.#factsOf(path)
+    const metadata = await this.#metadataOf(path)
     const key = random.bytes(KEY_BYTES)
     const name = `${Buffer.from(random.bytes(8)).toString('hex')}.p2pe`
     await keys.save(name, { key, name: basename(path).normalize('NFC') })
-    const copy = { path: `${FOLDER}/${name}`, bytes: this.#encrypt(facts, key), size: facts.size }
+    const copy = { path: `${FOLDER}/${name}`, bytes: this.#encrypt(metadata, key), size: metadata.size }
     return (await added.add(copy, { signal })).path
   }
 
-  async #factsOf(path: string): Promise<FileMetadata> {
+  async #metadataOf(path: string): Promise<FileMetadata> {
     const { scanner } = this.#ports
     const root = await scanner.inspect(path)
     if (root === 'missing') throw badInput('path', `${path} does not exist`, 'path-missing')
@@ -78,9 +78,9 @@ export class EncryptedCopies {
         'path',
         `${path} is a folder; to encrypt it, first pack it into one file, such as a zip archive`
       )
-    const facts = typeof root === 'string' ? undefined : await scanner.facts(root.real)
-    if (facts === undefined) throw badInput('path', `${path} is not a readable file`)
-    return facts
+    const metadata = typeof root === 'string' ? undefined : await scanner.facts(root.real)
+    if (metadata === undefined) throw badInput('path', `${path} is not a readable file`)
+    return metadata
   }
 
   async *#encrypt(file: FileMetadata, key: Uint8Array): AsyncGenerator<Uint8Array> {
@@ -89,8 +89,8 @@ export class EncryptedCopies {
     const cipher = ctrFrom(key)
     for (let block = 0; block * BLOCK_BYTES < size; block++) {
       const bytes = await files.readBlock(absolute, block)
-      const now = await scanner.facts(absolute)
-      if (now === undefined || stampOf(now) !== stampOf(file))
+      const current = await scanner.facts(absolute)
+      if (current === undefined || stampOf(current) !== stampOf(file))
         throw conflict(`${absolute} changed while it was being encrypted; try again`)
       yield cipher(bytes)
     }

@@ -1,5 +1,5 @@
 /**
- * Reads and downloads what the link of an encrypted put names.
+ * Reads and downloads the file that the link of an encrypted put refers to.
  */
 import { ContentError, formatLink, type Link } from '../../content/index.ts'
 import { ctrFrom, parseEncryptedLink } from '../../encryption/index.ts'
@@ -10,7 +10,7 @@ import type { Downloads } from '../download/downloads.ts'
 export interface EncryptedPorts {
   downloads: Pick<Downloads, 'get'>
   mimeOf(name: string): string
-  /** Keeps in mind where a link says that its file is. */
+  /** Records the provider addresses that a link gives for its file. */
   remember(link: string): Promise<void>
 }
 
@@ -21,9 +21,9 @@ export class EncryptedFiles {
     this.#ports = ports
   }
 
-  /** Downloads what a link to an encrypted file names. The queue decrypts it. */
+  /** Downloads the encrypted file that a link refers to. The download queue decrypts it. */
   async *get(request: GetRequest, signal: AbortSignal): AsyncGenerator<GetEvent> {
-    const { key, link } = await this.#understood(request.target)
+    const { key, link } = await this.#parseLink(request.target)
     yield* this.#ports.downloads.get({ ...request, target: link, key }, { signal })
   }
 
@@ -32,19 +32,19 @@ export class EncryptedFiles {
     request: ContentRequest,
     inner: (request: ContentRequest) => Promise<Content>
   ): Promise<Content> {
-    const { key, link } = await this.#understood(request.target)
+    const { key, link } = await this.#parseLink(request.target)
     const content = await inner({ ...request, target: link.cid })
     const name = link.name ?? link.cid
     return {
       ...content,
       name,
       mime: this.#ports.mimeOf(name),
-      read: (range = {}) => through(content.read(range), key, range.start),
+      read: (range = {}) => decrypt(content.read(range), key, range.start),
       close: () => content.close()
     }
   }
 
-  async #understood(text: string): Promise<{ key: Uint8Array; link: Link }> {
+  async #parseLink(text: string): Promise<{ key: Uint8Array; link: Link }> {
     try {
       const { key, ...link } = parseEncryptedLink(text)
       await this.#ports.remember(formatLink({ cid: link.cid, addresses: link.addresses }))
@@ -56,7 +56,7 @@ export class EncryptedFiles {
   }
 }
 
-async function* through(
+async function* decrypt(
   bytes: AsyncIterable<Uint8Array>,
   key: Uint8Array,
   position = 0

@@ -1,5 +1,5 @@
 /**
- * Decides what a leaving node hands over, and records what it cannot or will not.
+ * Decides which content a leaving node hands over, and records the content that fails or is excluded.
  */
 import { basename } from 'node:path'
 import type { Clock, PeerKey } from '../../base/ports.ts'
@@ -15,7 +15,7 @@ import type { Proofs } from './ports.ts'
 import type { ReplicaService } from './replica-service.ts'
 
 const CONCURRENT_PATHS = 16
-/** Providers of a share that are asked for a proof before a copy is ordered instead. */
+/** The maximum number of a share's providers from which a proof is requested before a replica is ordered instead. */
 const MAX_PROVIDERS = 3
 
 export interface HandOverPorts {
@@ -28,22 +28,22 @@ export interface HandOverPorts {
   store: Pick<EntryStore, 'byCid'>
 }
 
-/** Something that would be lost with this node. */
+/** A file or share that would be lost when this node leaves. */
 export interface FileAtRisk extends LeftOut {
   name: string
 }
 
 export class HandOverPlan {
-  /** Excluded by a rule or by the request: reasons by path. */
+  /** The reason for each path that a rule or the request excludes. */
   readonly excluded = new Map<string, string>()
-  /** Shares that could not be ordered. */
+  /** The shares for which no replica could be ordered. */
   readonly losses: FileAtRisk[] = []
   readonly #ports: HandOverPorts
   /** Paths of the files in each shared folder, by its cid. */
   readonly #contents = new Map<string, string[]>()
-  /** The shares as they were ordered, or found at a provider. */
+  /** The share versions for which a replica was ordered or another provider was verified. */
   readonly #covered: Array<{ original: OriginalFile; provider: PeerKey | undefined }> = []
-  /** Names of their copies. */
+  /** The names of the encrypted copies of this node's encrypted puts. */
   readonly #encryptedPuts: ReadonlySet<string>
 
   constructor(ports: HandOverPorts) {
@@ -52,7 +52,7 @@ export class HandOverPlan {
     this.#encryptedPuts = new Set(own.map(({ order }) => order.name).filter(isEncryptedName))
   }
 
-  /** Own puts, and copies for others that are or were complete. */
+  /** Returns this node's own puts, and the replicas that it holds that are or were complete. */
   files(): ReplicatedFile[] {
     return this.#ports.replicas.files
       .active()
@@ -63,17 +63,17 @@ export class HandOverPlan {
     return this.#contents.get(order.cid)?.length ?? 1
   }
 
-  /** Orders one copy of each public share, as a whole, so that the links to its folders survive. */
-  async addShares(inTime: AbortSignal): Promise<void> {
+  /** Orders one replica of each public share as a single unit, so that links to its folders keep working. */
+  async addShares(deadline: AbortSignal): Promise<void> {
     await forEachLimit(this.#ports.shares.list(), CONCURRENT_PATHS, async share => {
       const { path, name, to } = share
       if (to !== 'all')
         return void this.excluded.set(path, 'the share is restricted, and its copies would be public')
-      await this.#attempt({ path, name }, inTime, () => this.#addShare(share, inTime))
+      await this.#attempt({ path, name }, deadline, () => this.#addShare(share, deadline))
     })
   }
 
-  /** Names what the existing puts do not cover. */
+  /** Records the shared content that the existing puts do not cover as excluded. */
   async skipShares(signal: AbortSignal): Promise<void> {
     const { replicas, originals, shares } = this.#ports
     for (const { path, cid, to, files } of shares.list()) {
@@ -88,36 +88,36 @@ export class HandOverPlan {
     }
     for (const { path, order } of this.files()) {
       if (path === undefined || isEncryptedName(order.name) || this.#contents.has(order.cid)) continue
-      const now = await originals.locate(path)
-      if (now?.cid === order.cid) await this.#cover(now, signal)
-      else if (now !== undefined && replicas.orders.get(now.cid) === undefined)
+      const current = await originals.locate(path)
+      if (current?.cid === order.cid) await this.#cover(current, signal)
+      else if (current !== undefined && replicas.orders.get(current.cid) === undefined)
         this.excluded.set(path, 'changes made since the last put')
     }
   }
 
-  /** Orders the files of a shared folder one by one, because no holder takes all of it. */
-  async split(folder: ReplicatedFile, inTime: AbortSignal): Promise<void> {
+  /** Orders replicas of a shared folder's files individually, because no holder accepts the entire folder. */
+  async split(folder: ReplicatedFile, deadline: AbortSignal): Promise<void> {
     const { replicas, originals } = this.#ports
     const paths = this.#contents.get(folder.order.cid) ?? []
     this.#contents.delete(folder.order.cid)
     await forEachLimit(paths.slice(0, MAX_REPLICAS_HELD), CONCURRENT_PATHS, async path => {
-      const file = inTime.aborted ? undefined : await originals.locate(path)
+      const file = deadline.aborted ? undefined : await originals.locate(path)
       if (file !== undefined && replicas.orders.get(file.cid) === undefined)
         await replicas.orders.issue({ ...file, copies: 1 })
     })
   }
 
   /** Finds shares that changed, and providers that left, during the hand-over. */
-  async recheck(inTime: AbortSignal): Promise<void> {
+  async recheck(deadline: AbortSignal): Promise<void> {
     const { originals, proofs } = this.#ports
     await forEachLimit(this.#covered, CONCURRENT_PATHS, ({ original, provider }) =>
-      this.#attempt(original, inTime, async () => {
+      this.#attempt(original, deadline, async () => {
         const { cid, path } = original
-        if ((await originals.current(path, inTime)).cid !== cid)
+        if ((await originals.current(path, deadline)).cid !== cid)
           throw conflict('it changed during the hand-over')
         if (
           provider !== undefined &&
-          (await proofs.ask(provider, cid, { sample: AUDIT_SAMPLES.spot, signal: inTime })).verdict !==
+          (await proofs.ask(provider, cid, { sample: AUDIT_SAMPLES.spot, signal: deadline })).verdict !==
             'passed'
         )
           throw conflict('the other node that had it no longer serves it')
@@ -153,12 +153,12 @@ export class HandOverPlan {
     for (const { path, reason } of leftOut) this.excluded.set(path, reason)
   }
 
-  /** The folder of encrypted copies needs no copy of its own: each file in it was put. */
+  /** Whether every file in a folder is an encrypted put, in which case the folder needs no replica of its own. */
   #hasOnlyEncryptedPuts(cid: string): boolean {
     return this.#contents.get(cid)?.every(path => this.#encryptedPuts.has(basename(path))) === true
   }
 
-  /** The catalog only suggests providers. One counts when it has served every block. */
+  /** Returns a provider that has served every block of the cid. A catalog entry alone is not trusted. */
   async #provenProvider(cid: string, signal: AbortSignal): Promise<PeerKey | undefined> {
     const { store, proofs, self } = this.#ports
     const providers = new Set(store.byCid(cid).flatMap(({ provider }) => (provider === self ? [] : provider)))
@@ -170,13 +170,13 @@ export class HandOverPlan {
 
   async #attempt(
     { path, name }: Pick<FileAtRisk, 'path' | 'name'>,
-    inTime: AbortSignal,
+    deadline: AbortSignal,
     work: () => Promise<void>
   ): Promise<void> {
     try {
       await work()
     } catch (error) {
-      if (inTime.aborted) this.losses.push({ path, name, reason: 'verification timed out' })
+      if (deadline.aborted) this.losses.push({ path, name, reason: 'verification timed out' })
       else if (error instanceof NodeError) this.losses.push({ path, name, reason: error.message })
       else throw error
     }

@@ -1,5 +1,5 @@
 /**
- * Before a node leaves for good, other nodes get verified copies of what would be lost with it, the rarest first.
+ * Before a node leaves permanently, gives other nodes verified replicas of the content that would be lost with it, rarest first.
  */
 
 import type { Clock } from '../../base/ports.ts'
@@ -8,21 +8,24 @@ import type { HandOverEvent, HandOverRequest } from '../api/api.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import { type FileAtRisk, HandOverPlan, type HandOverPorts } from './hand-over-plan.ts'
 
-/** Names in a progress event. The last event has all. */
+/** The maximum number of missing names in a progress event. The final event lists them all. */
 const MAX_NAMED = 10
 /** The longest delay of a timer, ms. */
 const FOREVER_MS = 2 ** 31 - 1
 /** How long the final checks may exceed a time limit, ms. */
 const GRACE_MS = 3_000
 
-/** An abort keeps what was handed over. In the last event, `missing` is empty only if live holders have confirmed everything. */
+/**
+ * Runs a hand-over. Completed replicas survive an abort. In the final event, `missing` is empty only if online holders have
+ * confirmed every file.
+ */
 export async function* handOver(
   ports: HandOverPorts,
   { allShares = false, withinMs = FOREVER_MS }: HandOverRequest,
   signal: AbortSignal
 ): AsyncGenerator<HandOverEvent> {
   const { replicas, clock } = ports
-  using _closed = replicas.refuseOffers()
+  using _refusingOffers = replicas.refuseOffers()
   using limit = timeLimit(clock, Math.min(withinMs, FOREVER_MS), signal)
   using grace = timeLimit(clock, Math.min(withinMs + GRACE_MS, FOREVER_MS), signal)
   // One slow share must not use up the time of all others.
@@ -33,7 +36,7 @@ export async function* handOver(
   const progress = new HandOverProgress(plan, clock)
   const audited = new Set<ReplicatedFile>()
   try {
-    // Later passes take the files of split folders, and what was put meanwhile.
+    // Later passes handle the files of split folders, and files that were put in the meantime.
     for (
       let files = plan.files();
       files.length > 0;
@@ -55,11 +58,11 @@ export async function* handOver(
   } catch (error) {
     if (signal.aborted || !limit.signal.aborted) throw error
   }
-  const isLate = limit.signal.aborted
+  const hasTimedOut = limit.signal.aborted
   await plan.recheck(grace.signal)
   await replicas.caretaker.rollCall(plan.files(), grace.signal)
   signal.throwIfAborted()
-  const losses = [...(await unconfirmed(ports, plan, isLate)), ...plan.losses]
+  const losses = [...(await unconfirmed(ports, plan, hasTimedOut)), ...plan.losses]
   const reasons = new Map([...plan.excluded, ...losses.map(({ path, reason }) => [path, reason] as const)])
   const missing = [...new Map(losses.map(({ path, name }) => [path, name])).values()]
   yield {
@@ -73,7 +76,7 @@ export async function* handOver(
 async function unconfirmed(
   { replicas }: HandOverPorts,
   plan: HandOverPlan,
-  isLate: boolean
+  hasTimedOut: boolean
 ): Promise<FileAtRisk[]> {
   const losses: FileAtRisk[] = []
   for (const file of plan.files()) {
@@ -96,7 +99,7 @@ async function unconfirmed(
       losses.push({
         name,
         path,
-        reason: isLate ? 'the hand-over timed out' : replicas.caretaker.reasonFor(file)
+        reason: hasTimedOut ? 'the hand-over timed out' : replicas.caretaker.reasonFor(file)
       })
   }
   return losses
@@ -105,12 +108,12 @@ async function unconfirmed(
 class HandOverProgress {
   readonly #plan: HandOverPlan
   readonly #clock: Clock
-  readonly #begun: number
-  #bytesDoneFirst: number | undefined
+  readonly #startedAt: number
+  #initialBytesDone: number | undefined
 
   constructor(plan: HandOverPlan, clock: Clock) {
     this.#clock = clock
-    this.#begun = clock.timers.uptime()
+    this.#startedAt = clock.timers.uptime()
     this.#plan = plan
   }
 
@@ -130,9 +133,9 @@ class HandOverProgress {
       sum.bytesDone += Math.min(size * copies, arrived)
       if (verified === 0 && missing.length < MAX_NAMED) missing.push(name)
     }
-    this.#bytesDoneFirst ??= sum.bytesDone
-    const moved = sum.bytesDone - this.#bytesDoneFirst
-    const elapsedS = (this.#clock.timers.uptime() - this.#begun) / 1_000
+    this.#initialBytesDone ??= sum.bytesDone
+    const moved = sum.bytesDone - this.#initialBytesDone
+    const elapsedS = (this.#clock.timers.uptime() - this.#startedAt) / 1_000
     return {
       ...sum,
       etaS: moved > 0 ? Math.round((elapsedS * (sum.bytes - sum.bytesDone)) / moved) : null,

@@ -1,5 +1,5 @@
 /**
- * The holder's side: accepts offers, answers polls, and ends copies.
+ * The holder's side of replication: accepts offers, responds to polls, and removes replicas.
  */
 
 import type { PeerKey } from '../../base/ports.ts'
@@ -35,7 +35,7 @@ import type { FileWithReplica } from './replicated-files.ts'
 import type { Tombstones } from './tombstones.ts'
 
 /** The author's last contact is stored this many times per `keepMs`, rather than at each poll. */
-const CONTACTS_STORED = 100
+const CONTACT_SAVES_PER_PERIOD = 100
 
 type SignedOrder = Pick<ReplicatedFile, 'order' | 'envelope'>
 
@@ -43,7 +43,7 @@ export interface HeldReplicasPorts extends ReplicaContext {
   disk: ReplicaFiles
   tombstones: Tombstones
   pledge: StorageQuota
-  /** Authors that the owner named, whoever offers their files. */
+  /** The authors that this node's owner has listed. They are trusted regardless of which peer offers their files. */
   named: ReadonlySet<PeerKey>
   isBlocked(id: string): boolean
 }
@@ -52,9 +52,9 @@ export class HeldReplicas {
   readonly #ports: HeldReplicasPorts
   readonly #jobs: ReplicaJobs
   readonly #removals = new TaskLanes<ReplicatedFile | 'surplus'>(1)
-  /** Copies whose offer is being saved. */
+  /** The replicas whose accepted offer is still being saved. */
   readonly #accepting = new Set<ReplicatedFile>()
-  #arrivalsAtTick = 0
+  #progressCountAtTick = 0
 
   constructor(ports: HeldReplicasPorts) {
     this.#ports = ports
@@ -68,7 +68,7 @@ export class HeldReplicas {
     return sizeOf(this.#ports.files.copies().map(({ order }) => order))
   }
 
-  /** Serves the copies on disk, including those that a damaged list has lost. */
+  /** Serves the replicas on disk, including any that are missing from a damaged replica list. */
   async start(): Promise<void> {
     const { files, disk, signers, self, signal } = this.#ports
     for (const envelope of await disk.start(files.copies(), signal)) {
@@ -77,7 +77,7 @@ export class HeldReplicas {
         this.#add({ order, envelope }, { isRepair: true })
     }
     for (const file of files.copies()) {
-      // Its completion may have been acknowledged, but not stored before a crash.
+      // The replica's completion may have been acknowledged, but not stored before a crash.
       if (!file.copy.hasAll && (await disk.has(file.order))) file.copy.isRepair = true
     }
   }
@@ -87,16 +87,16 @@ export class HeldReplicas {
     await this.#removals.idle()
   }
 
-  /** Resumes unfinished fetches and failed repairs, and rehashes the copies that nobody audits. */
+  /** Resumes unfinished fetches and failed repairs, and rehashes the replicas that no peer audits. */
   review(): void {
     const { files, clock, options } = this.#ports
-    const copies = files.copies()
-    for (const file of copies) if (!file.copy.hasAll && !this.#removals.isBusy(file)) this.#resume(file)
-    for (const file of unaudited(copies, clock.now(), options.checkMs))
+    const replicas = files.copies()
+    for (const file of replicas) if (!file.copy.hasAll && !this.#removals.isBusy(file)) this.#resume(file)
+    for (const file of unaudited(replicas, clock.now(), options.checkMs))
       if (this.#jobs.rehashState(file) !== 'running') this.#jobs.rehash(file)
   }
 
-  /** Cancels the first fetch of each copy whose author is excluded. Complete copies stay. */
+  /** Cancels the first fetch of each replica whose author is excluded. Complete replicas are retained. */
   endExcluded(): void {
     const { files, isExcluded, onError } = this.#ports
     for (const file of files.copies())
@@ -114,21 +114,21 @@ export class HeldReplicas {
     const reason =
       order === undefined || order.author === self || isExcluded(order.author)
         ? 'unwilling'
-        : await this.#take(from, { order, envelope }, holders)
+        : await this.#accept(from, { order, envelope }, holders)
     if (reason !== undefined) return { type: 'refused', reason }
     return { type: 'accepted', leaseS: Math.max(1, Math.floor(options.leaseMs / 1000)) }
   }
 
   async onKeep(from: PeerKey, item: KeepItem): Promise<KeptItem> {
-    const file = this.#copyOf(item)
+    const file = this.#replicaOf(item)
     const isTrusted = file !== undefined && isMember(file, from)
     if (isTrusted) {
       this.#renew(file, from, item.renew)
       this.#addHolders(file, item.holders)
       if (item.rehash !== true && this.#jobs.rehashState(file) !== 'running') await this.#jobs.inspect(file)
-      await this.#learn(from, item.holders)
+      await this.#recordContacts(from, item.holders)
     }
-    if (file === undefined || this.#copyOf(item) !== file) {
+    if (file === undefined || this.#replicaOf(item) !== file) {
       const revocation = this.#ports.tombstones.get(item)?.envelope
       return { state: 'gone', bytes: 0, ...(revocation && { revocation }) }
     }
@@ -143,7 +143,7 @@ export class HeldReplicas {
 
   async onDrop(from: PeerKey, items: readonly DropItem[]): Promise<void> {
     for (const item of items) {
-      const file = this.#copyOf(item)
+      const file = this.#replicaOf(item)
       if (file === undefined) continue
       if (item.revocation !== undefined) await this.#ports.tombstones.receive(item.revocation)
       else if (from === item.author) await this.end(file)
@@ -153,24 +153,27 @@ export class HeldReplicas {
   /** @param elapsedMs - uptime since the last tick */
   tick(elapsedMs: number): void {
     const { files, options, clock, onError } = this.#ports
-    const isMoving = this.#jobs.arrivals !== this.#arrivalsAtTick
-    this.#arrivalsAtTick = this.#jobs.arrivals
+    const isProgressing = this.#jobs.arrivals !== this.#progressCountAtTick
+    this.#progressCountAtTick = this.#jobs.arrivals
     for (const file of files.copies()) {
       file.authorAwayMs += elapsedMs
-      // A copy that is queued behind others is not stalled.
-      const isQueued = isMoving && file.copy.bytes === 0
+      // A replica that is queued behind others is not stalled.
+      const isQueued = isProgressing && file.copy.bytes === 0
       if (!file.copy.hasAll && !isQueued) file.copy.stillMs += elapsedMs
       if (expiryReasonOf(file, clock.now(), options) !== undefined && !this.#removals.isBusy(file))
         this.end(file).catch(onError)
     }
   }
 
-  /** @param isRefused - by the owner of this node: it is not accepted again */
+  /**
+   * Removes a file and any replica of it. @param isRefused - whether this node's owner dropped the replica, so that it is not
+   * accepted again
+   */
   async end(file: ReplicatedFile, isRefused = false): Promise<void> {
     const { files, disk } = this.#ports
     await this.#removals.run(file, async () => {
       if (!files.isActive(file)) return
-      // Content first: a copy without a record would be adopted at the next start.
+      // Delete the content first, because a replica without a record would be adopted at the next start.
       if (file.copy !== undefined) await this.#jobs.cancel(file, () => disk.remove(file.order))
       if (isRefused) {
         files.changed(Object.assign(file, { copy: undefined, holders: [] }))
@@ -180,37 +183,42 @@ export class HeldReplicas {
     })
   }
 
-  #copyOf(key: OrderKey): FileWithReplica | undefined {
+  #replicaOf(key: OrderKey): FileWithReplica | undefined {
     const file = this.#ports.files.get(key)
     return file?.copy === undefined || this.#removals.isBusy(file) ? undefined : (file as FileWithReplica)
   }
 
-  /** Fetches from every holder and the author. A new copy is skipped: it starts with one source, so that the author uploads once. */
+  /**
+   * Resumes a fetch from every holder and the author. Skips a new replica, which starts with a single source so that the author
+   * uploads only once.
+   */
   #resume(file: FileWithReplica): void {
     if (!this.#accepting.has(file)) this.#jobs.fetch(file)
   }
 
-  /** @returns why the offer is refused, if it is */
-  async #take(
+  /** Accepts an offer if possible. @returns the reason if the offer is refused */
+  async #accept(
     from: PeerKey,
     signed: SignedOrder,
     holders: readonly HolderContact[]
   ): Promise<ReplicaRefusal | undefined> {
     const { files, disk, links, named, tombstones, onError } = this.#ports
     const { order } = signed
-    await this.#learn(from, holders)
+    await this.#recordContacts(from, holders)
     const freeBytes = await disk.freeBytes()
-    // No await from here until it is counted, or concurrent offers would each find the same room.
+    // No await until the replica is counted, or concurrent offers would each claim the same free space.
     const known = files.get(order)
     if (known !== undefined && this.#removals.isBusy(known)) return 'busy'
     if (this.#ports.isExcluded(order.author)) return 'unwilling'
     if (tombstones.isRevoked(order) || this.#ports.isBlocked(order.cid)) return 'dropped'
     if (known !== undefined)
-      return known.copy === undefined ? 'dropped' : await this.#retake(known as FileWithReplica, from, signed)
-    const standing = links.standing(from)
-    const isKnown = standing.isNear || named.has(order.author)
-    const group = isKnown ? undefined : standing.group
-    const refusal = this.#judge(order, { isKnown, group }, freeBytes)
+      return known.copy === undefined
+        ? 'dropped'
+        : await this.#acceptAgain(known as FileWithReplica, from, signed)
+    const trust = links.standing(from)
+    const isKnown = trust.isNear || named.has(order.author)
+    const group = isKnown ? undefined : trust.group
+    const refusal = this.#checkOffer(order, { isKnown, group }, freeBytes)
     if (refusal !== undefined) return refusal
     const file = this.#add(signed, { group })
     this.#addHolders(file, [{ peer: from }, ...holders])
@@ -219,7 +227,7 @@ export class HeldReplicas {
       await files.save()
       await tombstones.lift(order)
     } catch (error) {
-      // What a crash would forget cannot be promised.
+      // Refuse the offer, because an unsaved replica would be forgotten in a crash.
       onError(error)
       files.delete(file)
       return 'full'
@@ -230,11 +238,11 @@ export class HeldReplicas {
     return undefined
   }
 
-  /** An offer of a copy that is already here updates its order, and has it verified. */
-  async #retake(file: FileWithReplica, from: PeerKey, signed: SignedOrder): Promise<undefined> {
+  /** Handles an offer of a replica that this node already holds: updates its order, and verifies or resumes it. */
+  async #acceptAgain(file: FileWithReplica, from: PeerKey, signed: SignedOrder): Promise<undefined> {
     const { files, clock } = this.#ports
     const { issuedAt = 0, size, name } = signed.order
-    // The size was counted against the pledge, and the name is that on disk.
+    // The size and name must not change: the size was counted against the pledge, and the name is used on disk.
     if (issuedAt > (file.order.issuedAt ?? 0) && size === file.order.size && name === file.order.name)
       files.setOrder(signed, clock.now())
     if (isMember(file, from)) {
@@ -244,30 +252,30 @@ export class HeldReplicas {
     await files.save()
   }
 
-  #judge(
+  #checkOffer(
     { author, size }: ReplicaOrder,
-    standing: { isKnown: boolean; group: string | undefined },
+    trust: { isKnown: boolean; group: string | undefined },
     freeBytes: number
   ): ReplicaRefusal | undefined {
     const { files, pledge, onError } = this.#ports
-    const copies = files.copies()
-    const claims = copies.map(({ order, copy }) => ({
+    const replicas = files.copies()
+    const claims = replicas.map(({ order, copy }) => ({
       author: order.author,
       size: order.size,
       group: copy.group
     }))
-    const promisedBytes = copies.reduce(
+    const promisedBytes = replicas.reduce(
       (sum, { order, copy }) => sum + (copy.hasAll ? 0 : order.size - copy.bytes),
       0
     )
-    const verdict = checkCapacity({ author, size, ...standing }, claims, pledge, freeBytes - promisedBytes)
-    // The next offer may find room.
-    if (verdict === 'full' && standing.isKnown && !this.#removals.isBusy('surplus'))
+    const verdict = checkCapacity({ author, size, ...trust }, claims, pledge, freeBytes - promisedBytes)
+    // Free some space, so that the next offer may fit.
+    if (verdict === 'full' && trust.isKnown && !this.#removals.isBusy('surplus'))
       this.#removals.run('surplus', () => this.#removeSurplus(size)).catch(onError)
     return verdict === 'accept' ? undefined : verdict
   }
 
-  #add(signed: SignedOrder, facts: Pick<OwnReplica, 'group' | 'isRepair'>): FileWithReplica {
+  #add(signed: SignedOrder, fields: Pick<OwnReplica, 'group' | 'isRepair'>): FileWithReplica {
     const { files, clock, options } = this.#ports
     const now = clock.now()
     const copy = {
@@ -276,7 +284,7 @@ export class HeldReplicas {
       leaseUntil: now + options.leaseMs,
       bytes: 0,
       stillMs: 0,
-      ...facts
+      ...fields
     }
     return Object.assign(files.setOrder(signed, now), { copy })
   }
@@ -285,7 +293,8 @@ export class HeldReplicas {
     const { files, clock, options } = this.#ports
     const now = clock.now()
     if (from === file.order.author) {
-      const periodOf = (time: number): number => Math.floor((time * CONTACTS_STORED) / options.keepMs)
+      const periodOf = (time: number): number =>
+        Math.floor((time * CONTACT_SAVES_PER_PERIOD) / options.keepMs)
       if (periodOf(now) !== periodOf(file.authorHeardAt)) files.changed(file)
       Object.assign(file, { authorAwayMs: 0, authorHeardAt: now })
     }
@@ -304,13 +313,13 @@ export class HeldReplicas {
     }
   }
 
-  async #learn(from: PeerKey, contacts: readonly HolderContact[]): Promise<void> {
+  async #recordContacts(from: PeerKey, contacts: readonly HolderContact[]): Promise<void> {
     const { links, self } = this.#ports
     for (const contact of contacts)
       if (contact.peer !== self && contact.addresses.length > 0) await links.learn(contact, from)
   }
 
-  /** Makes room by deleting copies that enough other holders prove to have. */
+  /** Frees space by deleting replicas that enough other holders prove they have. */
   async #removeSurplus(bytes: number): Promise<void> {
     const { files, proofs, clock, signal } = this.#ports
     let freed = 0
@@ -318,12 +327,12 @@ export class HeldReplicas {
       if (freed >= bytes) return
       if (!isSurplus(file, clock.now())) continue
       const { order, holders } = file
-      const answers = await Promise.all(
+      const results = await Promise.all(
         holders
           .filter(isVerified)
           .map(({ peer }) => proofs.ask(peer, order.cid, { sample: AUDIT_SAMPLES.wide, signal }))
       )
-      if (answers.filter(({ verdict }) => verdict === 'passed').length < order.copies) continue
+      if (results.filter(({ verdict }) => verdict === 'passed').length < order.copies) continue
       freed += order.size
       await this.end(file)
     }

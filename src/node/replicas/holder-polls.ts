@@ -21,9 +21,9 @@ import type { Tombstones } from './tombstones.ts'
 
 /** A transfer or rehash is polled at a tenth of its age, and at least this often, ms. */
 const PROGRESS_MS = 1_000
-/** Pause for each such copy that is still unfinished, ms. It keeps the cost of polling independent of their number. */
-const PAUSE_PER_COPY_MS = 4
-/** Contacts of other holders in one request: with the longest addresses, they still fit into a frame. */
+/** The delay added per unfinished transfer or rehash, in ms. It keeps the cost of polling independent of their number. */
+const DELAY_PER_REPLICA_MS = 4
+/** The maximum number of holder contacts in one request. Even with the longest addresses, they fit into a frame. */
 const MAX_CONTACTS = 32
 
 export interface HolderPollsPorts extends ReplicaContext {
@@ -37,7 +37,7 @@ export interface HolderPollsPorts extends ReplicaContext {
 export class HolderPolls {
   readonly #ports: HolderPollsPorts
   readonly #rounds = new TaskLanes<PeerKey>(1)
-  /** Uptime until which the progress of a peer is not polled. */
+  /** The uptime until which each peer's progress is not polled. */
   readonly #pausedUntil = new Map<PeerKey, number>()
 
   constructor(ports: HolderPollsPorts) {
@@ -58,11 +58,11 @@ export class HolderPolls {
     return all.some(each => each.holder.polledAt === undefined || isInProgress(each))
   }
 
-  /** Copies on excluded peers stop counting. Their holders stay listed, and count again when they answer. */
+  /** Stops counting the replicas on excluded peers. Those holders stay listed, and count again once they respond. */
   discountExcluded(): void {
     const { files, isExcluded } = this.#ports
     for (const file of files.active())
-      for (const holder of file.holders) if (isExcluded(holder.peer)) this.#onSilence({ file, holder })
+      for (const holder of file.holders) if (isExcluded(holder.peer)) this.#onNoResponse({ file, holder })
   }
 
   #due(peer: PeerKey, held: readonly RemoteReplica[]): RemoteReplica[] {
@@ -90,53 +90,56 @@ export class HolderPolls {
     const intervalMs = auditIntervalMs(held, options.checkMs)
     const heldBytes = held.reduce((sum, { file }) => sum + file.order.size, 0)
     for (const batch of batchesOf(due)) {
-      for (const holding of batch) auditor.beginIfDue(holding, intervalMs)
+      for (const replica of batch) auditor.beginIfDue(replica, intervalMs)
       if (await this.#poll(peer, batch, heldBytes)) continue
-      for (const holding of held) this.#onSilence(holding)
+      for (const replica of held) this.#onNoResponse(replica)
       return
     }
     const unfinished = Math.min(MAX_KEEP_ITEMS, due.filter(isInProgress).length)
-    this.#pausedUntil.set(peer, uptime() + unfinished * PAUSE_PER_COPY_MS)
+    this.#pausedUntil.set(peer, uptime() + unfinished * DELAY_PER_REPLICA_MS)
   }
 
-  /** @returns whether the peer answered */
+  /** Polls one batch. @returns whether the peer responded */
   async #poll(peer: PeerKey, batch: readonly RemoteReplica[], heldBytes: number): Promise<boolean> {
     const { client, auditor, tombstones, isExcluded } = this.#ports
     if (isExcluded(peer)) return false
     const audits = batch.map(({ holder }) => holder.audit)
-    for (const holding of batch) if (!(await this.#updateOrder(holding))) return false
+    for (const replica of batch) if (!(await this.#updateOrder(replica))) return false
     const contacts = new Map<PeerKey, HolderContact>()
     const items: KeepItem[] = []
-    for (const holding of batch) items.push(await this.#question(holding, contacts))
-    const answer = await client.request(peer, { type: 'keep', items })
-    if (answer?.type !== 'kept' || answer.items.length !== batch.length) return false
-    for (const [i, holding] of batch.entries()) {
-      const item = answer.items[i] as KeptItem
+    for (const replica of batch) items.push(await this.#keepItemFor(replica, contacts))
+    const response = await client.request(peer, { type: 'keep', items })
+    if (response?.type !== 'kept' || response.items.length !== batch.length) return false
+    for (const [i, replica] of batch.entries()) {
+      const item = response.items[i] as KeptItem
       const audit = audits[i]
       if (item.revocation !== undefined) await tombstones.receive(item.revocation)
       if (isExcluded(peer)) return false
-      if (!holding.file.holders.includes(holding.holder)) continue
-      this.#onAnswer(holding, item)
-      if (audit !== undefined && item.state !== 'gone') auditor.onAnswer(holding, audit, item, heldBytes)
-      await this.#checkSource(holding.file)
+      if (!replica.file.holders.includes(replica.holder)) continue
+      this.#onResponse(replica, item)
+      if (audit !== undefined && item.state !== 'gone') auditor.onAnswer(replica, audit, item, heldBytes)
+      await this.#checkSource(replica.file)
     }
     return true
   }
 
-  /** Sends the current order to a holder that has an earlier one. @returns false if the peer did not answer */
+  /** Sends the current order to a holder that has an earlier one. @returns false if the peer did not respond */
   async #updateOrder({ file, holder }: RemoteReplica): Promise<boolean> {
     const { client, files } = this.#ports
     if (holder.needsOrder !== true || !files.isActive(file)) return true
     const { envelope } = file
     const { audit } = holder
-    const answer = await client.request(holder.peer, { type: 'offer', order: envelope, holders: [] })
-    holder.needsOrder = answer === undefined || envelope !== file.envelope
-    if (answer?.type === 'accepted' && audit?.step === 'request-rehash' && holder.hasAll)
+    const response = await client.request(holder.peer, { type: 'offer', order: envelope, holders: [] })
+    holder.needsOrder = response === undefined || envelope !== file.envelope
+    if (response?.type === 'accepted' && audit?.step === 'request-rehash' && holder.hasAll)
       audit.step = 'await-rehash'
-    return answer !== undefined
+    return response !== undefined
   }
 
-  async #question({ file, holder }: RemoteReplica, contacts: Map<PeerKey, HolderContact>): Promise<KeepItem> {
+  async #keepItemFor(
+    { file, holder }: RemoteReplica,
+    contacts: Map<PeerKey, HolderContact>
+  ): Promise<KeepItem> {
     const { placer, links } = this.#ports
     const { cid, author } = file.order
     const { isMine, needed } = placer.duties(file)
@@ -162,7 +165,7 @@ export class HolderPolls {
     }
   }
 
-  #onAnswer({ file, holder }: RemoteReplica, item: KeptItem): void {
+  #onResponse({ file, holder }: RemoteReplica, item: KeptItem): void {
     const { files, placer, uptime } = this.#ports
     const { awayMs, hasAll, bytes, polledAt, verdict, checkedAt } = holder
     holder.polledAt = uptime()
@@ -176,11 +179,11 @@ export class HolderPolls {
     else if (polledAt === undefined) files.notify(file)
   }
 
-  #onSilence({ file, holder }: RemoteReplica): void {
+  #onNoResponse({ file, holder }: RemoteReplica): void {
     const { files, placer, uptime, options, isExcluded } = this.#ports
     const now = uptime()
     const { awayMs, polledAt = now } = holder
-    // Time that this machine lost to load is not the holder's absence.
+    // Delays caused by load on this machine do not count as the holder's downtime.
     const silentMs = Math.max(1, Math.min(now - polledAt, 2 * options.pollMs))
     const untilReplacedMs = isExcluded(holder.peer) ? options.repairAfterMs - awayMs : 0
     onSilence(file, holder.peer, Math.max(silentMs, untilReplacedMs), options)
@@ -201,7 +204,7 @@ export class HolderPolls {
   }
 }
 
-/** Whether the holder is fetching or rehashing the copy. */
+/** Whether the holder is fetching or rehashing the replica. */
 function isInProgress({ holder: { awayMs, verdict, audit } }: RemoteReplica): boolean {
   return awayMs === 0 && (audit === undefined ? verdict === undefined : audit.step !== 'prove')
 }
@@ -209,14 +212,14 @@ function isInProgress({ holder: { awayMs, verdict, audit } }: RemoteReplica): bo
 function* batchesOf(due: readonly RemoteReplica[]): Generator<RemoteReplica[]> {
   let batch: RemoteReplica[] = []
   let contacts = 0
-  for (const holding of due) {
-    const others = Math.min(MAX_COPIES, Math.max(0, holding.file.holders.length - 1))
+  for (const replica of due) {
+    const others = Math.min(MAX_COPIES, Math.max(0, replica.file.holders.length - 1))
     if (batch.length === MAX_KEEP_ITEMS || contacts + others > MAX_CONTACTS) {
       yield batch
       batch = []
       contacts = 0
     }
-    batch.push(holding)
+    batch.push(replica)
     contacts += others
   }
   yield batch

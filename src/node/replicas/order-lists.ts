@@ -1,6 +1,6 @@
 /**
- * Both sides of `list`: an author asks holders for its own signed orders and revocations. This rebuilds a lost list from the key
- * alone, and finds the holders that were added while the author was away.
+ * Both sides of `list`, with which an author requests its own signed orders and revocations from holders. This rebuilds a lost
+ * list from the node's key alone, and discovers holders that were added while the author was offline.
  */
 import type { PeerKey } from '../../base/ports.ts'
 import { setMostRecent } from '../../base/set-most-recent.ts'
@@ -13,14 +13,14 @@ import type { ReplicaContext } from './replica-context.ts'
 import { authorOf } from './replica-name.ts'
 import type { Tombstones } from './tombstones.ts'
 
-/** Encoded size of an item without its envelope, at most. */
+/** The maximum encoded size of an item, excluding its envelope. */
 const ITEM_BYTES = 64
-/** A holder has at most this many copies and tombstones. */
+/** A holder has at most this many replicas and tombstones. */
 const MAX_LISTED = 2 * MAX_REPLICAS_HELD
-/** Holders of one file beyond which further claims are ignored. */
+/** The maximum number of holders per file. Further peers that claim to hold the file are ignored. */
 const MAX_HOLDERS = 2 * MAX_COPIES
 
-/** A catalog entry that claims to be a copy of a put of this node. Unlike an order, anybody can make one. */
+/** A catalog entry that claims to be a replica of one of this node's puts. Unlike an order, any peer can forge it. */
 export interface AnnouncedReplica {
   provider: PeerKey
   entry: Entry
@@ -29,7 +29,7 @@ export interface AnnouncedReplica {
 export class OrderLists {
   readonly #ports: ReplicaContext & { tombstones: Tombstones }
   readonly #reads = new TaskLanes<PeerKey>(1)
-  /** By cid. */
+  /** The announced replicas, by cid. */
   readonly #announced = new Map<string, AnnouncedReplica>()
 
   constructor(ports: ReplicaContext & { tombstones: Tombstones }) {
@@ -40,7 +40,7 @@ export class OrderLists {
     await this.#reads.idle()
   }
 
-  /** One page of what this node has of `author`. */
+  /** Returns one page of the orders and revocations by `author` that this node holds. */
   page(author: PeerKey, after = ''): ListedItem[] {
     const { files, tombstones } = this.#ports
     const orders = files
@@ -49,7 +49,7 @@ export class OrderLists {
       .map(({ order, envelope }) => ({ cid: order.cid, envelope, revoked: false }))
     const revocations = tombstones
       .all()
-      .filter(stone => stone.author === author)
+      .filter(tombstone => tombstone.author === author)
       .map(({ cid, envelope }) => ({ cid, envelope, revoked: true }))
     const items = [...orders, ...revocations]
       .filter(({ cid }) => cid > after)
@@ -61,7 +61,7 @@ export class OrderLists {
     })
   }
 
-  /** @returns whether `provider` announces copies for this node that it is not known to hold */
+  /** Records announced replicas of this node's puts. @returns whether `provider` announces any that it is not known to hold */
   noteAnnounced(provider: PeerKey, entries: readonly Entry[]): boolean {
     const { files, self } = this.#ports
     const unknown = entries.filter(
@@ -76,11 +76,11 @@ export class OrderLists {
     return unknown.length > 0
   }
 
-  /** Announced copies for which this node has neither an order nor a revocation. */
+  /** Returns the announced replicas for which this node has neither an order nor a revocation. */
   unrecovered(): AnnouncedReplica[] {
     const { files, tombstones, self: author } = this.#ports
-    return [...this.#announced].flatMap(([cid, copy]) =>
-      (files.get({ cid, author }) ?? tombstones.get({ cid, author })) ? [] : copy
+    return [...this.#announced].flatMap(([cid, replica]) =>
+      (files.get({ cid, author }) ?? tombstones.get({ cid, author })) ? [] : replica
     )
   }
 
@@ -92,7 +92,7 @@ export class OrderLists {
     return peers.filter((_, i) => !arrived[i])
   }
 
-  /** Merges a peer's list into that of this node. @returns whether the whole list arrived */
+  /** Merges a peer's list into this node's list. @returns whether the complete list was received */
   async read(peer: PeerKey): Promise<boolean> {
     return await this.#reads.run(peer, () => this.#read(peer))
   }
@@ -103,13 +103,16 @@ export class OrderLists {
 
   async #read(peer: PeerKey): Promise<boolean> {
     for (let after = '', count = 0; count <= MAX_LISTED; ) {
-      const answer = await this.#ports.client.request(peer, { type: 'list', ...(after !== '' && { after }) })
-      if (answer?.type !== 'listed') return false
-      if (answer.items.length === 0) return true
-      for (const item of answer.items) {
+      const response = await this.#ports.client.request(peer, {
+        type: 'list',
+        ...(after !== '' && { after })
+      })
+      if (response?.type !== 'listed') return false
+      if (response.items.length === 0) return true
+      for (const item of response.items) {
         const isValid =
           item.cid > after &&
-          (await (item.revoked ? this.#takeRevocation(item) : this.#takeOrder(peer, item)))
+          (await (item.revoked ? this.#mergeRevocation(item) : this.#mergeOrder(peer, item)))
         if (!isValid) return false
         after = item.cid
         count++
@@ -118,14 +121,14 @@ export class OrderLists {
     return false
   }
 
-  async #takeRevocation({ cid, envelope }: ListedItem): Promise<boolean> {
+  async #mergeRevocation({ cid, envelope }: ListedItem): Promise<boolean> {
     const { tombstones, files, self } = this.#ports
     const key = { cid, author: self }
     if (!isSame(tombstones.get(key), envelope)) await tombstones.receive(envelope)
     return (tombstones.get(key) ?? files.get(key)) !== undefined
   }
 
-  async #takeOrder(peer: PeerKey, { cid, envelope }: ListedItem): Promise<boolean> {
+  async #mergeOrder(peer: PeerKey, { cid, envelope }: ListedItem): Promise<boolean> {
     const { tombstones, files, signers, self, clock } = this.#ports
     const known = files.get({ cid, author: self })
     const order = isSame(known, envelope) ? known?.order : await signers.order.open(envelope)

@@ -1,5 +1,5 @@
 /**
- * The local files behind puts: what a path is shared as, and what its cid does not cover.
+ * The local files behind puts: resolves a path to its shared cid, and lists the files that the cid does not cover.
  */
 
 import { join } from 'node:path'
@@ -17,7 +17,7 @@ import { isInside } from '../share/share-refusals.ts'
 import type { Shares } from '../share/shares.ts'
 
 export interface OriginalFile extends Pick<Entry, 'cid' | 'name' | 'size'> {
-  /** Without symlinks. */
+  /** The real path, with symlinks resolved. */
   path: string
 }
 
@@ -33,7 +33,7 @@ export interface OriginalFilesPorts {
   shares: Pick<Shares, 'share' | 'settled' | 'locate' | 'list' | 'around'>
   ledger: Pick<PrivateLedger, 'isPrivate'>
   scanner: Pick<ShareScanner, 'inspect' | 'preview' | 'facts'>
-  /** Undefined when it cannot be read. Symlinks do not count as folders. */
+  /** Lists a folder, or returns undefined if it cannot be read. Symlinks do not count as folders. */
   readFolder(path: string): Promise<Array<{ name: string; isFolder: boolean }> | undefined>
 }
 
@@ -60,7 +60,7 @@ export class OriginalFiles {
       .some(share => share.path === path && share.state === 'ready' && share.files === 0)
   }
 
-  /** What a path was last hashed as; undefined if it is not shared or not hashed. */
+  /** Returns the most recently hashed version of a path, or undefined if it is not shared or not hashed. */
   async locate(path: string): Promise<OriginalFile | undefined> {
     const entry = await this.#ports.shares.locate(path).catch(error => {
       if (!(error instanceof NodeError)) throw error
@@ -74,10 +74,10 @@ export class OriginalFiles {
     return (await own.find(cid, self)) === undefined && ((await this.locate(path))?.cid ?? cid) !== cid
   }
 
-  /** For a file that is not hashed, such as the original of an encrypted put. */
+  /** Whether a file was modified after `time`. Used for files that are not hashed, such as the original of an encrypted put. */
   async isModifiedSince(path: string, time: number): Promise<boolean> {
-    const facts = await this.#ports.scanner.facts(path)
-    return facts !== undefined && Number(facts.mtimeNs) / 1e6 > time + 1
+    const metadata = await this.#ports.scanner.facts(path)
+    return metadata !== undefined && Number(metadata.mtimeNs) / 1e6 > time + 1
   }
 
   async isPublic(path: string): Promise<boolean> {
@@ -87,7 +87,7 @@ export class OriginalFiles {
     return served !== undefined && served.restricted !== true
   }
 
-  /** What a put publishes that its author may not expect. */
+  /** Returns warnings about content that a put makes public unexpectedly. */
   async warnings({ path }: OriginalFile, isEncrypted: boolean): Promise<string[]> {
     const { shares, ledger } = this.#ports
     if (!isEncrypted)
@@ -110,7 +110,7 @@ export class OriginalFiles {
     try {
       await this.#ports.shares.share(path)
     } catch (error) {
-      // A concurrent put was first, or a share excludes the path, which `current` reports.
+      // Either a concurrent put has already shared the path, or a share excludes it, which `current` reports.
       const reason = reasonOf(error)
       if (reason !== 'already-shared' && reason !== 'left-out') throw error
     }
@@ -118,7 +118,7 @@ export class OriginalFiles {
   }
 
   /**
-   * Rescans a shared path, and waits until everybody can fetch it.
+   * Rescans a shared path, and waits until it is served publicly.
    *
    * @throws NodeError `not-found` if it is not shared, `bad-input` if it is restricted, `conflict` if it cannot be hashed
    */
@@ -151,7 +151,7 @@ export class OriginalFiles {
     return { cid, name, size, path }
   }
 
-  /** Compares the folder nodes of the cid with the disk, so that no kind of exclusion goes unnamed. */
+  /** Compares the cid's directory nodes with the disk, so that every omitted path is reported, whatever excluded it. */
   async coverage(
     { cid, path }: Pick<OriginalFile, 'cid' | 'path'>,
     signal: AbortSignal
@@ -174,7 +174,7 @@ export class OriginalFiles {
         const inside = join(folder, name)
         const normal = name.normalize('NFC')
         const reason = reasons.get(inside.normalize('NFC'))
-        // Of two names that differ only in their Unicode form, one is shared.
+        // If two names differ only in their Unicode form, only one is shared.
         if (name !== normal && names.has(normal) && reason !== undefined) {
           leftOut.push({ path: inside, reason })
           continue
@@ -196,7 +196,7 @@ export class OriginalFiles {
     return { files, leftOut }
   }
 
-  /** A paused share has no cid for its latest changes. */
+  /** Throws if the path is in a paused share, which has no cid for its latest changes. */
   #refusePaused(path: string): void {
     if (!this.#ports.shares.list().some(share => share.state === 'paused' && isInside(share.path, path)))
       return
@@ -204,7 +204,7 @@ export class OriginalFiles {
     throw conflict(message)
   }
 
-  /** Why the scanner or a share skips paths in a folder, by absolute path in NFC. */
+  /** Returns the reason for each path in a folder that the scanner or a share skips, keyed by absolute path in NFC. */
   async #exclusions(folder: string, signal: AbortSignal): Promise<Map<string, string>> {
     const reasons = new Map<string, string>()
     const share = await this.#ports.shares.around(folder)
@@ -220,7 +220,7 @@ export class OriginalFiles {
     return reasons
   }
 
-  /** Cids in a folder, by name. */
+  /** Returns the cids of a folder's children, by name. */
   async #linksOf(cid: string | undefined): Promise<Map<string, string>> {
     const { own, self } = this.#ports
     const folder = cid === undefined ? undefined : await own.find(cid, self)

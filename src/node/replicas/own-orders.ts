@@ -18,7 +18,7 @@ export interface OrderRequest extends Pick<ReplicaOrder, 'cid' | 'name' | 'size'
 export interface OwnOrdersPorts extends ReplicaContext {
   tombstones: Tombstones
   random: Random
-  /** A hash of a path that only the key of this node yields. */
+  /** Returns a hash of a path, keyed with this node's private key. */
   pathIdOf(path: string): string
 }
 
@@ -34,14 +34,14 @@ export class OwnOrders {
     return this.#ports.files.get({ cid, author: this.#ports.self })
   }
 
-  /** Whether an order records that it is the latest version of a path. It has room for a limited number of paths. */
+  /** Whether an order records that it is the latest version of a path. An order can record only a limited number of paths. */
   isLatest({ order }: ReplicatedFile, path: string): boolean {
     const { files, pathIdOf } = this.#ports
     const id = pathIdOf(path)
     return order.origins?.find(({ pathId }) => pathId === id)?.putAt === files.newestPut(order.author, id)
   }
 
-  /** Orders copies, or replaces the order for this cid. Durable when it resolves. @throws NodeError `disk` */
+  /** Orders replicas, or replaces the order for this cid. Resolves once the order is durable. @throws NodeError `disk` */
   async issue(request: OrderRequest): Promise<ReplicatedFile> {
     const { files, signers, tombstones, clock } = this.#ports
     const file = await this.#issuing.run(request.cid, async () => {
@@ -54,7 +54,7 @@ export class OwnOrders {
     return file
   }
 
-  /** Withdraws an order of which no copy was completed. It leaves no tombstone, so copies of earlier orders stay. */
+  /** Withdraws an order for which no replica was completed. It leaves no tombstone, so replicas of earlier orders remain. */
   async cancel(file: ReplicatedFile): Promise<void> {
     const { files, client } = this.#ports
     const { order, holders } = file
@@ -68,14 +68,14 @@ export class OwnOrders {
     const { self: author, files, tombstones, clock, random, pathIdOf } = this.#ports
     const known = this.get(cid)?.order
     const pathId = pathIdOf(path)
-    // Later than all that it supersedes, even if the clock was set back.
+    // The new order must be later than everything it supersedes, even if the clock was set back.
     const superseded = Math.max(
       known?.issuedAt ?? 0,
       tombstones.get({ cid, author })?.issuedAt ?? 0,
       files.newestPut(author, pathId)
     )
     const issuedAt = Math.max(Math.floor(clock.now()), superseded + 1)
-    // An order without origins keeps its name when the same content is put under another.
+    // An order without origins keeps its name when the same content is put under another name.
     const earlier =
       known?.origins ??
       (known && known.name !== name ? [{ pathId: pathIdOf(cid), name: known.name, putAt: issuedAt }] : [])

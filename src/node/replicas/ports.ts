@@ -1,59 +1,62 @@
 /**
- * What keeping files for one another needs from outside.
+ * The ports that the replica service depends on.
  */
 import type { PeerKey } from '../../base/ports.ts'
 import type { AuditSample, BlockRef, HolderCandidate, ReplicatedFile } from '../../replicas/index.ts'
 import type { HolderContact, ReplicaMessage } from '../../wire/replica-message.ts'
 
 export interface ReplicaLinks {
-  /** Takes requests of others, or no more of them. Peers see by the protocols that we speak whether we do. */
+  /**
+   * Starts handling peers' requests, or stops if `server` is undefined. Peers detect this from the protocols that this node
+   * advertises.
+   */
   serve(server: ReplicaServer | undefined): Promise<void>
-  /** Sends one request, dialling when it must. Rejects when no answer came. */
+  /** Sends one request, dialling if necessary. Rejects if no response arrives. */
   request(peer: PeerKey, message: ReplicaMessage, signal: AbortSignal): Promise<ReplicaMessage>
-  /** Connected peers that keep files for others. */
+  /** Returns the connected peers that store replicas for other nodes. */
   candidates(): Promise<HolderCandidate[]>
-  /** Reports each new connection to such a peer. */
+  /** Reports each new connection to a peer that stores replicas. */
   onCandidate(listener: (peer: PeerKey) => void): Disposable
   isConnected(peer: PeerKey): boolean
-  /** What a connected peer counts as. */
+  /** Returns whether a connected peer is trusted to store files on this node (`isNear`), and its subnet (`group`). */
   standing(peer: PeerKey): { isNear: boolean; group: string | undefined }
-  /** Where `asker` may find a peer. */
-  contactOf(peer: PeerKey, asker: PeerKey): Promise<HolderContact>
-  /** `from` says where another holder is. */
+  /** Returns the addresses at which `requester` can dial a peer. */
+  contactOf(peer: PeerKey, requester: PeerKey): Promise<HolderContact>
+  /** Records another holder's addresses, as reported by the peer `from`. */
   learn(contact: HolderContact, from: PeerKey): Promise<void>
 }
 
 export interface ReplicaServer {
-  /** Undefined: there is nothing to say. */
+  /** Handles a request. Returns undefined if there is no response to send. */
   answer(from: PeerKey, request: ReplicaMessage): Promise<ReplicaMessage | undefined>
 }
 
-/** Signs orders, and opens those of others. */
+/** Signs this node's orders, and verifies those of other nodes. */
 export interface OrderSeal {
   seal(payload: Uint8Array): Promise<Uint8Array>
-  /** Undefined when it is malformed or the signature does not fit. */
+  /** Returns undefined if the envelope is malformed or its signature is invalid. */
   open(envelope: Uint8Array): Promise<{ signer: PeerKey; payload: Uint8Array } | undefined>
 }
 
 export interface ListStore<Item> {
   load(): Promise<Item[]>
-  /** Durable when it resolves. @throws NodeError `disk` */
+  /** Stores the changes durably. @throws NodeError `disk` */
   update(changed: readonly Item[], removedKeys: readonly string[]): Promise<void>
 }
 
 export interface ReplicatedFileStore extends ListStore<ReplicatedFile> {
-  /** Leaves everything in one file. */
+  /** Merges all stored changes into a single file. */
   compact(): Promise<void>
 }
 
 export interface ErrorReporter {
-  /** A failure that the owner may have to act on. */
+  /** Reports a failure that the node's owner may have to act on. */
   onError(error: unknown): void
-  /** An expected failure, such as a peer that does not answer. */
-  onDebug(error: unknown, what: string): void
+  /** Reports an expected failure, such as a peer that does not respond. */
+  onDebug(error: unknown, context: string): void
 }
 
-/** `unsure`: the peer is busy or unreachable. */
+/** The result of a proof of possession. `unsure` means that the peer is busy or unreachable. */
 export type Proof = { verdict: 'passed' | 'unsure' } | { verdict: 'failed'; at: BlockRef }
 
 export interface Proofs {

@@ -1,5 +1,5 @@
 /**
- * put: shares a file or folder in place, and has other nodes keep verified copies.
+ * The `put` command: shares a file or folder in place, and has other nodes store verified replicas.
  */
 
 import { isDeepStrictEqual } from 'node:util'
@@ -23,9 +23,9 @@ export interface PutPorts {
 }
 
 /**
- * The order is durable before the first event; the node continues after an abort.
+ * Runs a put. The order is durable before the first event, and the node continues replicating after an abort.
  *
- * @throws NodeError as `share`; `conflict` when the original changes before it is copied
+ * @throws NodeError as `share`; `conflict` if the original changes before it is replicated
  */
 export async function* put(
   { replicas, originals, encrypted, linkOf, access }: PutPorts,
@@ -59,10 +59,10 @@ export async function* put(
     throw conflict(`the copies of ${original.name} were dropped before copying finished`)
   const replica = await replicas.view(file)
   if (replica.state === 'lost') {
-    const wasCopied = file.holders.some(
+    const wasReplicated = file.holders.some(
       ({ bytes, checkedAt }) => bytes >= original.size || checkedAt !== null
     )
-    if (isNew && !wasCopied) await orders.cancel(file)
+    if (isNew && !wasReplicated) await orders.cancel(file)
     throw conflict(`${original.name} was changed or deleted before it was copied; try again`)
   }
   const isOriginalPublic = encrypt && (await originals.isPublic(path))

@@ -8,9 +8,9 @@ import { timeLimit } from '../timing/time-limit.ts'
 import { sleep } from '../timing/timers.ts'
 import type { ErrorReporter, ReplicaLinks } from './ports.ts'
 
-/** Half of a holder's stream limit, because it may still count streams that are closed here. */
+/** Half of a holder's stream limit, because the holder may still count streams that this node has closed. */
 const REQUESTS_PER_PEER = 4
-const ANSWER_TIMEOUT_MS = 10_000
+const RESPONSE_TIMEOUT_MS = 10_000
 /** A connected peer that fails once is more likely overloaded than dead. */
 const ATTEMPTS = 2
 const BUSY_ATTEMPTS = 100
@@ -30,15 +30,15 @@ export class ReplicaClient {
     this.#ports = ports
   }
 
-  /** Undefined when the peer does not answer, or stays busy. Rejects only when the node stops. */
+  /** Returns undefined if the peer does not respond or stays busy. Rejects only when the node stops. */
   async request(peer: PeerKey, message: ReplicaMessage): Promise<ReplicaMessage | undefined> {
     const { links, signal } = this.#ports
     return await this.#lanes.run(peer, async () => {
       for (let attempt = 0, failures = 0; attempt < BUSY_ATTEMPTS; attempt++) {
-        const answer = await this.#send(peer, message)
-        if (answer === undefined) {
+        const response = await this.#send(peer, message)
+        if (response === undefined) {
           if (++failures === ATTEMPTS || !links.isConnected(peer)) break
-        } else if (answer.type !== 'refused' || answer.reason !== 'busy') return answer
+        } else if (response.type !== 'refused' || response.reason !== 'busy') return response
         await sleep(this.#ports.clock, RETRY_MS, { signal })
       }
       return undefined
@@ -48,7 +48,7 @@ export class ReplicaClient {
   async #send(peer: PeerKey, message: ReplicaMessage): Promise<ReplicaMessage | undefined> {
     const { links, signal, onDebug } = this.#ports
     signal.throwIfAborted()
-    using limit = timeLimit(this.#ports.clock, ANSWER_TIMEOUT_MS, signal)
+    using limit = timeLimit(this.#ports.clock, RESPONSE_TIMEOUT_MS, signal)
     try {
       return await links.request(peer, message, limit.signal)
     } catch (error) {

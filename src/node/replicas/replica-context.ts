@@ -1,5 +1,5 @@
 /**
- * What the parts of the replica service have in common.
+ * The dependencies shared by the components of the replica service.
  */
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import type { ReplicaOptions } from '../../replicas/index.ts'
@@ -17,10 +17,13 @@ export interface ReplicaContext extends ErrorReporter {
   proofs: Proofs
   signers: { order: Signer<ReplicaOrder>; revocation: Signer<Revocation> }
   options: ReplicaOptions
-  /** The peer is blocked or removed from the group: its copies do not count, and what it has signed is ignored. */
+  /**
+   * Whether a peer is blocked or was removed from the group. Its replicas then do not count, and its signed statements are
+   * ignored.
+   */
   isExcluded(peer: PeerKey): boolean
   clock: Clock
-  /** Time in which this machine was awake, ms. */
+  /** Returns the time that this machine has been awake, in ms. */
   uptime(): number
   /** Aborts when the node stops. */
   signal: AbortSignal

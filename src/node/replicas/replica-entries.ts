@@ -1,5 +1,5 @@
 /**
- * Announces copies beside what this node shares, without mixing the two up.
+ * Announces replicas in the catalog, separately from this node's own shares.
  */
 
 import type { Entry, EntryKey } from '../../wire/entry.ts'
@@ -17,7 +17,7 @@ import { replicaId, type StoredReplica } from './stored-replica.ts'
 export const REPLICAS = 'replicas'
 const SECTION = entriesSection(REPLICAS)
 
-/** The copies serve their files themselves, so the index has only their entries. */
+/** The collection of held replicas. The index stores only their entries, because `ReplicaStorage` serves their files. */
 export class ReplicaEntries implements Collection {
   readonly id = REPLICAS
   readonly terms: HoldOptions = { audience: 'all' }
@@ -26,8 +26,8 @@ export class ReplicaEntries implements Collection {
   readonly #index: FileIndex
   readonly #onError: (error: unknown) => void
   readonly #mimeOf: (name: string) => string
-  readonly #byCopy = new Map<string, Entry[]>()
-  /** Number of copies that have each entry: two versions of a folder share most of theirs. */
+  readonly #byReplica = new Map<string, Entry[]>()
+  /** The number of replicas that contain each entry. Two versions of a folder have most entries in common. */
   readonly #counts = new Map<string, number>()
   #listed: ListedShare[] | undefined
 
@@ -35,17 +35,20 @@ export class ReplicaEntries implements Collection {
     this.#index = index
     this.#mimeOf = mimeOf
     this.#onError = onError
-    index.onLost(() => queueMicrotask(() => void this.#change([...this.#byCopy.values()].flat(), [])))
+    index.onLost(() => queueMicrotask(() => void this.#change([...this.#byReplica.values()].flat(), [])))
   }
 
-  /** One share for each author, and more where copies have the same name. This node's users see copies with `replicas`. */
+  /**
+   * Lists one share per author, plus further shares for replicas with the same name. This node's own users get none, because they
+   * list replicas with `replicas`.
+   */
   listed(viewer: Viewer): ListedShare[] {
     if (viewer === 'owner' || viewer === 'account') return []
     if (this.#listed !== undefined) return this.#listed
     const startOf = ([first]: Entry[], parts: number): string => first?.path.split('/', parts).join('/') ?? ''
     const shares: ListedShare[] = []
-    for (const [name, copies] of Map.groupBy(this.#byCopy.values(), copy => startOf(copy, 1))) {
-      const versions = [...Map.groupBy(copies, copy => startOf(copy, 2)).values()]
+    for (const [name, replicas] of Map.groupBy(this.#byReplica.values(), replica => startOf(replica, 1))) {
+      const versions = [...Map.groupBy(replicas, replica => startOf(replica, 2)).values()]
       for (let i = 0; versions.some(each => i < each.length); i++)
         shares.push(
           shareOf(
@@ -59,9 +62,9 @@ export class ReplicaEntries implements Collection {
     return shares
   }
 
-  /** Announces the intact files of a copy, and the folder if it is whole. */
+  /** Announces the intact files of a replica, and its folder if the replica is complete. */
   async set(order: ReplicaOrder, { files, folders, isWhole }: StoredReplica): Promise<void> {
-    // Without the directory nodes, nothing proves that these are the ordered files.
+    // Without the directory nodes, nothing proves that these files belong to the order.
     const proven = isWhole || folders.length > 0 ? files : []
     const entries = proven.map(({ cid, path: inside, file }): Entry => {
       const path = announcedPath(order, inside)
@@ -81,7 +84,7 @@ export class ReplicaEntries implements Collection {
         modified
       })
     }
-    // The names are the author's. Files that cannot be announced are still served.
+    // The author chose the names, so some may not be announceable. Those files are still served.
     await this.#replace(order, entries.filter(isAnnounceable))
   }
 
@@ -89,7 +92,7 @@ export class ReplicaEntries implements Collection {
     await this.#replace(key, [])
   }
 
-  /** Withdraws the entries of earlier runs whose copies are gone. */
+  /** Withdraws entries from earlier runs whose replicas no longer exist. */
   reconcile(): void {
     for (const rows of this.#index.rowsBelow(SECTION, ''))
       void this.#change(
@@ -106,9 +109,9 @@ export class ReplicaEntries implements Collection {
 
   async #replace(key: OrderKey, entries: Entry[]): Promise<void> {
     this.#listed = undefined
-    const before = this.#byCopy.get(replicaId(key)) ?? []
-    if (entries.length > 0) this.#byCopy.set(replicaId(key), entries)
-    else this.#byCopy.delete(replicaId(key))
+    const before = this.#byReplica.get(replicaId(key)) ?? []
+    if (entries.length > 0) this.#byReplica.set(replicaId(key), entries)
+    else this.#byReplica.delete(replicaId(key))
     const added = entries.filter(entry => this.#count(entry, 1) === 1)
     const removed = before.filter(entry => this.#count(entry, -1) === 0)
     await this.#change(added, removed)

@@ -1,5 +1,5 @@
 /**
- * Disk work on the copies that this node keeps: fetching, rehashing and repairing them.
+ * Disk work on the replicas that this node holds: fetching, rehashing and repairing them.
  */
 
 import type { PeerKey } from '../../base/ports.ts'
@@ -12,23 +12,23 @@ import type { ReplicaContext } from './replica-context.ts'
 import type { ReplicaFiles } from './replica-storage.ts'
 import type { FileWithReplica } from './replicated-files.ts'
 
-/** Larger copies are rehashed in a lane of their own, so that small ones do not wait for them. */
+/** Larger replicas are rehashed in a separate lane, so that small ones do not wait for them. */
 const LARGE_BYTES = 256 * 1024 ** 2
 
 export interface ReplicaJobsPorts extends ReplicaContext {
   disk: ReplicaFiles
-  /** The first fetch of a copy has failed for good. */
+  /** Called when the first fetch of a replica has failed permanently. */
   onUnfetchable(file: ReplicatedFile): void
 }
 
 interface Jobs {
-  /** Aborts when the copy ends. */
+  /** Aborts when the replica is removed. */
   ended: AbortController
   fetch?: Promise<void> | undefined
-  /** Rehashes that are queued or running. */
+  /** The number of queued or running rehashes. */
   rehashes: number
   isRehashQueued: boolean
-  /** Every byte was verified in this run. */
+  /** Whether every byte has been verified since the node started. */
   hasPassed: boolean
 }
 
@@ -36,15 +36,15 @@ export class ReplicaJobs {
   readonly #ports: ReplicaJobsPorts
   readonly #jobs = new Map<ReplicatedFile, Jobs>()
   readonly #rehashes = new TaskLanes<'small' | 'large'>(1)
-  /** Counts progress of any fetch. */
-  #arrivals = 0
+  /** A counter that increases whenever any fetch makes progress. */
+  #progressCount = 0
 
   constructor(ports: ReplicaJobsPorts) {
     this.#ports = ports
   }
 
   get arrivals(): number {
-    return this.#arrivals
+    return this.#progressCount
   }
 
   async idle(): Promise<void> {
@@ -52,23 +52,23 @@ export class ReplicaJobs {
     await Promise.all(this.#jobs.values().map(({ fetch }) => fetch))
   }
 
-  /** Ends all work on a copy while `remove` runs. */
+  /** Cancels all work on a replica, and prevents new work until `remove` has finished. */
   async cancel(file: ReplicatedFile, remove: () => Promise<void>): Promise<void> {
-    const { ended, fetch } = this.#of(file)
+    const { ended, fetch } = this.#jobsOf(file)
     ended.abort(new Error('the copy has ended'))
     await fetch
     await remove().finally(() => this.#jobs.delete(file))
   }
 
-  /** Completes a copy in the background. */
+  /** Fetches the missing parts of a replica in the background. */
   fetch(file: FileWithReplica, sources: readonly PeerKey[] = sourcesOf(file)): void {
-    const jobs = this.#of(file)
+    const jobs = this.#jobsOf(file)
     jobs.fetch ??= this.#fetch(file, jobs, sources).finally(() => {
       jobs.fetch = undefined
     })
   }
 
-  /** Starts a repair if files of a complete copy are missing or modified. */
+  /** Starts a repair if files of a complete replica are missing or modified. */
   async inspect(file: FileWithReplica): Promise<void> {
     if (file.copy.hasAll && !(await this.#ports.disk.has(file.order))) this.#repair(file)
   }
@@ -79,24 +79,24 @@ export class ReplicaJobs {
     return jobs?.hasPassed === true ? 'passed' : 'none'
   }
 
-  /** Verifies every byte of a complete copy, starting after this call, and repairs what is damaged. */
+  /** Verifies every byte of a complete replica, starting after this call, and repairs any damage. */
   rehash(file: FileWithReplica): void {
-    const jobs = this.#of(file)
+    const jobs = this.#jobsOf(file)
     if (!file.copy.hasAll || jobs.isRehashQueued) return
     jobs.isRehashQueued = true
     jobs.rehashes++
     const { uptime, signal, onError } = this.#ports
     const lane = file.order.size > LARGE_BYTES ? 'large' : 'small'
     const task = async (): Promise<void> => {
-      const begun = uptime()
+      const startedAt = uptime()
       await this.#rehash(file, jobs)
-      // However often peers ask, a lane uses the disk for half of the time at most.
-      await sleep(this.#ports.clock, uptime() - begun, { signal })
+      // However often peers request a rehash, a lane uses the disk at most half of the time.
+      await sleep(this.#ports.clock, uptime() - startedAt, { signal })
     }
     this.#rehashes.run(lane, task).catch(onError)
   }
 
-  #of(file: ReplicatedFile): Jobs {
+  #jobsOf(file: ReplicatedFile): Jobs {
     const jobs = this.#jobs.get(file) ?? {
       ended: new AbortController(),
       rehashes: 0,
@@ -129,7 +129,7 @@ export class ReplicaJobs {
 
   #repair(file: FileWithReplica): void {
     const { files, onError } = this.#ports
-    if (!files.isActive(file) || !file.copy.hasAll || this.#of(file).ended.signal.aborted) return
+    if (!files.isActive(file) || !file.copy.hasAll || this.#jobsOf(file).ended.signal.aborted) return
     onError(new Error(`the copy of ${file.order.cid} is damaged; repairing it`))
     Object.assign(file.copy, { hasAll: false, isRepair: true, bytes: 0, stillMs: 0 })
     files.changed(file)
@@ -143,7 +143,7 @@ export class ReplicaJobs {
     const onBytes = (bytes: number): void => {
       if (bytes <= copy.bytes) return
       Object.assign(copy, { bytes, stillMs: 0 })
-      this.#arrivals++
+      this.#progressCount++
     }
     try {
       signal.throwIfAborted()
@@ -160,7 +160,10 @@ export class ReplicaJobs {
   }
 }
 
-/** Also holders with damaged copies: their damage is likely to be elsewhere. */
+/**
+ * Returns the author and all holders. Holders of damaged replicas are included, because their damage is likely to be in other
+ * blocks.
+ */
 function sourcesOf({ order, holders }: ReplicatedFile): PeerKey[] {
   return [...holders.map(({ peer }) => peer), order.author]
 }

@@ -1,5 +1,5 @@
 /**
- * Keeps the ordered number of verified copies on other nodes: polls and audits the holders, and replaces those that fail.
+ * Maintains the ordered number of verified replicas on other nodes: polls and audits the holders, and replaces those that fail.
  */
 import type { PeerKey } from '../../base/ports.ts'
 import {
@@ -16,7 +16,7 @@ import { Auditor } from './auditor.ts'
 import { HolderPolls, type HolderPollsPorts } from './holder-polls.ts'
 import { type PlacementTrigger, ReplicaPlacer } from './replica-placer.ts'
 
-/** Progress is reported at least this often, so that a wait shows its reason, ms. */
+/** The maximum interval between progress reports, in ms, so that the user sees the reason for a wait. */
 const HEARTBEAT_MS = 5_000
 /** Shortest interval between two progress reports about many files, ms. */
 const REPORT_MS = 250
@@ -46,7 +46,7 @@ export class ReplicaMaintainer {
     return this.#polls.tick()
   }
 
-  /** Gives up on stalled transfers, and retries files that have too few copies. */
+  /** Gives up on stalled transfers, and retries files that have too few replicas. */
   review(): void {
     const { files, uptime, options } = this.#ports
     const stalled = new Set(this.#stalls.stalled(files.active(), uptime(), options))
@@ -59,7 +59,7 @@ export class ReplicaMaintainer {
     this.#placer.retryAll()
   }
 
-  /** Peers that keep files for others have connected. */
+  /** Called when peers that store replicas have connected. */
   onConnected(peers: ReadonlySet<PeerKey>): void {
     for (const { holders } of this.#ports.files.active())
       for (const holder of holders) if (peers.has(holder.peer)) holder.polledAt = undefined
@@ -70,24 +70,24 @@ export class ReplicaMaintainer {
     this.#polls.discountExcluded()
   }
 
-  /** Why a file has too few verified copies, for people. */
+  /** Returns a human-readable reason why a file has too few verified replicas. */
   reasonFor(file: ReplicatedFile): string {
-    const underWay = file.holders.filter(isInProgress)
+    const inProgress = file.holders.filter(isInProgress)
     if (file.holders.some(({ polledAt }) => polledAt === undefined)) return 'waiting for holders to respond'
-    if (underWay.some(({ bytes }) => bytes < file.order.size)) return 'holders are fetching it'
-    if (underWay.length > 0) return 'verifying the copies'
+    if (inProgress.some(({ bytes }) => bytes < file.order.size)) return 'holders are fetching it'
+    if (inProgress.length > 0) return 'verifying the copies'
     if (this.#placer.isPlacing(file)) return 'looking for holders'
-    const noRoom = 'no other connected node has space (nodes offer space with: p2pnode start --pledge SIZE)'
+    const noSpace = 'no other connected node has space (nodes offer space with: p2pnode start --pledge SIZE)'
     if (this.#placer.wasGivenUp(file) || file.holders.some(({ verdict }) => verdict === 'failed'))
-      return `a holder could not store an intact copy, and ${noRoom}`
+      return `a holder could not store an intact copy, and ${noSpace}`
     if (file.holders.some(({ peer }) => this.#ports.isExcluded(peer)))
-      return `a holder is blocked or was removed from the group, and ${noRoom}`
+      return `a holder is blocked or was removed from the group, and ${noSpace}`
     return file.holders.some(({ awayMs }) => awayMs > 0)
-      ? `a holder is not responding, and ${noRoom}`
-      : noRoom
+      ? `a holder is not responding, and ${noSpace}`
+      : noSpace
   }
 
-  /** Whether the number of verified copies of a file is still expected to change. */
+  /** Whether the number of verified replicas of a file is still expected to change. */
   isUnsettled(file: ReplicatedFile): boolean {
     const unpolled = file.holders.filter(({ polledAt }) => polledAt === undefined)
     if (remoteReplicaCount(file) >= file.order.copies) return unpolled.some(isVerified)
@@ -99,30 +99,30 @@ export class ReplicaMaintainer {
   }
 
   /**
-   * Audits all copies of `wanted` afresh and orders the missing ones, yielding on progress. When it ends, nothing more can be
-   * done for now, and every verified copy has passed an audit since the call, at a holder that has just answered.
+   * Re-audits all replicas of `wanted` and orders the missing ones, yielding on progress. It ends when nothing more can be done
+   * for now. By then every verified replica has passed an audit since the call, and its holder has just responded.
    */
   async *secure(
     wanted: readonly ReplicatedFile[],
     urgency: PlacementTrigger,
     signal: AbortSignal
   ): AsyncGenerator<void> {
-    using urged = new DisposableStack()
+    using priorities = new DisposableStack()
     for (const file of wanted) {
-      this.#distrust(file)
-      urged.use(this.#placer.urge(file, urgency))
+      this.#restartAudits(file)
+      priorities.use(this.#placer.urge(file, urgency))
     }
     const verified = (): Set<Holder> => new Set(wanted.flatMap(({ holders }) => holders.filter(isVerified)))
     yield* this.#untilSettled(wanted, signal)
-    // A holder that passed early may have died while others were copying.
-    for (let called = new Set<Holder>(); !verified().isSubsetOf(called); ) {
-      called = verified()
+    // A holder that passed early may have gone offline while others were still fetching.
+    for (let polled = new Set<Holder>(); !verified().isSubsetOf(polled); ) {
+      polled = verified()
       await this.rollCall(wanted, signal)
       yield* this.#untilSettled(wanted, signal)
     }
   }
 
-  /** Polls the holders of all verified copies. If `signal` aborts first, it resolves with some still unpolled. */
+  /** Polls the holders of all verified replicas. If `signal` aborts first, it resolves with some holders still unpolled. */
   async rollCall(wanted: readonly ReplicatedFile[], signal: AbortSignal): Promise<void> {
     for (const { holders } of wanted)
       for (const holder of holders) if (isVerified(holder)) holder.polledAt = undefined
@@ -151,7 +151,7 @@ export class ReplicaMaintainer {
     }
   }
 
-  #distrust(file: ReplicatedFile): void {
+  #restartAudits(file: ReplicatedFile): void {
     file.hasNoSource = false
     for (const holder of file.holders) {
       holder.polledAt = undefined

@@ -1,6 +1,7 @@
 /**
- * How a copy is called. On the disk it bears its author, which makes it another share than one of the same name; others find it
- * under `replica of AUTHOR/NAME`, so that it never passes for a share of whoever keeps it, also where an older program lists it.
+ * The names of replicas. The name on disk includes the author, to distinguish the replica from a share with the same name. Peers
+ * find it under `replica of AUTHOR/NAME`, so that it is never mistaken for the holder's own share, even when an older version
+ * lists it.
  */
 import type { PeerKey } from '../../base/ports.ts'
 import type { EntryKey } from '../../wire/entry.ts'
@@ -12,12 +13,12 @@ export function nameOnDisk({ author }: Pick<OrderKey, 'author'>, name: string): 
   return `${author} ${name}`
 }
 
-/** Of a copy, or of a path inside it. */
+/** Returns the catalog path of a replica, or of a path inside it. */
 export function announcedPath({ author, name }: ReplicaOrder, inside: string): string {
   return `replica of ${author}/${name}${inside === '' ? '' : `/${inside}`}`
 }
 
-/** The author of a copy that somebody else keeps; undefined for what its provider shares. */
+/** Returns the author if the entry belongs to a replica, or undefined if it belongs to one of its provider's own shares. */
 export function authorOf({ path }: Pick<EntryKey, 'path'>): PeerKey | undefined {
   return ANNOUNCED.exec(path)?.[1]
 }

@@ -15,23 +15,23 @@ import type { ReplicaContext } from './replica-context.ts'
 import type { Tombstones } from './tombstones.ts'
 
 const CONCURRENT_FILES = 4
-/** How long a peer that did not answer an offer gets no other, ms. */
-const SILENT_MS = 10_000
+/** How long a peer that did not respond to an offer is sent no further offers, in ms. */
+const UNRESPONSIVE_BACKOFF_MS = 10_000
 
-/** Why a user waits for a file. On `leave`, the copy on this node does not count. */
+/** The operation for which a user is waiting on a file. On `leave`, this node's replica does not count. */
 export type PlacementTrigger = 'put' | 'leave'
 
 export class ReplicaPlacer {
   readonly #ports: ReplicaContext & { tombstones: Tombstones }
   readonly #lane = new TaskLanes<'files'>(CONCURRENT_FILES)
-  /** Files that are queued or being placed, and whether they need another pass. */
+  /** The files that are queued or being offered to holders, and whether each needs another pass. */
   readonly #queued = new Map<ReplicatedFile, boolean>()
   readonly #urgent = new WeakMap<ReplicatedFile, PlacementTrigger[]>()
   /** The smallest size that each peer has refused since the last `retryAll`. */
   readonly #refusedSizes = new Map<PeerKey, number>()
-  /** Peers that get no offers until an uptime. */
+  /** The peers that are sent no offers, with the uptime until which that applies. */
   readonly #avoided = new Map<PeerKey, number>()
-  /** Peers that accepted a file and then gave it up, since the last `retryAll`. */
+  /** The peers that accepted each file and then abandoned it, since the last `retryAll`. */
   readonly #gaveUp = new Map<ReplicatedFile, Set<PeerKey>>()
 
   constructor(ports: ReplicaContext & { tombstones: Tombstones }) {
@@ -62,7 +62,10 @@ export class ReplicaPlacer {
     )
   }
 
-  /** Until disposed, a silent holder of the file is replaced at once. Peers that refused are asked again. */
+  /**
+   * Prioritises a file until the result is disposed: an unresponsive holder is replaced immediately. Peers that refused earlier
+   * are tried again.
+   */
   urge(file: ReplicatedFile, urgency: PlacementTrigger): Disposable {
     const urgencies = this.#urgent.get(file) ?? []
     urgencies.push(urgency)
@@ -73,7 +76,7 @@ export class ReplicaPlacer {
     return { [Symbol.dispose]: () => void urgencies.splice(urgencies.indexOf(urgency), 1) }
   }
 
-  /** Orders the missing copies in the background, if that is up to this node. */
+  /** Orders the missing replicas in the background, if this node is responsible for that. */
   request(file: ReplicatedFile): void {
     if (!this.#needsHolder(file)) return
     const isQueued = this.#queued.has(file)
@@ -113,7 +116,7 @@ export class ReplicaPlacer {
     try {
       while (this.#queued.get(file) === true && !this.#ports.signal.aborted) {
         this.#queued.set(file, false)
-        await this.#place(file)
+        await this.#findHolders(file)
       }
     } finally {
       this.#queued.delete(file)
@@ -121,7 +124,7 @@ export class ReplicaPlacer {
     }
   }
 
-  async #place(file: ReplicatedFile): Promise<void> {
+  async #findHolders(file: ReplicatedFile): Promise<void> {
     const candidates = (await this.#ports.links.candidates()).filter(each => this.#isEligible(file, each))
     const taken = new Set(
       file.holders.flatMap(({ group, verdict }) => (verdict === 'failed' ? [] : (group ?? [])))
@@ -135,7 +138,7 @@ export class ReplicaPlacer {
   #isEligible(file: ReplicatedFile, { peer, group }: HolderCandidate): boolean {
     const { order, copy, holders } = file
     return (
-      // Our LAN would take a stranger's file for one of ours.
+      // A peer that trusts this node would treat an untrusted peer's replica as this node's own, so it is not offered one.
       (copy?.group === undefined || group !== undefined) &&
       peer !== order.author &&
       !holders.some(holder => holder.peer === peer) &&
@@ -147,7 +150,8 @@ export class ReplicaPlacer {
 
   async #offer(file: ReplicatedFile, { peer, group }: HolderCandidate): Promise<void> {
     const { links, client, files, tombstones, clock, uptime, options } = this.#ports
-    // The peer fetches from the last one: a complete copy, or else the previous holder. So the author uploads only once.
+    // The peer fetches from the last holder listed: one with a complete replica, or else the previous holder. The author
+    // therefore uploads only once.
     const others = file.holders
       .filter(({ awayMs, verdict }) => awayMs === 0 && verdict !== 'failed')
       .sort((a, b) => Number(a.hasAll) - Number(b.hasAll))
@@ -155,13 +159,14 @@ export class ReplicaPlacer {
     const holders = await Promise.all(others.map(holder => links.contactOf(holder.peer, peer)))
     const { order, envelope } = file
     const begunAt = clock.now()
-    const answer = await client.request(peer, { type: 'offer', order: envelope, holders })
-    if (answer?.type === 'refused') {
-      if (answer.reason !== 'dropped') this.#refusedSizes.set(peer, answer.reason === 'full' ? order.size : 0)
+    const response = await client.request(peer, { type: 'offer', order: envelope, holders })
+    if (response?.type === 'refused') {
+      if (response.reason !== 'dropped')
+        this.#refusedSizes.set(peer, response.reason === 'full' ? order.size : 0)
       return
     }
-    if (answer?.type !== 'accepted') {
-      if (links.isConnected(peer)) this.avoid(peer, Math.min(SILENT_MS, options.pollMs))
+    if (response?.type !== 'accepted') {
+      if (links.isConnected(peer)) this.avoid(peer, Math.min(UNRESPONSIVE_BACKOFF_MS, options.pollMs))
       return
     }
     if (!files.isActive(file) || tombstones.isRevoked(file.order)) return await tombstones.recall(order, peer)

@@ -1,5 +1,5 @@
 /**
- * The replica service: what other nodes keep for this one, and what it keeps for them.
+ * The replica service. It manages the replicas that other nodes store for this node, and those that this node stores for them.
  */
 
 import { abortable } from '../../base/abort.ts'
@@ -42,12 +42,12 @@ import { ReplicatedFiles } from './replicated-files.ts'
 import { signer } from './signer.ts'
 import { type Tombstone, Tombstones } from './tombstones.ts'
 
-/** Interval between two ticks when nothing happens, and while something does, ms. */
+/** The tick intervals while idle and while busy, in ms. */
 const IDLE_TICK_MS = 1_000
 const BUSY_TICK_MS = 50
-/** A tick visits every file. With many files, the pause after it is this many times its duration. */
-const TICK_PAUSE_FACTOR = 50
-/** Requests of one peer. Each put is an offer of its own. */
+/** A tick visits every file. With many files, the delay before the next tick is this multiple of a tick's duration. */
+const TICK_DELAY_FACTOR = 50
+/** The request rate limit per peer. Each put sends a separate offer. */
 const REQUEST_RATE = { perSecond: 100, burst: 1_000 }
 const MAX_LIMITED_PEERS = 1_024
 
@@ -59,15 +59,15 @@ export interface ReplicaServicePorts extends ErrorReporter {
   tombstoneStore: ListStore<Tombstone>
   disk: ReplicaFiles
   proofs: Proofs
-  /** What this node serves. */
+  /** The content that this node serves. */
   own: BlockSource
-  /** Undefined: this node offers no room. */
+  /** Undefined if this node pledges no storage. */
   pledge: (StorageQuota & { peers: readonly PeerKey[] }) | undefined
   options?: Partial<ReplicaOptions> | undefined
   nicknameOf(peer: PeerKey): string | undefined
   /** @param id - a PeerId or a cid */
   isBlocked(id: string): boolean
-  /** From the group. */
+  /** Whether a peer was removed from the group. */
   isRemoved?(peer: PeerKey): boolean
   pathIdOf(path: string): string
   onUpdated(cid: string): void
@@ -84,12 +84,12 @@ export class ReplicaService implements ReplicaServer {
   readonly #context: ReplicaContext
   readonly #viewPorts: ViewPorts
   readonly #tombstones: Tombstones
-  readonly #copies: HeldReplicas
+  readonly #held: HeldReplicas
   readonly #rates = new PeerBuckets(REQUEST_RATE, MAX_LIMITED_PEERS)
   readonly #stopping = new AbortController()
   readonly #ready = Promise.withResolvers<void>()
-  /** Possible holders that have appeared since the last tick. */
-  readonly #newcomers = new Set<PeerKey>()
+  /** The potential holders discovered since the last tick. */
+  readonly #newCandidates = new Set<PeerKey>()
   #running: Promise<void> = Promise.resolve()
   #lost: ReplicatedFile[] = []
   #handOvers = 0
@@ -100,7 +100,7 @@ export class ReplicaService implements ReplicaServer {
     const tombstones = new Tombstones({
       ...context,
       store: ports.tombstoneStore,
-      end: file => this.#copies.end(file)
+      end: file => this.#held.end(file)
     })
     const isServed = async ({ order, copy }: ReplicatedFile): Promise<boolean> => {
       if (copy !== undefined) return copy.hasAll
@@ -110,7 +110,7 @@ export class ReplicaService implements ReplicaServer {
     this.#ports = ports
     this.#context = context
     this.#tombstones = tombstones
-    this.#copies = new HeldReplicas({
+    this.#held = new HeldReplicas({
       ...context,
       tombstones,
       disk,
@@ -146,23 +146,23 @@ export class ReplicaService implements ReplicaServer {
     this.#stopping.abort(stoppingError())
     await this.#running
     await this.#ports.links.serve(undefined)
-    for (const part of [this.caretaker, this.lists, this.#tombstones, this.#copies]) await part.idle()
+    for (const part of [this.caretaker, this.lists, this.#tombstones, this.#held]) await part.idle()
     await this.#ports.disk.stop()
     await this.files.close()
   }
 
-  /** Resolves when the copies on disk are known. */
+  /** Resolves when the replicas on disk have been loaded. */
   async ready(signal: AbortSignal): Promise<void> {
     await abortable(this.#ready.promise, signal)
   }
 
-  /** A node that is leaving accepts no offers, until this is disposed. */
+  /** Refuses all offers until the result is disposed. Used while this node is leaving. */
   refuseOffers(): Disposable {
     this.#handOvers++
     return { [Symbol.dispose]: () => void this.#handOvers-- }
   }
 
-  /** Whether any connected peer keeps files for others. */
+  /** Whether any connected peer stores replicas for other nodes. */
   async hasCandidates(): Promise<boolean> {
     return (await this.#ports.links.candidates()).length > 0
   }
@@ -174,14 +174,14 @@ export class ReplicaService implements ReplicaServer {
     switch (request.type) {
       case 'offer':
         if (this.#handOvers > 0) return { type: 'refused', reason: 'unwilling' }
-        return await this.#copies.onOffer(from, request.order, request.holders)
+        return await this.#held.onOffer(from, request.order, request.holders)
       case 'keep': {
         const items: KeptItem[] = []
-        for (const item of request.items) items.push(await this.#copies.onKeep(from, item))
+        for (const item of request.items) items.push(await this.#held.onKeep(from, item))
         return { type: 'kept', items }
       }
       case 'drop':
-        await this.#copies.onDrop(from, request.items)
+        await this.#held.onDrop(from, request.items)
         return { type: 'kept', items: request.items.map(() => ({ state: 'gone', bytes: 0 })) }
       case 'list':
         return { type: 'listed', items: this.lists.page(from, request.after) }
@@ -190,15 +190,15 @@ export class ReplicaService implements ReplicaServer {
     }
   }
 
-  /** The catalog reveals holders that this node neither knows nor is connected to. */
+  /** Discovers holders from catalog entries, including holders that this node neither knows nor is connected to. */
   onEntries(provider: PeerKey, entries: readonly Entry[]): void {
-    if (this.lists.noteAnnounced(provider, entries)) this.#newcomers.add(provider)
+    if (this.lists.noteAnnounced(provider, entries)) this.#newCandidates.add(provider)
   }
 
-  /** Peers may have become eligible as holders, or have been excluded. */
+  /** Called when access rules change, since peers may have become eligible as holders or been excluded. */
   onAccessChanged(): void {
     this.caretaker.discountExcluded()
-    this.#copies.endExcluded()
+    this.#held.endExcluded()
     this.caretaker.onConnected(new Set())
   }
 
@@ -217,14 +217,14 @@ export class ReplicaService implements ReplicaServer {
     const replicas: Replica[] = []
     for (const file of this.files.active())
       if (cid === undefined || file.order.cid === cid) replicas.push(await this.view(file))
-    const room = pledge && { size: pledge.size, used: this.#copies.used, forAll: pledge.forAll }
-    return { replicas, pledge: room ?? null }
+    const capacity = pledge && { size: pledge.size, used: this.#held.used, forAll: pledge.forAll }
+    return { replicas, pledge: capacity ?? null }
   }
 
   /**
-   * Ends copies: of a cid, of an author, or `all` that this node keeps for others.
+   * Drops the replicas of a cid, of an author, or `all` replicas that this node holds for other nodes.
    *
-   * @returns what was dropped; holders that could not be told yet are `away`
+   * @returns the dropped replicas; holders that could not be notified yet have the state `away`
    * @throws NodeError `not-found`
    */
   async drop(target: string): Promise<Replica[]> {
@@ -245,13 +245,13 @@ export class ReplicaService implements ReplicaServer {
       if (file.order.author === this.#ports.self) {
         const pending = await this.#tombstones.revoke(file)
         for (const holder of view.holders) if (pending.includes(holder.peerId)) holder.state = 'away'
-      } else await this.#copies.end(file, true)
+      } else await this.#held.end(file, true)
       views.push(view)
     }
     return views
   }
 
-  /** Also without a pledge, while it has copies from a run with one. */
+  /** Serves the replica protocol if this node has a pledge, or still holds replicas from an earlier run with one. */
   async #serveIfHolder(): Promise<void> {
     if (this.#ports.pledge !== undefined || this.files.copies().length > 0)
       await this.#ports.links.serve(this)
@@ -260,14 +260,14 @@ export class ReplicaService implements ReplicaServer {
   async #run(): Promise<void> {
     const { links, files, options, uptime, signal, onError } = this.#context
     using _watching = links.onCandidate(peer => {
-      this.#newcomers.add(peer)
+      this.#newCandidates.add(peer)
       files.changes.notify()
     })
     await this.#open().catch(onError)
     this.#ready.resolve()
     const idleMs = Math.min(IDLE_TICK_MS, options.pollMs)
-    const chores = [
-      every(idleMs, uptime, elapsedMs => this.#copies.tick(Math.min(elapsedMs, options.pollMs))),
+    const tasks = [
+      every(idleMs, uptime, elapsedMs => this.#held.tick(Math.min(elapsedMs, options.pollMs))),
       every(options.pollMs, uptime, () => this.#review()),
       every(options.checkMs, uptime, async () => {
         for (const { peer } of await links.candidates()) this.lists.readInBackground(peer)
@@ -275,36 +275,36 @@ export class ReplicaService implements ReplicaServer {
     ]
     while (!signal.aborted) {
       const seen = files.changes.count
-      this.#greetNewcomers()
-      for (const chore of chores) await chore().catch(onError)
-      const begun = uptime()
+      this.#handleNewCandidates()
+      for (const task of tasks) await task().catch(onError)
+      const startedAt = uptime()
       const isBusy = this.caretaker.tick()
       using idle = timeLimit(this.#ports.clock, idleMs, signal)
-      const pauseMs = Math.max(BUSY_TICK_MS, (uptime() - begun) * TICK_PAUSE_FACTOR)
-      await sleep(this.#ports.clock, Math.min(pauseMs, idleMs), { signal })
+      const delayMs = Math.max(BUSY_TICK_MS, (uptime() - startedAt) * TICK_DELAY_FACTOR)
+      await sleep(this.#ports.clock, Math.min(delayMs, idleMs), { signal })
       if (!isBusy) await files.changes.after(seen, idle.signal)
     }
   }
 
   async #open(): Promise<void> {
-    await this.#copies.start()
-    // A crash may have come between a revocation and its effect.
+    await this.#held.start()
+    // The node may have crashed between storing a revocation and applying it.
     for (const file of this.files.active())
-      if (this.#tombstones.isRevoked(file.order)) await this.#copies.end(file)
+      if (this.#tombstones.isRevoked(file.order)) await this.#held.end(file)
     await this.#serveIfHolder()
   }
 
-  #greetNewcomers(): void {
-    if (this.#newcomers.size === 0) return
-    this.#tombstones.deliver(this.#newcomers)
-    this.caretaker.onConnected(this.#newcomers)
-    for (const peer of this.#newcomers) this.lists.readInBackground(peer)
-    this.#newcomers.clear()
+  #handleNewCandidates(): void {
+    if (this.#newCandidates.size === 0) return
+    this.#tombstones.deliver(this.#newCandidates)
+    this.caretaker.onConnected(this.#newCandidates)
+    for (const peer of this.#newCandidates) this.lists.readInBackground(peer)
+    this.#newCandidates.clear()
   }
 
   async #review(): Promise<void> {
-    this.#copies.endExcluded()
-    this.#copies.review()
+    this.#held.endExcluded()
+    this.#held.review()
     this.#tombstones.deliver()
     this.caretaker.review()
     const lost: ReplicatedFile[] = []

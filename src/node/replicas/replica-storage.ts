@@ -1,5 +1,5 @@
 /**
- * Copies on disk: fetched through the download queue, and served from the holdings.
+ * Replicas on disk. They are fetched through the download queue, and served from the holdings.
  */
 
 import type { PeerKey } from '../../base/ports.ts'
@@ -24,10 +24,16 @@ import {
   type StoredReplicaPorts
 } from './stored-replica.ts'
 
-/** The named sources have this long to deliver something, ms. Otherwise every holder would fetch over the author's line. */
-const PATIENCE_MS = 30_000
-/** At most this part of a reservation is spent on them, or it would end before anybody else was asked. */
-const PATIENCE_OF_RESERVATION = 0.1
+/**
+ * How long the preferred sources have to deliver data before others are tried, in ms. Without this delay, every holder would
+ * fetch from the author.
+ */
+const PREFERRED_SOURCE_TIMEOUT_MS = 30_000
+/**
+ * The maximum fraction of `reserveMs` spent waiting for the preferred sources, so that the reservation does not expire before
+ * others are tried.
+ */
+const PREFERRED_SOURCE_MAX_FRACTION = 0.1
 const CONCURRENT_READS = 16
 
 export interface ReplicaStoragePorts extends StoredReplicaPorts {
@@ -49,18 +55,18 @@ export type ReplicaFiles = Pick<ReplicaStorage, keyof ReplicaStorage>
 
 export class ReplicaStorage {
   readonly #ports: ReplicaStoragePorts
-  readonly #copies = new Map<string, StoredReplica & { order: ReplicaOrder; held: Disposable }>()
-  /** Operations on one copy run in turn, so that a slow one cannot revive a removed copy. */
-  readonly #turns = new TaskLanes(1)
+  readonly #replicas = new Map<string, StoredReplica & { order: ReplicaOrder; held: Disposable }>()
+  /** Serialises the operations on each replica, so that a slow one cannot revive a removed replica. */
+  readonly #lanes = new TaskLanes(1)
 
   constructor(ports: ReplicaStoragePorts) {
     this.#ports = ports
   }
 
   /**
-   * Resolves when what an earlier run left is served again.
+   * Resolves when the replicas from earlier runs are being served again.
    *
-   * @returns the unverified envelopes of copies on disk that are not in `known`. Nothing is deleted
+   * @returns the unverified envelopes of replicas on disk that are not in `known`. Nothing is deleted
    */
   async start(
     known: ReadonlyArray<Pick<ReplicatedFile, 'order' | 'envelope'>>,
@@ -71,7 +77,7 @@ export class ReplicaStorage {
     await forEachLimit(known, CONCURRENT_READS, async ({ order, envelope }) => {
       const isSaved = Buffer.compare(stored.get(replicaId(order)) ?? new Uint8Array(), envelope) === 0
       stored.delete(replicaId(order))
-      await this.#turns
+      await this.#lanes
         .run(replicaId(order), async () => {
           await this.#load(order, { signal })
           if (!isSaved) await disk.saveOrder(order, envelope)
@@ -86,41 +92,41 @@ export class ReplicaStorage {
   }
 
   async stop(): Promise<void> {
-    await this.#turns.idle()
+    await this.#lanes.idle()
   }
 
-  /** Whether it is whole, as far as the sizes and dates of its files tell. */
+  /** Whether a replica is complete, judging by the sizes and timestamps of its files. */
   async has(key: OrderKey): Promise<boolean> {
-    const copy = this.#copies.get(replicaId(key))
-    let isWhole = copy?.isWhole === true
-    await forEachLimit(copy?.files ?? [], CONCURRENT_READS, async ({ file }) => {
-      const now = isWhole ? await this.#ports.scanner.facts(file.absolute) : undefined
-      isWhole &&= now !== undefined && isSameState(file, now)
+    const replica = this.#replicas.get(replicaId(key))
+    let isComplete = replica?.isWhole === true
+    await forEachLimit(replica?.files ?? [], CONCURRENT_READS, async ({ file }) => {
+      const current = isComplete ? await this.#ports.scanner.facts(file.absolute) : undefined
+      isComplete &&= current !== undefined && isSameState(file, current)
     })
-    return isWhole
+    return isComplete
   }
 
-  /** Rehashes every byte, and stops serving damaged files. @returns whether the copy is whole */
+  /** Rehashes every byte, and stops serving damaged files. @returns whether the replica is complete */
   async verify(key: OrderKey, signal: AbortSignal): Promise<boolean> {
-    return await this.#turns.run(replicaId(key), async () => {
-      const copy = this.#copies.get(replicaId(key))
-      return copy !== undefined && (await this.#load(copy.order, { signal, rehash: true }))
+    return await this.#lanes.run(replicaId(key), async () => {
+      const replica = this.#replicas.get(replicaId(key))
+      return replica !== undefined && (await this.#load(replica.order, { signal, rehash: true }))
     })
   }
 
   /**
-   * Fetches whatever is not intact on disk, and serves it.
+   * Fetches the parts of a replica that are not intact on disk, and serves it.
    *
-   * @param options.sources - asked first; whoever else has it when these give nothing
-   * @throws NodeError when it cannot be what was ordered
+   * @param options.sources - tried first; other providers are used if these deliver nothing
+   * @throws NodeError if the content cannot match the order
    */
   async fetch(order: ReplicaOrder, { envelope, sources, onBytes, signal }: FetchOptions): Promise<void> {
     const { disk, downloads, reserveMs } = this.#ports
-    const patienceMs = Math.min(PATIENCE_MS, PATIENCE_OF_RESERVATION * reserveMs)
-    const id = await this.#turns.run(replicaId(order), async () => {
+    const patienceMs = Math.min(PREFERRED_SOURCE_TIMEOUT_MS, PREFERRED_SOURCE_MAX_FRACTION * reserveMs)
+    const id = await this.#lanes.run(replicaId(order), async () => {
       signal.throwIfAborted()
       await disk.saveOrder(order, envelope)
-      if (await this.#load(order, { signal })) return void (await this.#endDownload(order))
+      if (await this.#load(order, { signal })) return void (await this.#cancelDownload(order))
       return await downloads.add({
         target: { cid: order.cid, name: nameOnDisk(order, order.name) },
         output: `${disk.pathOf(order)}/`,
@@ -132,29 +138,29 @@ export class ReplicaStorage {
     if (id === undefined) return onBytes(order.size)
     for await (const { size, bytesDone } of downloads.watch(id, signal)) {
       if ((size ?? bytesDone) > order.size) {
-        await this.#endDownload(order)
+        await this.#cancelDownload(order)
         throw badContent(`${order.name} is larger than its author declared`)
       }
       onBytes(bytesDone)
     }
-    await this.#turns.run(replicaId(order), () => this.#adopt(order, downloads.resultOf(id), signal))
+    await this.#lanes.run(replicaId(order), () => this.#adopt(order, downloads.resultOf(id), signal))
   }
 
-  /** Also what has come of it in part. */
+  /** Deletes a replica, including any partial download. */
   async remove(key: OrderKey): Promise<void> {
     const { disk, folders, entries } = this.#ports
     const id = replicaId(key)
-    await this.#turns.run(replicaId(key), async () => {
-      await this.#endDownload(key)
-      this.#copies.get(id)?.held[Symbol.dispose]()
-      this.#copies.delete(id)
+    await this.#lanes.run(replicaId(key), async () => {
+      await this.#cancelDownload(key)
+      this.#replicas.get(id)?.held[Symbol.dispose]()
+      this.#replicas.delete(id)
       await entries.delete(key)
       await disk.remove(key)
       await folders.remove(id)
     })
   }
 
-  /** On their disk. */
+  /** Returns the free space on the disk that stores the replicas. */
   freeBytes(): Promise<number> {
     return this.#ports.disk.freeBytes()
   }
@@ -165,7 +171,7 @@ export class ReplicaStorage {
       await cacheHashes(result.files, this.#ports)
     } else if (result !== undefined)
       await cacheHashes([{ placed: result.path, manifest: result.manifest }], this.#ports)
-    await this.#endDownload(order)
+    await this.#cancelDownload(order)
     if (!(await this.#load(order, { signal })))
       throw new NodeError({
         code: 'disk',
@@ -173,18 +179,22 @@ export class ReplicaStorage {
       })
   }
 
-  /** Serves and announces what is intact. @returns whether that is everything */
+  /** Serves and announces the intact files of a replica. @returns whether the replica is complete */
   async #load(order: ReplicaOrder, options: ReplicaReadOptions): Promise<boolean> {
     const { holdings, entries } = this.#ports
     options.signal.throwIfAborted()
-    const copy = await readReplica(order, this.#ports, options)
-    this.#copies.get(replicaId(order))?.held[Symbol.dispose]()
-    this.#copies.set(replicaId(order), { ...copy, order, held: holdings.hold(copy, { audience: 'all' }) })
-    await entries.set(order, copy)
-    return copy.isWhole
+    const replica = await readReplica(order, this.#ports, options)
+    this.#replicas.get(replicaId(order))?.held[Symbol.dispose]()
+    this.#replicas.set(replicaId(order), {
+      ...replica,
+      order,
+      held: holdings.hold(replica, { audience: 'all' })
+    })
+    await entries.set(order, replica)
+    return replica.isWhole
   }
 
-  async #endDownload(key: OrderKey): Promise<void> {
+  async #cancelDownload(key: OrderKey): Promise<void> {
     await this.#ports.downloads.cancelReplicas(key.cid, this.#ports.disk.pathOf(key))
   }
 }

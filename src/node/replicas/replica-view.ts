@@ -1,5 +1,5 @@
 /**
- * A kept file as the API shows it.
+ * Builds the API view of a replicated file.
  */
 import type { PeerKey } from '../../base/ports.ts'
 import {
@@ -26,12 +26,12 @@ export interface ViewPorts {
 
 export async function viewOf(file: ReplicatedFile, ports: ViewPorts): Promise<Replica> {
   const { files, caretaker, nicknameOf } = ports
-  const hasNoCopy = await isLost(file, ports)
+  const isFileLost = await isLost(file, ports)
   const { order, copy, holders } = file
   const { cid, size, author } = order
   const copies = remoteReplicaCount(file) + Number(copy?.hasAll === true)
   const isCopying = copy?.hasAll === false || holders.some(isInProgress) || caretaker.isUnsettled(file)
-  const shortState = hasNoCopy ? 'lost' : isCopying ? 'copying' : 'short'
+  const shortState = isFileLost ? 'lost' : isCopying ? 'copying' : 'short'
   const state = copies >= order.copies ? 'safe' : shortState
   const versions = files.versionsOf(file)
   const { name, putAt, isOld } = versions.findLast(({ isOld }) => !isOld) ?? (versions.at(-1) as PutVersion)
@@ -59,11 +59,11 @@ export async function viewOf(file: ReplicatedFile, ports: ViewPorts): Promise<Re
     putAt,
     isOld,
     ...(state !== 'safe' &&
-      copy?.hasAll !== false && { reason: hasNoCopy ? LOST_REASON : caretaker.reasonFor(file) })
+      copy?.hasAll !== false && { reason: isFileLost ? LOST_REASON : caretaker.reasonFor(file) })
   }
 }
 
-/** Whether an own file has no intact copy within reach. */
+/** Whether a file that this node put is neither served locally nor intact at any reachable holder. */
 export async function isLost(
   file: ReplicatedFile,
   { isServed }: Pick<ViewPorts, 'isServed'>

@@ -1,5 +1,6 @@
 /**
- * The files that this node has put, keeps for others, or refuses to keep again. Every change is stored and reported from here.
+ * The files that this node has put, holds for other nodes, or refuses to hold again. This module stores and reports every change
+ * to them.
  */
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import {
@@ -14,9 +15,9 @@ import { ChangeSignal } from '../timing/change-signal.ts'
 import { DelayedTask } from '../timing/delayed-task.ts'
 import type { ErrorReporter, ReplicatedFileStore } from './ports.ts'
 
-/** Delay before storing what a poll could find out again, ms. */
+/** The delay before saving changes that a poll could rediscover, in ms. */
 const SAVE_MS = 2_000
-/** Changes of one file within this time make one event, ms. */
+/** Changes to one file within this interval are merged into one event, in ms. */
 const REPORT_MS = 250
 
 export type FileWithReplica = ReplicatedFile & { copy: OwnReplica }
@@ -33,7 +34,7 @@ export class ReplicatedFiles {
   readonly changes = new ChangeSignal()
   readonly #ports: ReplicatedFilesPorts
   readonly #files = new Map<string, ReplicatedFile>()
-  /** By author and path id: when each cid was put from that path. */
+  /** The time at which each cid was put from a path, keyed by author and path id. */
   readonly #versions = new Map<string, Map<string, number>>()
   readonly #signals = new WeakMap<ReplicatedFile, ChangeSignal>()
   readonly #unsaved = new Set<string>()
@@ -41,7 +42,7 @@ export class ReplicatedFiles {
   readonly #saving: DelayedTask
   readonly #reporting: DelayedTask
   #lastWrite: Promise<unknown> = Promise.resolve()
-  /** The next write, until it begins. */
+  /** The queued write, until it starts. */
   #nextWrite: Promise<void> | undefined
 
   constructor(ports: ReplicatedFilesPorts) {
@@ -52,7 +53,7 @@ export class ReplicatedFiles {
 
   async load(): Promise<void> {
     for (const file of await this.#ports.store.load()) {
-      // A holder counts again once it has answered in this run.
+      // A holder counts again only once it has responded since the node started.
       for (const holder of file.holders) holder.awayMs ||= 1
       this.#add(file)
     }
@@ -69,7 +70,7 @@ export class ReplicatedFiles {
     return this.#files.get(keyOf(key))
   }
 
-  /** Whether a file is still put by this node, or kept by it. */
+  /** Whether a file is still one of this node's puts or held replicas. */
   isActive(file: ReplicatedFile): boolean {
     return this.get(file.order) === file && !this.#isRefused(file)
   }
@@ -78,12 +79,12 @@ export class ReplicatedFiles {
     return [...this.#files.values()].filter(file => !this.#isRefused(file))
   }
 
-  /** Copies that this node keeps for others. */
+  /** Returns the replicas that this node holds for other nodes. */
   copies(): FileWithReplica[] {
     return [...this.#files.values()].filter((file): file is FileWithReplica => file.copy !== undefined)
   }
 
-  /** Copies that the owner of this node has dropped, oldest first. */
+  /** Returns the replicas that this node's owner has dropped, oldest first. */
   refused(): ReplicatedFile[] {
     return [...this.#files.values()].filter(file => this.#isRefused(file))
   }
@@ -92,7 +93,7 @@ export class ReplicatedFiles {
     return versionsOf(file, pathId => this.newestPut(file.order.author, pathId))
   }
 
-  /** When a path was last put; 0 for never. */
+  /** Returns the time at which a path was last put, or 0 if it never was. */
   newestPut(author: PeerKey, pathId: string): number {
     return Math.max(0, ...(this.#versions.get(`${author} ${pathId}`)?.values() ?? []))
   }
@@ -128,7 +129,7 @@ export class ReplicatedFiles {
     this.notify(file)
   }
 
-  /** Wakes whatever waits for a file, without an event. */
+  /** Wakes the tasks that are waiting on a file, without emitting an event. */
   notify(file: ReplicatedFile): void {
     this.#signals.get(file)?.notify()
     this.changes.notify()

@@ -1,5 +1,5 @@
 /**
- * Fetches everything that this node has put into one folder. Nothing there is overwritten.
+ * Downloads all of this node's puts into one folder, without overwriting existing files.
  */
 import { basename, dirname, extname, isAbsolute, join } from 'node:path'
 import { abortable } from '../../base/abort.ts'
@@ -61,7 +61,7 @@ export async function* restore(
   yield { type: 'done', ...counts, unlisted }
 }
 
-/** In a stable order, so that a second run chooses the same names. */
+/** Returns the items to restore in a stable order, so that a second run chooses the same names. */
 async function itemsOf({ replicas, encrypted, self }: RestorePorts): Promise<Item[]> {
   const items: Item[] = []
   for (const file of replicas.files.active()) {
@@ -85,15 +85,15 @@ async function* restoreItem(
   signal: AbortSignal
 ): AsyncGenerator<RestoreEvent> {
   const { cid, size } = file.order
-  const facts = { cid, size, ...version }
+  const details = { cid, size, ...version }
   if (key === undefined && isEncryptedName(version.name))
     return yield {
       type: 'failed',
-      ...facts,
+      ...details,
       reason: 'it is encrypted and needs its link, which contains the key; run: p2pnode get p2pe:…'
     }
   if (isInside(output, data))
-    return yield { type: 'failed', ...facts, reason: `${output} contains the data folder of this node` }
+    return yield { type: 'failed', ...details, reason: `${output} contains the data folder of this node` }
   const request = {
     target: { cid, name: basename(output) },
     output: `${dirname(output)}/`,
@@ -104,21 +104,21 @@ async function* restoreItem(
   try {
     for await (const { type, bytesDone, state, path, renamed } of downloads.get(request, { signal }))
       yield type === 'done'
-        ? { type: 'restored', ...facts, path, renamed }
-        : { type: 'progress', ...facts, bytesDone, state }
+        ? { type: 'restored', ...details, path, renamed }
+        : { type: 'progress', ...details, bytesDone, state }
   } catch (error) {
     if (signal.aborted || !(error instanceof NodeError)) throw error
-    yield { type: 'failed', ...facts, reason: reasonOf(error) }
+    yield { type: 'failed', ...details, reason: reasonOf(error) }
   }
 }
 
 function reasonOf({ fault }: NodeError): string {
   if (fault.code !== 'no-source') return fault.message
-  const what = fault.missing?.length ? formatPathList(fault.missing) : 'it'
-  return `no reachable holder has an intact copy of ${what}; the node keeps trying (see: p2pnode downloads)`
+  const subject = fault.missing?.length ? formatPathList(fault.missing) : 'it'
+  return `no reachable holder has an intact copy of ${subject}; the node keeps trying (see: p2pnode downloads)`
 }
 
-/** Gives each version a name of its own, also on a disk that ignores case. */
+/** Gives each version a unique name, even on a case-insensitive file system. */
 class RestoredNames {
   readonly #files: RestorePorts['files']
   /** The last number given to each name, in lower case. */

@@ -6,7 +6,7 @@ import type { ErrorReporter, OrderSeal } from './ports.ts'
 
 export interface Signer<Statement> {
   sign(statement: Statement): Promise<Uint8Array>
-  /** Undefined when it is malformed or not signed by its author. */
+  /** Returns undefined if the envelope is malformed or not signed by the statement's author. */
   open(envelope: Uint8Array): Promise<Statement | undefined>
 }
 

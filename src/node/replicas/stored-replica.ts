@@ -17,13 +17,13 @@ const CONCURRENT_HASHES = 16
 
 /** The folders that contain replicas, and the signed order of each. All methods may throw NodeError `disk`. */
 export interface ReplicaFolders {
-  /** The folder that contains one replica and nothing else. */
+  /** Returns the folder that contains one replica and nothing else. */
   pathOf(key: OrderKey): string
-  /** Its finished files. `path` is inside the replica, and empty when the replica is a file. */
+  /** Lists a replica's finished files. `path` is relative to the replica, and empty if the replica is a single file. */
   files(key: OrderKey): Promise<Array<{ path: string; absolute: string }>>
-  /** Durable when it resolves. */
+  /** Saves a signed order durably. */
   saveOrder(key: OrderKey, envelope: Uint8Array): Promise<void>
-  /** Unverified envelopes, by `replicaId`. */
+  /** Returns the saved envelopes, unverified, by `replicaId`. */
   orders(): Promise<Map<string, Uint8Array>>
   remove(key: OrderKey): Promise<void>
   freeBytes(): Promise<number>
@@ -38,11 +38,11 @@ export interface StoredReplicaPorts {
   onError(error: unknown): void
 }
 
-type CopyFile = HeldFile & { path: string }
+type ReplicaFile = HeldFile & { path: string }
 
 export interface StoredReplica {
   /** Intact files, with the author's paths. */
-  files: CopyFile[]
+  files: ReplicaFile[]
   folders: ServedFile[]
   isWhole: boolean
 }
@@ -53,7 +53,7 @@ export interface ReplicaReadOptions {
   rehash?: boolean
 }
 
-/** Valid as a file name. */
+/** Returns a replica's id, which is valid as a file name. */
 export function replicaId({ cid, author }: OrderKey): string {
   return `${cid}.${author}`
 }
@@ -77,13 +77,13 @@ export async function readReplica(
   return { files, folders: folder.folders, isWhole: files.length === folder.files.length }
 }
 
-/** Unreadable files are left out. */
+/** Hashes a replica's files, omitting unreadable ones. */
 async function hashFiles(
   order: ReplicaOrder,
   { disk, scanner, hasher, cache, onError }: StoredReplicaPorts,
   { signal, rehash }: ReplicaReadOptions
-): Promise<CopyFile[]> {
-  const found: CopyFile[] = []
+): Promise<ReplicaFile[]> {
+  const found: ReplicaFile[] = []
   const changed: HashedFile[] = []
   await forEachLimit(await disk.files(order), CONCURRENT_HASHES, async ({ path, absolute }) => {
     const file = await scanner.facts(absolute)
@@ -121,7 +121,7 @@ async function storedFolder(
 /** Recovers directory nodes that are damaged, or that data folder format 2 did not store. Works if no file had to be renamed. */
 async function rebuiltFolder(
   order: ReplicaOrder,
-  files: readonly CopyFile[],
+  files: readonly ReplicaFile[],
   { folders, onError }: StoredReplicaPorts
 ): Promise<VerifiedFolder | undefined> {
   const built: ServedFile[] = []

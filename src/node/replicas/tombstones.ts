@@ -12,20 +12,20 @@ import type { ReplicaContext } from './replica-context.ts'
 
 export interface Tombstone extends Revocation {
   envelope: Uint8Array
-  /** Holders that have not acknowledged it. */
+  /** The holders that have not acknowledged the revocation. */
   pending: PeerKey[]
 }
 
 export interface TombstonesPorts extends ReplicaContext {
   store: ListStore<Tombstone>
-  /** Deletes a revoked file from the list, and its copy from the disk. */
+  /** Deletes a revoked file from the list, and its replica from the disk. */
   end(file: ReplicatedFile): Promise<void>
 }
 
 export class Tombstones {
   readonly #ports: TombstonesPorts
-  readonly #stones = new Map<string, Tombstone>()
-  /** Keys of those by other authors, oldest first. Their number is limited. */
+  readonly #tombstones = new Map<string, Tombstone>()
+  /** The keys of other authors' tombstones, oldest first. Their number is limited. */
   readonly #foreign = new Set<string>()
   readonly #deliveries = new TaskLanes<PeerKey>(1)
 
@@ -34,7 +34,7 @@ export class Tombstones {
   }
 
   async load(): Promise<void> {
-    for (const stone of await this.#ports.store.load()) this.#remember(stone)
+    for (const tombstone of await this.#ports.store.load()) this.#remember(tombstone)
   }
 
   async idle(): Promise<void> {
@@ -42,18 +42,18 @@ export class Tombstones {
   }
 
   get(key: OrderKey): Tombstone | undefined {
-    return this.#stones.get(keyOf(key))
+    return this.#tombstones.get(keyOf(key))
   }
 
   all(): Tombstone[] {
-    return [...this.#stones.values()]
+    return [...this.#tombstones.values()]
   }
 
   isRevoked(order: ReplicaOrder): boolean {
     return (order.issuedAt ?? 0) <= (this.get(order)?.issuedAt ?? -1)
   }
 
-  /** Drops a file of this node. @returns the holders that could not be reached */
+  /** Revokes one of this node's puts. @returns the holders that could not be reached */
   async revoke({ order, holders }: ReplicatedFile): Promise<PeerKey[]> {
     const { signers, clock } = this.#ports
     const { cid, author, issuedAt = 0 } = order
@@ -72,31 +72,31 @@ export class Tombstones {
       await this.#apply(revocation, envelope)
   }
 
-  /** A peer turns out to have a copy of a file that may be revoked. */
+  /** Sends a file's revocation, if there is one, to a peer that turns out to hold a replica. */
   async recall(key: OrderKey, peer: PeerKey): Promise<void> {
-    const stone = this.get(key)
-    if (stone === undefined || stone.pending.includes(peer)) return
-    stone.pending.push(peer)
-    await this.#ports.store.update([stone], [])
+    const tombstone = this.get(key)
+    if (tombstone === undefined || tombstone.pending.includes(peer)) return
+    tombstone.pending.push(peer)
+    await this.#ports.store.update([tombstone], [])
     await this.#deliverTo(peer)
   }
 
-  /** The file was put again. */
+  /** Removes a file's tombstone if the file has been put again since. */
   async lift(order: ReplicaOrder): Promise<void> {
     const key = keyOf(order)
-    if (this.isRevoked(order) || !this.#stones.delete(key)) return
+    if (this.isRevoked(order) || !this.#tombstones.delete(key)) return
     this.#foreign.delete(key)
     await this.#ports.store.update([], [key])
   }
 
   /** Retries pending deliveries in the background. */
-  deliver(peers: Iterable<PeerKey> = this.#awaited()): void {
+  deliver(peers: Iterable<PeerKey> = this.#pendingPeers()): void {
     for (const peer of peers)
       if (!this.#deliveries.isBusy(peer)) this.#deliverTo(peer).catch(this.#ports.onError)
   }
 
-  /** After `keepMs` a copy has expired, so its holder is not dialled any more. */
-  #awaited(): Set<PeerKey> {
+  /** Returns the holders with pending revocations. After `keepMs` a replica has expired, so its holder is no longer dialled. */
+  #pendingPeers(): Set<PeerKey> {
     const { clock, options } = this.#ports
     return new Set(
       this.all().flatMap(({ issuedAt, pending }) => (clock.now() - issuedAt < options.keepMs ? pending : []))
@@ -109,19 +109,19 @@ export class Tombstones {
     const known = this.get(revocation)
     if (revocation.issuedAt < Math.max(file?.order.issuedAt ?? 0, known?.issuedAt ?? 0)) return
     const pending = new Set([...(known?.pending ?? []), ...(file?.holders ?? []).map(({ peer }) => peer)])
-    const stone = { ...revocation, envelope, pending: [...pending] }
-    await store.update([stone], this.#remember(stone))
+    const tombstone = { ...revocation, envelope, pending: [...pending] }
+    await store.update([tombstone], this.#remember(tombstone))
     if (file !== undefined && files.isActive(file) && this.isRevoked(file.order)) await end(file)
   }
 
-  /** @returns the keys that were evicted */
-  #remember(stone: Tombstone): string[] {
-    this.#stones.set(keyOf(stone), stone)
-    if (stone.author !== this.#ports.self) this.#foreign.add(keyOf(stone))
+  /** Adds a tombstone to memory. @returns the keys that were evicted */
+  #remember(tombstone: Tombstone): string[] {
+    this.#tombstones.set(keyOf(tombstone), tombstone)
+    if (tombstone.author !== this.#ports.self) this.#foreign.add(keyOf(tombstone))
     const [oldest] = this.#foreign
     if (oldest === undefined || this.#foreign.size <= MAX_REPLICAS_HELD) return []
     this.#foreign.delete(oldest)
-    this.#stones.delete(oldest)
+    this.#tombstones.delete(oldest)
     return [oldest]
   }
 
@@ -129,17 +129,17 @@ export class Tombstones {
     const { client, store } = this.#ports
     await this.#deliveries.run(peer, async () => {
       for (;;) {
-        const stones = this.#stones
+        const batch = this.#tombstones
           .values()
           .filter(({ pending }) => pending.includes(peer))
           .take(MAX_KEEP_ITEMS)
           .toArray()
-        const items = stones.map(({ cid, author, envelope }) => ({ cid, author, revocation: envelope }))
+        const items = batch.map(({ cid, author, envelope }) => ({ cid, author, revocation: envelope }))
         if (items.length === 0 || (await client.request(peer, { type: 'drop', items }))?.type !== 'kept')
           return
-        for (const stone of stones) stone.pending = stone.pending.filter(each => each !== peer)
+        for (const tombstone of batch) tombstone.pending = tombstone.pending.filter(each => each !== peer)
         await store.update(
-          stones.filter(stone => this.get(stone) === stone),
+          batch.filter(tombstone => this.get(tombstone) === tombstone),
           []
         )
       }

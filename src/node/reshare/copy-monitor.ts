@@ -1,5 +1,6 @@
 /**
- * Notices edits of downloaded files. A follow and the reshare of its folder use the same monitor, and so one watch.
+ * Detects edits to downloaded files. A follow and the reshare of its folder share one monitor, and therefore one file system
+ * watch.
  */
 import { setImmediate as yieldTurn } from 'node:timers/promises'
 import { stoppingError } from '../api/errors.ts'
@@ -20,16 +21,16 @@ export interface MonitorPorts extends CheckPorts {
 export type InspectResult = Awaited<ReturnType<ShareScanner['inspect']>>
 
 export interface CopyObserver {
-  /** Its copies are branches of the root, which may also hold any number of unrelated files. */
+  /** Whether the observer's local copies are branches of the root, which may also contain any number of unrelated files. */
   readonly isTree?: boolean
-  /** With real roots. */
+  /** Returns the observer's local copies, with their roots resolved to real paths. */
   copies(): LocalCopy[]
-  /** A check begins. @returns whether to check `copies` */
+  /** Called when a check begins. @returns whether to check `copies` */
   begin(root: InspectResult): Promise<boolean>
   onSeen?(copy: LocalCopy, files: SeenFile[]): Promise<void>
-  /** @param paths - inside; the empty path means everything */
+  /** Called after a check. @param paths - relative to the root; the empty path means everything */
   onChecked(paths: ReadonlySet<string>): Promise<void> | void
-  /** A check that nobody was waiting for has ended or failed. */
+  /** Called when a background check has finished or failed. */
   onNews?(): void
 }
 
@@ -62,14 +63,14 @@ export class CopyMonitor {
   readonly observers = new Set<CopyObserver>()
   readonly watching: ShareWatching
   readonly #ports: MonitorPorts
-  readonly #turns = new TaskLanes<'all'>(1)
+  readonly #lanes = new TaskLanes<'all'>(1)
   readonly #closed = new AbortController()
   readonly #changed = new Set<string>()
   readonly #isTree: boolean
   #trusted = new Set<string>()
-  /** The check that has not begun. Later requests join it. */
+  /** The queued check, until it starts. Later requests join it. */
   #next: Promise<void> | undefined
-  /** Of the root, while it is watched. */
+  /** The inode of the root, while it is watched. */
   #inode: bigint | undefined
 
   constructor(real: string, ports: MonitorPorts, isTree: boolean) {
@@ -79,7 +80,7 @@ export class CopyMonitor {
     this.watching = new ShareWatching(ports.watcher, paths => this.changed(paths))
   }
 
-  /** Checks paths in the background. During an update that is put off, because each replaced file would look edited. */
+  /** Checks paths in the background. The check is deferred during an update, because each replaced file would appear edited. */
   changed(paths: readonly string[] = ['']): void {
     this.note(paths)
     const copies = this.observers.values().flatMap(observer => observer.copies())
@@ -94,16 +95,16 @@ export class CopyMonitor {
       })
   }
 
-  /** Leaves paths to the next check. @param trusted - real paths of files that a download has just checked */
+  /** Queues paths for the next check. @param trusted - real paths of files that a download has just checked */
   note(paths: readonly string[], trusted: readonly string[] = []): void {
     for (const path of paths) this.#changed.add(path)
     for (const path of trusted) this.#trusted.add(path)
   }
 
-  /** Also checks what has changed before. */
+  /** Checks `paths` and all paths queued earlier. */
   check(paths: readonly string[]): Promise<void> {
     this.note(paths)
-    this.#next ??= this.#turns.run('all', () => this.#checkNext())
+    this.#next ??= this.#lanes.run('all', () => this.#checkNext())
     return this.#next
   }
 
@@ -114,13 +115,16 @@ export class CopyMonitor {
     this.#trusted = new Set()
     this.#next = undefined
     await this.#check(paths, trusted).catch(error => {
-      // A watch does not survive its disk, and files may change while that is elsewhere.
+      // A watch does not survive an unmount, and files may change while the disk is detached.
       this.#inode = undefined
       throw error
     })
   }
 
-  /** The paths of a copy that changes inside the root concern. Undefined if it is an unaffected branch. */
+  /**
+   * Returns the paths in a local copy that are affected by changes inside the root. Undefined if the local copy is an unaffected
+   * branch.
+   */
   #pathsIn({ root, isFolder, share }: LocalCopy, paths: ReadonlySet<string>): string[] | undefined {
     if (!this.#isTree) return root === this.real ? [...paths] : ['']
     const branch = share?.branch ?? ''
@@ -130,11 +134,11 @@ export class CopyMonitor {
   }
 
   get isBusy(): boolean {
-    return this.#turns.isBusy('all')
+    return this.#lanes.isBusy('all')
   }
 
   idle(): Promise<void> {
-    return this.#turns.idle()
+    return this.#lanes.idle()
   }
 
   async close(): Promise<void> {

@@ -1,5 +1,5 @@
 /**
- * Moves the lists of files that versions up to 0.2.0 kept in each reshare into the index.
+ * Moves the per-reshare file lists of versions up to 0.2.0 into the index of placed files.
  */
 import { basename, dirname, join } from 'node:path'
 import type { PartFiles } from '../download/download-ports.ts'
@@ -18,7 +18,7 @@ export function migrate(share: SavedShare, ports: MigrationPorts): void {
   const root = only ? share.path : dirname(share.path)
   const id = `${share.id} ${root}`
   const rows = (only ?? [basename(share.path)]).map((path, i): PlacedRow => {
-    // Version 0.1.0 did not save what was fetched. It is what was hashed last, so that later edits stay private.
+    // Version 0.1.0 did not store the downloaded cid. Use the last hashed cid instead, so that later edits stay private.
     const cid = (cids === undefined ? cached(() => cache.lastAt(join(root, path)), ports) : cids[i]) ?? ''
     const written = { cid, size: 0, stamp: null, digests: null }
     return { ...newRow(path, path), wanted: written, written, origin: cid === 'changed' ? cid : 'public' }
@@ -29,7 +29,7 @@ export function migrate(share: SavedShare, ports: MigrationPorts): void {
   Object.assign(share, { cids: [], only: only && [] })
 }
 
-/** Those lists had no sizes or stamps. The hash cache saves reading the files for them. */
+/** Fills in the sizes and stamps that the legacy file lists lacked. It uses the hash cache to avoid reading the files. */
 export async function completeRows(
   copy: LocalCopy,
   ports: MigrationPorts,
@@ -39,11 +39,11 @@ export async function completeRows(
   for (const row of copy.cid === undefined ? placed.rows(copy.id) : []) {
     if (row.written?.stamp !== null || row.written.size > 0 || signal.aborted) continue
     const path = join(copy.root, row.path)
-    const [facts, file] = [await files.lstat(path).catch(ports.onCacheError), await scanner.facts(path)]
-    if (!facts || file === undefined) continue
+    const [stats, file] = [await files.lstat(path).catch(ports.onCacheError), await scanner.facts(path)]
+    if (!stats || file === undefined) continue
     const { cid } = row.written
     const digests = cached(() => (cache.find(file) === cid ? cache.digests(file) : undefined), ports) ?? null
-    const stamp = digests !== null || cid === '' ? facts.stamp : null
+    const stamp = digests !== null || cid === '' ? stats.stamp : null
     placed.write(copy.id, { rows: [{ ...row, written: { cid, size: file.size, stamp, digests } }] })
   }
 }

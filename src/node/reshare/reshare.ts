@@ -1,5 +1,6 @@
 /**
- * Offers a downloaded file or folder, or a tree of them: the placed files that came from a public source, each for as long as it is intact.
+ * Reshares a downloaded file or folder, or a tree of downloads. It serves each placed file that came from a public source, for as
+ * long as the file is intact.
  */
 
 import { dirname, join } from 'node:path'
@@ -23,7 +24,7 @@ import { completeRows, type MigrationPorts } from './migration.ts'
 import { branchFolders, editedFolders, storedFolders } from './stored-folders.ts'
 
 const CHANGED = 'it has changed since it was downloaded; to share the current version: p2pnode share PATH'
-/** So few new files are cheap to check again, which finds an edit made before the watch began. */
+/** Up to this many new files are cheap to check again, which detects edits made before the watch began. */
 const MAX_RECHECKED = 200
 
 export interface ResharePorts
@@ -51,7 +52,7 @@ export class Reshare implements ActiveShare, CopyObserver {
   readonly #root: ShareRoot
   readonly #monitor: CopyMonitor
   readonly #closed = new AbortController()
-  /** Downloads whose folder the next check has to offer under their cid. */
+  /** The finished downloads whose folders the next check must serve under their original cids. */
   readonly #arrivals: FinishedDownload[] = []
   #check: Check | undefined
   #isChecked = false
@@ -87,7 +88,10 @@ export class Reshare implements ActiveShare, CopyObserver {
     return this.saved.isTree === true
   }
 
-  /** Only its folder is announced. Otherwise each of N members of a group folder would announce the files of all N. */
+  /**
+   * Whether only the folder is announced, not its files. Otherwise each of N members of a group folder would announce the files
+   * of all N.
+   */
   get isUnlisted(): boolean {
     return (
       this.isFolder &&
@@ -117,7 +121,7 @@ export class Reshare implements ActiveShare, CopyObserver {
 
   async load(): Promise<void> {
     await this.entries.load()
-    // A check first watches every folder, which takes much longer.
+    // Do not wait for a full check, which first watches every folder and takes much longer.
     if (this.entries.oldRows.isUndecided) this.#checkOldRows().catch(this.#ports.onError)
   }
 
@@ -127,7 +131,7 @@ export class Reshare implements ActiveShare, CopyObserver {
     queueMicrotask(() => this.changed())
   }
 
-  /** Without its stamp, the next check hashes the file. */
+  /** Clears a file's stamp, so that the next check rehashes it. */
   distrust(inside: string): void {
     const { placed } = this.#ports
     for (const { id, root } of this.copies()) {
@@ -139,25 +143,28 @@ export class Reshare implements ActiveShare, CopyObserver {
     this.changed([inside])
   }
 
-  /** Resolves when the files are served. @param isNew - none of the copy's files were offered here before */
+  /**
+   * Adds a finished download, and resolves when its files are served. @param isNew - whether this reshare has never served the
+   * local copy's files
+   */
   async receive(arrival: FinishedDownload, isNew = false): Promise<void> {
     const { placed, withdrawn } = arrival
-    if (!this.#ports.isStarted()) return await this.#keepNodes([arrival])
+    if (!this.#ports.isStarted()) return await this.#storeNodes([arrival])
     this.#arrivals.push(arrival)
     const paths = isNew ? [] : [...placed, ...withdrawn].map(path => pathInside(this.real, path))
-    const whole = this.isTree ? pathInside(this.real, arrival.real) : ''
-    this.#monitor.note(paths.length > 0 ? paths : [whole], placed.length > MAX_RECHECKED ? placed : [])
-    // A follow checks its first copy itself, after it has applied what changed in the meantime.
+    const downloadPath = this.isTree ? pathInside(this.real, arrival.real) : ''
+    this.#monitor.note(paths.length > 0 ? paths : [downloadPath], placed.length > MAX_RECHECKED ? placed : [])
+    // A follow checks its first local copy itself, after applying the changes made in the meantime.
     if (!(isNew && arrival.isFollowed)) await this.#monitor.check([])
   }
 
   async unshareBelow(real: string): Promise<boolean> {
     const { placed } = this.#ports
     const inside = pathInside(this.real, real)
-    // A check that is running could write the earlier rows back.
+    // A running check could write the earlier rows back.
     await this.#monitor.idle()
     const branches = this.#branchesBelow(new Set([inside]))
-    // As for a reshare that has left the list.
+    // Link each branch to an unlisted share id, which marks it as unshared.
     for (const { id, root } of branches) placed.write(id, { copy: { share: { id, real: root } } })
     const outer = this.copies().filter(({ root }) => root !== real && containsReal(root, real))
     const parts = outer.filter(({ id, root }) => unsharePart(id, pathInside(root, real), placed))
@@ -192,7 +199,9 @@ export class Reshare implements ActiveShare, CopyObserver {
     await this.entries.close()
   }
 
-  /** The download behind a migrated reshare has its own copy, whose updates must stay unshared too. */
+  /**
+   * Marks the download behind a migrated reshare as unshared. It has a separate local copy, whose updates must stay unshared too.
+   */
   onRemoved(): void {
     const { placed } = this.#ports
     if (!this.copies().some(({ cid }) => cid === undefined)) return
@@ -244,7 +253,7 @@ export class Reshare implements ActiveShare, CopyObserver {
       const path = (root === this.real ? savedPathOf(seen.row) : pathInside(this.real, absolute)).normalize()
       try {
         const isIgnored = path !== '' && (await check.isIgnored(path))
-        if (!isIgnored && !this.#closed.signal.aborted) this.#take(path, absolute, seen, check)
+        if (!isIgnored && !this.#closed.signal.aborted) this.#mergeFile(path, absolute, seen, check)
       } catch (error) {
         check.errors.push({ path: '', ...problemOf(error) })
       }
@@ -257,7 +266,7 @@ export class Reshare implements ActiveShare, CopyObserver {
     const { folder, rows } = this.entries
     const check = this.#check
     const { signal } = this.#closed
-    // If the disk has gone meanwhile, nothing is known to be deleted.
+    // If the disk was unmounted in the meantime, missing files do not prove deletions.
     if (check === undefined || (await this.#root.hasChanged()) || signal.aborted) return
     const paths = new Set(checked.values().map(path => path.normalize()))
     await check.merge.end(paths, signal)
@@ -266,14 +275,14 @@ export class Reshare implements ActiveShare, CopyObserver {
     if (paths.has('')) await this.entries.onScanned(new Map())
     this.#check = undefined
     this.#files.clearErrors(paths)
-    // Another download may have put its file there.
+    // Another download may have placed its own file at that path.
     for (const error of check.errors)
       if (error.message !== CHANGED) this.#files.addError(error)
       else if (this.entries.row(error.path) === undefined)
         this.#files.addError({ ...error, path: error.path || this.saved.name })
     await this.#releaseDeleted(checked)
     const arrivals = this.#arrivals.splice(0)
-    if (this.isFolder && (arrivals.length > 0 || !folder.isCurrent)) await this.#offerFolder(arrivals)
+    if (this.isFolder && (arrivals.length > 0 || !folder.isCurrent)) await this.#serveFolder(arrivals)
     this.#isChecked = true
     this.#report()
   }
@@ -286,7 +295,7 @@ export class Reshare implements ActiveShare, CopyObserver {
       )
   }
 
-  /** A branch that was deleted or moved away leaves the tree, so that it is not checked again. */
+  /** Removes deleted or moved branches from the tree, so that they are not checked again. */
   async #releaseDeleted(checked: ReadonlySet<string>): Promise<void> {
     const { files, placed, destinations, onError } = this.#ports
     for (const { id, branch } of this.#branchesBelow(checked)) {
@@ -294,8 +303,8 @@ export class Reshare implements ActiveShare, CopyObserver {
       if (this.entries.row(inside) !== undefined || this.entries.hasFolder(inside)) continue
       try {
         await files.checkMounted(path)
-        const isGone = (await files.lstat(path)) === undefined && !destinations.isWriting(id)
-        if (isGone && placed.copy(id)?.share?.id === this.saved.id)
+        const isDeleted = (await files.lstat(path)) === undefined && !destinations.isWriting(id)
+        if (isDeleted && placed.copy(id)?.share?.id === this.saved.id)
           placed.write(id, { copy: { share: undefined } })
       } catch (error) {
         onError(error)
@@ -303,31 +312,31 @@ export class Reshare implements ActiveShare, CopyObserver {
     }
   }
 
-  #take(
+  #mergeFile(
     path: string,
     absolute: string,
     { row, file, isEdited, error }: SeenFile,
     { merge, errors }: Check
   ): void {
-    const offered = this.entries.rowInScan(path)
+    const served = this.entries.rowInScan(path)
     const wasEdited = row.origin === 'changed'
     if (error !== undefined) {
       errors.push({ path, ...problemOf(error) })
       merge.keepBelow(path)
     } else if (isEdited || (file && wasEdited)) {
       errors.push({ path, message: CHANGED })
-      const isNews = offered ? offered.cid === row.written?.cid : !wasEdited && row.state === null
-      if (isNews) this.#ports.emit({ type: 'share:withheld', id: this.saved.id, path: absolute })
-    } else if (file !== undefined && offered?.describes(file)) merge.keepRow(offered)
+      const isNewlyEdited = served ? served.cid === row.written?.cid : !wasEdited && row.state === null
+      if (isNewlyEdited) this.#ports.emit({ type: 'share:withheld', id: this.saved.id, path: absolute })
+    } else if (file !== undefined && served?.describes(file)) merge.keepRow(served)
     else if (file !== undefined) {
       const known = { path, file, merge, since: this.entries.since }
-      if (offered !== undefined) this.entries.outdate(offered)
+      if (served !== undefined) this.entries.outdate(served)
       this.#files.add(known)
       this.entries.add(known, file, file.written.cid, { digests: file.written.digests ?? undefined })
     }
   }
 
-  /** @returns false if that fails, as on a full disk; the next check retries */
+  /** Completes migrated rows. @returns false if that fails, e.g. on a full disk; the next check retries */
   async #completeRows(): Promise<boolean> {
     try {
       for (const copy of this.copies()) await completeRows(copy, this.#ports, this.#closed.signal)
@@ -341,7 +350,7 @@ export class Reshare implements ActiveShare, CopyObserver {
     return !this.#isFailing
   }
 
-  /** Nothing can be checked now. */
+  /** Whether checks are currently impossible. */
   get #isPaused(): boolean {
     return this.#root.isMissing || this.#isFailing
   }
@@ -357,14 +366,14 @@ export class Reshare implements ActiveShare, CopyObserver {
     return copies.length > 0 && !copies.some(isPrivateCopy)
   }
 
-  async #offerFolder(arrivals: readonly FinishedDownload[]): Promise<void> {
+  async #serveFolder(arrivals: readonly FinishedDownload[]): Promise<void> {
     const { holdings, placed, terms } = this.#ports
     await this.entries.folder.build(async () => {
       const builtAt = (path = ''): string | undefined => this.entries.folderAt(path.normalize())?.cid
-      await this.#keepNodes(arrivals, builtAt)
+      await this.#storeNodes(arrivals, builtAt)
       if (this.#closed.signal.aborted) return
-      // With the author's directory nodes, peers can fetch the intact files of an incomplete copy.
-      const folders = this.#wholeCopies()
+      // With the author's directory nodes, peers can fetch the intact files of an incomplete local copy.
+      const folders = this.#completeCopies()
         .filter(
           ({ id, follow, cid, share }) =>
             cid !== builtAt(share?.branch) && (follow || placed.withState(id, ['edited'], 1)[0])
@@ -376,7 +385,7 @@ export class Reshare implements ActiveShare, CopyObserver {
     await this.entries.announced()
   }
 
-  #wholeCopies(): LocalCopy[] {
+  #completeCopies(): LocalCopy[] {
     const { placed } = this.#ports
     return this.copies().filter(
       ({ id, isFolder, origin, only, isSelection }) =>
@@ -384,21 +393,24 @@ export class Reshare implements ActiveShare, CopyObserver {
     )
   }
 
-  /** A folder with an edited file keeps its author's cid, so that a download gets that file elsewhere or reports it as missing. */
+  /**
+   * Returns the folders to announce under their author's cids. A folder with an edited file keeps that cid, so that a download
+   * gets the file elsewhere or reports it as missing.
+   */
   #originals(fetched: readonly FolderEntry[]): OriginalFolders {
     const { placed } = this.#ports
     if (this.isTree)
       return {
-        others: branchFolders(this.#wholeCopies(), fetched, { placed, folderAt: this.entries.folderAt })
+        others: branchFolders(this.#completeCopies(), fetched, { placed, folderAt: this.entries.folderAt })
       }
     const exact = fetched.findLast(({ path, files }) => path === '' && files === this.#files.size)
-    const copy = this.#wholeCopies().at(-1)
+    const copy = this.#completeCopies().at(-1)
     const [root, ...inner] = exact ? [exact] : copy ? editedFolders(copy.id, placed) : []
     return { root, others: [...inner, ...fetched] }
   }
 
-  /** @param builtAt - the cid that the files of a folder yield */
-  async #keepNodes(
+  /** Stores the directory nodes of finished downloads. @param builtAt - returns the cid computed from a folder's local files */
+  async #storeNodes(
     arrivals: readonly FinishedDownload[],
     builtAt?: (path: string) => string | undefined
   ): Promise<void> {
@@ -409,7 +421,7 @@ export class Reshare implements ActiveShare, CopyObserver {
     }
   }
 
-  /** As opposed to being on a disk that is away. A follow decides for itself about its missing folder. */
+  /** Whether the root was deleted, rather than being on an unmounted disk. A follow handles its own missing folder. */
   async #isDeleted(): Promise<boolean> {
     const { scanner, files, onError } = this.#ports
     if (!this.isFolder) return await this.#root.isDeleted()
@@ -424,10 +436,10 @@ export class Reshare implements ActiveShare, CopyObserver {
     )
   }
 
-  #onMissing(how: Parameters<typeof missingRoot>[0]): false {
+  #onMissing(cause: Parameters<typeof missingRoot>[0]): false {
     this.#root.onMissing()
     this.#files.clearErrors()
-    this.#files.addError(missingRoot(how))
+    this.#files.addError(missingRoot(cause))
     this.entries.oldRows.onRootMissing(this.#root.isGraceOver)
     if (this.#root.isGraceOver) {
       this.entries.fetched.release()

@@ -1,5 +1,5 @@
 /**
- * Decides who offers a finished download: the user's share around it, a reshare, or nobody.
+ * Decides how a finished download is served: by the user's enclosing share, by a reshare, or not at all.
  */
 
 import { basename, dirname, join, relative } from 'node:path'
@@ -24,14 +24,14 @@ import { TaskLanes } from '../timing/task-lanes.ts'
 import { migrate } from './migration.ts'
 import { Reshare, type ResharePorts } from './reshare.ts'
 
-/** What peers see instead of the name of a tree's directory. */
+/** The name that peers see instead of the directory name of a tree of downloads. */
 const TREE_NAME = 'Downloads'
 
 export class Reshares {
   readonly #isEnabled: boolean
   readonly #list: ShareList
   readonly #ports: ResharePorts
-  readonly #turns = new TaskLanes(1)
+  readonly #lanes = new TaskLanes(1)
 
   constructor(list: ShareList, ports: ResharePorts, isEnabled: boolean) {
     this.#list = list
@@ -45,21 +45,24 @@ export class Reshares {
     if (this.#isEnabled) this.#list.activate('download', this.#open)
   }
 
-  /** Whether the rows of a copy are needed, in this run or a later one. */
+  /** Whether a reshare needs the rows of a local copy, now or after a restart. */
   uses({ share }: LocalCopy): boolean {
     return share !== undefined && this.#list.hasId(share.id, 'download')
   }
 
-  /** Only folders: there may be thousands of single files. */
+  /** Returns the root cids of public folder reshares. Single files are omitted, because there may be thousands. */
   openRoots(): string[] {
     return this.#all().flatMap(
       each => (each.isFolder && each.saved.to === 'all' && each.entries.root?.cid) || []
     )
   }
 
-  /** A reshare serves the files when this resolves. @throws ContentError `vanished`; NodeError `disk` */
+  /**
+   * Shares a finished download. If a reshare takes it, its files are served when this resolves. @throws ContentError `vanished`;
+   * NodeError `disk`
+   */
   add(download: Reshared, signal: AbortSignal): Promise<void> {
-    return this.#turns.run(download.path, () => this.#add(download, signal))
+    return this.#lanes.run(download.path, () => this.#add(download, signal))
   }
 
   async #add(
@@ -72,7 +75,7 @@ export class Reshares {
     const { real } = root
     const resolved = (file: string): string => (real === path ? file : join(real, relative(path, file)))
     const fetched = files.map(file => ({ ...file, placed: resolved(file.placed) }))
-    // A follower's files give the author's cid by themselves, unless one had to be renamed or saved next to an edit.
+    // A follower's files reproduce the author's cid, unless a file had to be renamed or saved next to an edited one.
     const hasOtherNames = (): boolean =>
       placed.renamed(copy.id, 1).length + placed.withState(copy.id, ['conflict'], 1).length > 0
     const needsNodes = copy.isFolder && !copy.isSelection && (copy.follow === undefined || hasOtherNames())
@@ -123,33 +126,33 @@ export class Reshares {
     return !isPrivateCopy(copy) && this.#list.get(copy.share?.id ?? '')?.saved.to === 'all'
   }
 
-  /** A copy keeps the id of a share that the user has ended, or that belongs to another network. */
+  /** Whether a local copy refers to a share that the user has removed, or that belongs to another network. */
   isUnshared(copy: string): boolean {
     const share = this.#ports.placed.copy(copy)?.share
     return share !== undefined && this.#list.get(share.id) === undefined
   }
 
-  /** A file belongs to the reshare of a folder only if that folder has its path. */
+  /** Returns the reshare that covers a download. A file belongs to a folder's reshare only if that folder includes its path. */
   #reshareAt({ real, kind }: RootMetadata, { share }: LocalCopy): Reshare | undefined {
     const fits = (each: Reshare): boolean => {
       if (each.isTree) return each.saved.id === share?.id
       return each.real === real ? each.isFolder === (kind === 'folder') : this.#hasFile(each, real)
     }
-    return this.#around(real).find(fits)
+    return this.#resharesContaining(real).find(fits)
   }
 
   #treeAt(top: RootMetadata): Promise<Reshare> {
     const terms = { kind: 'download', isTree: true, to: 'all', called: TREE_NAME } as const
-    return this.#turns.run(
+    return this.#lanes.run(
       '',
       async () =>
-        this.#around(top.real).find(({ isTree, real }) => isTree && real === top.real) ??
+        this.#resharesContaining(top.real).find(({ isTree, real }) => isTree && real === top.real) ??
         (await this.#list.add(top, { ...terms, only: [], cids: [] }, this.#open))
     )
   }
 
-  #around(real: string): Reshare[] {
-    return this.#list.around(real).filter(offer => offer instanceof Reshare)
+  #resharesContaining(real: string): Reshare[] {
+    return this.#list.around(real).filter(share => share instanceof Reshare)
   }
 
   #hasFile(reshare: Reshare, real: string): boolean {
@@ -160,14 +163,14 @@ export class Reshares {
 
   async #create(root: RootMetadata, name: string, copy: LocalCopy): Promise<Reshare> {
     const album = copy.follow && this.#ports.destinations.groupFolderName(dirname(root.real))
-    const shown = (album ? safeName(`${album} (${name})`) : name).normalize()
-    // A number after the name only keeps it apart from its neighbours on this disk.
-    const called = shown === basename(root.real).normalize() ? undefined : shown
+    const displayName = (album ? safeName(`${album} (${name})`) : name).normalize()
+    // A numeric suffix only avoids a name clash on this disk, so peers see the name without it.
+    const called = displayName === basename(root.real).normalize() ? undefined : displayName
     const only = copy.isFolder ? [] : undefined
     return await this.#list.add(root, { kind: 'download', to: 'all', called, only, cids: [] }, this.#open)
   }
 
-  /** Ends the reshares inside a folder that has all their files. */
+  /** Removes the reshares inside a folder whose own reshare covers all their files. */
   async #absorbInto(folder: Reshare): Promise<void> {
     const isCovered = ({ id, root }: LocalCopy): boolean =>
       Iterator.from(this.#ports.placed.rows(id)).every(
@@ -178,7 +181,9 @@ export class Reshares {
         await this.#retire(other.saved)
   }
 
-  /** Unlike after `unshare`, an update offers its files again, unless the user had narrowed its audience. */
+  /**
+   * Removes a reshare. Unlike after `unshare`, an update reshares its files again, unless the user had restricted its audience.
+   */
   async #retire(saved: SavedShare): Promise<void> {
     const { placed } = this.#ports
     for (const { id } of saved.to === 'all' ? placed.copies({ share: saved.id }) : [])
@@ -187,7 +192,7 @@ export class Reshares {
   }
 
   #all(): Reshare[] {
-    return this.#list.all().filter(offer => offer instanceof Reshare)
+    return this.#list.all().filter(share => share instanceof Reshare)
   }
 
   readonly #open = (saved: SavedShare): Reshare => {

@@ -1,5 +1,5 @@
 /**
- * Serves the folders of a copy from the directory nodes in the index.
+ * Serves the folders of a local copy from the directory nodes in the index.
  */
 
 import { posix } from 'node:path'
@@ -23,7 +23,7 @@ export function storedFolders(copy: string, placed: PlacedIndex): ServedFile[] {
   })
 }
 
-/** The folders above edited files, the root first. The size of a subfolder is that of its blocks. */
+/** Returns the ancestor folders of edited files, root first. A subfolder's size is the total size of its blocks. */
 export function editedFolders(copy: string, placed: PlacedIndex): AnnouncedFolder[] {
   const sources = placed
     .withState(copy, ['edited'])
@@ -35,7 +35,10 @@ export function editedFolders(copy: string, placed: PlacedIndex): AnnouncedFolde
   })
 }
 
-/** The downloaded folders of a tree. One that also holds other downloads has only the cid that its files yield. */
+/**
+ * Returns the downloaded folders of a tree under their authors' cids. A folder that also contains other downloads is omitted, and
+ * has only the cid computed from its files.
+ */
 export function branchFolders(
   copies: readonly LocalCopy[],
   fetched: readonly FolderEntry[],

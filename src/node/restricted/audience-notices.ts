@@ -23,7 +23,7 @@ export interface AudienceNoticesPorts {
 export class AudienceNotices {
   readonly #ports: AudienceNoticesPorts
   readonly #updates: PeerTasks
-  /** Of the restricted shares, by id. */
+  /** The audience of each restricted share, by share id. */
   readonly #audiences = new Map<string, Audience>()
 
   constructor(ports: AudienceNoticesPorts) {
@@ -37,14 +37,14 @@ export class AudienceNotices {
 
   start(signal: AbortSignal): void {
     const { access, links, shares, connected, onError } = this.#ports
-    // A peer that has just gained access may search at once, so it does not wait behind updates.
-    const greet = (peer: PeerKey): void => {
+    // A peer that has just gained access may search immediately, so its notice is not queued behind updates.
+    const notifyIfAllowed = (peer: PeerKey): void => {
       if (this.#audiences.values().some(to => access.allows(to, peer)))
         links.notify(peer, signal).catch(onError)
     }
     for (const share of shares()) this.#onShare(share)
-    links.onPeer(greet, signal)
-    access.onChange(() => connected().forEach(greet))
+    links.onPeer(notifyIfAllowed, signal)
+    access.onChange(() => connected().forEach(notifyIfAllowed))
     this.#follow(signal).catch(onError)
   }
 

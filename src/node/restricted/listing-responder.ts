@@ -1,5 +1,5 @@
 /**
- * Answers a peer that lists or searches the restricted shares it may fetch.
+ * Responds to peers that list or search the restricted shares they may access.
  */
 
 import { setImmediate as yieldToOthers } from 'node:timers/promises'
@@ -14,10 +14,10 @@ import type { ResponseCpuBudget } from '../peers/response-cpu-budget.ts'
 import { sleep } from '../timing/timers.ts'
 import { workTime } from '../timing/work-time.ts'
 
-/** Requests of one peer. The burst covers all the searches that a node runs at once. */
+/** The request rate limit per peer. The burst covers the maximum number of concurrent searches of one node. */
 const REQUEST_RATE: BucketRate = { perSecond: 10, burst: 64 }
 const MAX_PEERS = 512
-/** Work before others get a turn. */
+/** How long to work before yielding to the event loop, in ms. */
 const SLICE_MS = 8
 
 export interface ListingResponderPorts {
@@ -46,7 +46,7 @@ export class ListingResponder {
     const query = text === '' ? undefined : parseQuery(text, now())
     const steps = library.matching({ peer }, query ?? EVERYTHING, { usesTags: tags, isUnannounced: true })
     for (let left = limit, slice = workTime(); left > 0; ) {
-      // A whole list costs only as much as the peer reads.
+      // A full listing is not charged to the CPU budget, because it is produced only as fast as the peer reads it.
       while (query && !budget.isLeft(peer, now(), 'request'))
         await sleep(clock, budget.waitMs(peer, now()), { signal })
       const { done, value } = query ? budget.charge(peer, () => steps.next(), now, 'request') : steps.next()

@@ -1,12 +1,13 @@
 /**
- * Runs a task for a peer, one at a time per peer. Requests that arrive during a run or the pause after it cause one more run.
+ * Runs a task for a peer, one at a time per peer. Requests that arrive during a run, or during the delay after it, cause one more
+ * run.
  */
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import { sleep } from '../timing/timers.ts'
 
-const MIN_PAUSE_MS = 1_000
-/** The pause in multiples of the run, so that a peer cannot keep this node busy. */
-const PAUSE_FACTOR = 10
+const MIN_DELAY_MS = 1_000
+/** The delay after a run, as a multiple of its duration, so that a peer cannot keep this node busy. */
+const DELAY_FACTOR = 10
 
 type Task = (peer: PeerKey, signal: AbortSignal) => Promise<void>
 
@@ -14,7 +15,7 @@ export class PeerTasks {
   readonly #clock: Clock
   readonly #task: Task
   readonly #onError: (error: unknown) => void
-  readonly #maxPauseMs: number
+  readonly #maxDelayMs: number
   readonly #due = new Set<PeerKey>()
   readonly #working = new Set<PeerKey>()
   readonly #running = new Map<PeerKey, Promise<void>>()
@@ -24,11 +25,11 @@ export class PeerTasks {
     clock: Clock,
     task: Task,
     onError: (error: unknown) => void,
-    maxPauseMs = Number.POSITIVE_INFINITY
+    maxDelayMs = Number.POSITIVE_INFINITY
   ) {
     this.#clock = clock
     this.#task = task
-    this.#maxPauseMs = maxPauseMs
+    this.#maxDelayMs = maxDelayMs
     this.#onError = onError
   }
 
@@ -56,12 +57,12 @@ export class PeerTasks {
       this.#working.add(peer)
       await this.#task(peer, signal).catch(this.#onError)
       this.#working.delete(peer)
-      const pauseMs = Math.max(
-        MIN_PAUSE_MS,
-        Math.min(this.#maxPauseMs, PAUSE_FACTOR * (this.#clock.timers.uptime() - start))
+      const delayMs = Math.max(
+        MIN_DELAY_MS,
+        Math.min(this.#maxDelayMs, DELAY_FACTOR * (this.#clock.timers.uptime() - start))
       )
-      // Only `stop` makes it reject, which also ends the loop.
-      await sleep(this.#clock, pauseMs, { signal }).catch(() => undefined)
+      // The sleep rejects only on `stop`, which also ends the loop.
+      await sleep(this.#clock, delayMs, { signal }).catch(() => undefined)
     }
     this.#running.delete(peer)
   }

@@ -1,5 +1,5 @@
 /**
- * What listings of restricted shares need from the network and the disk. Rules: ../../wire/SPEC.md, "Restricted shares".
+ * The network and storage ports for listings of restricted shares. Rules: ../../wire/SPEC.md, "Restricted shares".
  */
 import type { PeerKey } from '../../base/ports.ts'
 import type { Entry } from '../../wire/entry.ts'
@@ -10,9 +10,12 @@ import type { ListRequest } from '../../wire/restricted-message.ts'
 export interface ListingClient {
   /** Connected peers that have restricted shares for this node, according to their notices. */
   providers(): PeerKey[]
-  /** Those that had some, and have recently disconnected. */
+  /** Returns the recently disconnected peers that had restricted shares for this node. */
   absent(): PeerKey[]
-  /** Yields pages; none from a peer that lacks the protocol. `onListing`: its shares have files without an entry. */
+  /**
+   * Yields pages of a peer's entries, or nothing if the peer lacks the protocol. `onListing` is called if its shares have files
+   * without an entry.
+   */
   list(
     peer: PeerKey,
     request: ListRequest,
@@ -24,14 +27,14 @@ export interface ListingClient {
 export interface RestrictedCid {
   cid: string
   name?: string | undefined
-  /** The peers that offer it to this node. */
+  /** The peers that share this cid with this node. */
   peers: PeerKey[]
 }
 
 /** `get` and `put` throw when the disk fails. */
 export interface RestrictedCidStore {
   get(cid: string): RestrictedCid | undefined
-  /** Durable when it returns. */
+  /** Stores the cids durably before returning. */
   put(cids: readonly RestrictedCid[]): void
   close(): void
 }

@@ -1,5 +1,6 @@
 /**
- * Remembers which cids came from restricted shares of other nodes, so that a later request by cid alone asks no strangers.
+ * Remembers which cids came from other nodes' restricted shares, so that a later request by cid alone is never sent to other
+ * peers.
  */
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import type { Clock, PeerKey } from '../../base/ports.ts'
@@ -7,9 +8,9 @@ import type { EntryStore } from '../../catalog/index.ts'
 import { DelayedTask } from '../timing/delayed-task.ts'
 import type { LegacyCidList, RestrictedCid, RestrictedCidStore } from './ports.ts'
 
-/** Cids in one transaction. */
-const SAVED_AT_ONCE = 2_000
-/** Providers of one cid: as many as a link can name. */
+/** The maximum number of cids per transaction. */
+const SAVE_BATCH_SIZE = 2_000
+/** The maximum number of providers per cid, which is as many as a link can contain. */
 const MAX_PEERS = 16
 const RETRY_MS = 10_000
 
@@ -23,7 +24,7 @@ export interface RestrictedCidsPorts {
 
 export class RestrictedCids {
   readonly #ports: RestrictedCidsPorts
-  /** On a full disk, they stay here until a later write succeeds. */
+  /** The records that are not stored yet. On a full disk, they stay in memory until a later write succeeds. */
   readonly #unsaved = new Map<string, RestrictedCid>()
   readonly #retry: DelayedTask
   #saving: Promise<void> | undefined
@@ -37,7 +38,7 @@ export class RestrictedCids {
   async start(): Promise<void> {
     const { released, onError } = this.#ports
     const cids = await released.load()
-    for (const cid of cids) this.#note(cid)
+    for (const cid of cids) this.#record(cid)
     await this.#save()
     if (cids.length > 0 && this.#unsaved.size === 0) await released.remove().catch(onError)
   }
@@ -48,7 +49,7 @@ export class RestrictedCids {
     this.#ports.store.close()
   }
 
-  /** Undefined for an unknown cid, and for one that its provider has made public since. @throws if the store cannot be read */
+  /** Returns undefined if the cid is unknown, or its provider has since made it public. @throws if the store cannot be read */
   get(cid: string): RestrictedCid | undefined {
     const known = this.#known(cid)
     const isPublic =
@@ -56,12 +57,12 @@ export class RestrictedCids {
     return isPublic ? undefined : known
   }
 
-  /** Takes effect at once, and resolves when it is saved. Never rejects. */
+  /** Records restricted cids. Takes effect immediately, and resolves when they are saved. Never rejects. */
   async add(
     providers: readonly PeerKey[],
     entries: ReadonlyArray<Omit<RestrictedCid, 'peers'>>
   ): Promise<void> {
-    for (const { cid, name } of entries) this.#note({ cid, name, peers: [...providers] })
+    for (const { cid, name } of entries) this.#record({ cid, name, peers: [...providers] })
     await this.#save()
   }
 
@@ -69,7 +70,7 @@ export class RestrictedCids {
     return this.#unsaved.get(cid) ?? this.#ports.store.get(cid)
   }
 
-  #note({ cid, name, peers: providers }: RestrictedCid): void {
+  #record({ cid, name, peers: providers }: RestrictedCid): void {
     let known: RestrictedCid | undefined
     try {
       known = this.#known(cid)
@@ -91,9 +92,9 @@ export class RestrictedCids {
     try {
       while (this.#unsaved.size > 0) {
         await nextTurn()
-        const some = [...this.#unsaved.values().take(SAVED_AT_ONCE)]
-        this.#ports.store.put(some)
-        for (const { cid } of some) this.#unsaved.delete(cid)
+        const batch = [...this.#unsaved.values().take(SAVE_BATCH_SIZE)]
+        this.#ports.store.put(batch)
+        for (const { cid } of batch) this.#unsaved.delete(cid)
       }
       this.#isFailing = false
     } catch (error) {

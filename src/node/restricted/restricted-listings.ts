@@ -1,6 +1,6 @@
 /**
  * Browses and searches the restricted shares that connected peers have for this node. Their entries bypass the catalog and the
- * search engine, which both pass on what they know.
+ * search engine, because both forward entries to other peers.
  */
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import type { FindResponse } from '../../search/index.ts'
@@ -14,7 +14,7 @@ import { timeLimit } from '../timing/time-limit.ts'
 import type { ListingClient } from './ports.ts'
 import type { RestrictedCids } from './restricted-cids.ts'
 
-/** The longest that a silent provider delays a search. */
+/** The maximum time for which an unresponsive provider delays a search. */
 const SEARCH_MS = 3_000
 const EVERYTHING: ListRequest = { text: '', limit: MAX_RESTRICTED_ENTRIES }
 
@@ -22,7 +22,7 @@ export interface RestrictedListingsPorts {
   clock: Clock
   client: ListingClient
   cids: RestrictedCids
-  isHidden(offer: { provider: PeerKey; cid: string }): boolean
+  isHidden(entry: { provider: PeerKey; cid: string }): boolean
   onError(error: unknown): void
 }
 
@@ -59,23 +59,23 @@ export class RestrictedListings {
       yield this.#visible(provider, page).map(entry => ({ ...entry, restricted: true }))
   }
 
-  /** Also those that have recently disconnected. */
+  /** Returns the providers of restricted shares, including recently disconnected ones. */
   providers(): PeerKey[] {
     const { client } = this.#ports
     return [...client.providers(), ...client.absent()]
   }
 
   /**
-   * Asks one provider for its matches. The protocol has no cursor, so a continuation repeats the request with twice the limit.
+   * Queries one provider for its matches. The protocol has no cursor, so a continuation repeats the request with twice the limit.
    * Never rejects.
    *
-   * @param isPatient - only `signal` limits the wait
+   * @param hasNoTimeout - whether only `signal` limits the wait
    */
   async find(
     provider: PeerKey,
     { text, cursor = '0', limit }: FindRequest,
     signal: AbortSignal,
-    isPatient = false
+    hasNoTimeout = false
   ): Promise<FindResponse> {
     const { client, onError } = this.#ports
     const request: ListRequest = {
@@ -83,7 +83,7 @@ export class RestrictedListings {
       tags: true,
       limit: Math.min(MAX_RESTRICTED_ENTRIES, Math.max(limit, 2 * Number(cursor)))
     }
-    using deadline = isPatient ? undefined : timeLimit(this.#ports.clock, SEARCH_MS, signal)
+    using deadline = hasNoTimeout ? undefined : timeLimit(this.#ports.clock, SEARCH_MS, signal)
     const entries: Entry[] = []
     const state: { listing: ListingState } = { listing: 'whole' }
     try {
@@ -106,13 +106,13 @@ export class RestrictedListings {
     return entries.length < request.limit ? page : { ...page, cursor: String(entries.length) }
   }
 
-  /** The connected providers that list a cid, or that fail to answer and so may have it. */
+  /** Returns the connected providers that list a cid, or that fail to respond and so may have it. */
   async locate(cid: string): Promise<PeerKey[]> {
-    const asked = this.#ports.client.providers().map(async peer => {
-      const answer = await this.find(peer, { text: `cid:${cid}`, limit: 1 }, new AbortController().signal)
-      return answer.kind !== 'found' || answer.entries.some(entry => entry.cid === cid) ? peer : []
+    const requests = this.#ports.client.providers().map(async peer => {
+      const response = await this.find(peer, { text: `cid:${cid}`, limit: 1 }, new AbortController().signal)
+      return response.kind !== 'found' || response.entries.some(entry => entry.cid === cid) ? peer : []
     })
-    return (await Promise.all(asked)).flat()
+    return (await Promise.all(requests)).flat()
   }
 
   #visible(provider: PeerKey, entries: readonly Entry[]): Entry[] {

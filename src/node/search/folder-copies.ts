@@ -1,28 +1,31 @@
 /**
- * Decides which folders are copies of each other, which copy is offered, and how much of it this node has. Pure.
+ * Decides which folders in search results are copies of each other, which copy to present for download, and how much of it this
+ * node has. Pure.
  */
 import { isAudio, nameIn } from '../../base/hit-folders.ts'
 import { wordsOf } from '../../catalog/index.ts'
 import type { FolderHolder, ResultRow } from '../../search/index.ts'
 
 export interface FolderCopy extends FolderHolder {
-  /** Of the files that are known. */
+  /** The cids of the folder's known files. */
   cids: ReadonlySet<string>
-  /** Those that identify it: different rips may have the same artwork. */
+  /**
+   * The cids that identify the folder. An album's non-audio files are excluded, because different rips may have the same artwork.
+   */
   content: ReadonlySet<string>
   /** The size of `content` if every file were known. */
   count: number
-  /** `cids` has every file. */
+  /** Whether `cids` includes every file. */
   isListed: boolean
-  /** No file is known by its type, so it may be a whole library. */
+  /** Whether no file's type is known, so that the folder may be an entire library. */
   isOpaque: boolean
-  /** Of the folder itself. */
+  /** The folder's own cid. */
   cid?: string | undefined
 }
 
 export type IsOwn = (cid: string) => boolean
 
-/** @param known - some or all of its files. @param all - the cids of all, if `known` lacks some */
+/** @param known - some or all of the folder's files. @param all - the cids of all its files, if `known` lacks some */
 export function folderCopy(
   holder: FolderHolder & Pick<FolderCopy, 'cid'>,
   known: ReadonlyArray<{ cid: string; mime: string }>,
@@ -36,7 +39,10 @@ export function folderCopy(
   return { ...holder, cids, content, count: content.size + unknown, isListed, isOpaque: known.length === 0 }
 }
 
-/** Each group begins with its largest copy. @param common - words that do not make two names similar */
+/**
+ * Groups folders that are copies of each other, with the largest copy first in each group. @param common - words that do not make
+ * two names similar
+ */
 export function groupCopies<Copy extends FolderCopy>(
   copies: readonly Copy[],
   common: readonly string[] = []
@@ -66,7 +72,10 @@ export function nestedWith(a: FolderHolder): (b: FolderHolder) => boolean {
   return b => a.peerId === b.peerId && (a.path.startsWith(`${b.path}/`) || b.path.startsWith(`${a.path}/`))
 }
 
-/** A small part of a folder is a partial copy only under a similar name, or on this node: the folder may be a collection. */
+/**
+ * Whether a folder is a copy of a larger one. A small subset counts only if it has a similar name or is on this node, because the
+ * larger folder may be a collection.
+ */
 function isCopyOf(copy: FolderCopy, larger: FolderCopy, shared: number, common: readonly string[]): boolean {
   if (copy.files !== undefined && copy.files === larger.files && copy.size === larger.size)
     if (!copy.isListed || !larger.isListed) return true
@@ -76,7 +85,7 @@ function isCopyOf(copy: FolderCopy, larger: FolderCopy, shared: number, common: 
   return copy.isOwn || a.isSubsetOf(b) || b.isSubsetOf(a) || !a.intersection(b).isSubsetOf(new Set(common))
 }
 
-/** The offered copy comes first: the most complete reachable one that has something to download. */
+/** Sorts the copy to download first: the most complete reachable copy with content that this node lacks. */
 export function bestCopyFirst<Copy extends FolderCopy>(
   copies: readonly Copy[],
   isOwn: IsOwn
@@ -88,13 +97,17 @@ export function bestCopyFirst<Copy extends FolderCopy>(
     (!copy.isListed && copies.some(own => own.isOwn && own.size !== undefined && own.size === copy.size))
   const held = new Set(copies.filter(isHeld))
   const byCompleteness = (a: Copy, b: Copy): number => b.count - a.count || (b.files ?? 0) - (a.files ?? 0)
-  const byReach = (a: Copy, b: Copy): number => Number(b.isReachable) - Number(a.isReachable)
+  const byReachability = (a: Copy, b: Copy): number => Number(b.isReachable) - Number(a.isReachable)
   const byHeld = (a: Copy, b: Copy): number => Number(held.has(a)) - Number(held.has(b))
   const fullest = copies.toSorted(
-    (a, b) => byCompleteness(a, b) || byHeld(b, a) || byReach(a, b) || Number(a.isOwn) - Number(b.isOwn)
+    (a, b) =>
+      byCompleteness(a, b) || byHeld(b, a) || byReachability(a, b) || Number(a.isOwn) - Number(b.isOwn)
   ) as [Copy, ...Copy[]]
   const hasNewTrack = (copy: Copy): boolean => !held.has(copy) && !copy.content.values().every(isOwn)
   if (held.has(fullest[0]) && !copies.some(hasNewTrack)) return { copies: fullest, have: 'all' }
   const hasSome = held.size > 0 || copies.some(({ content }) => content.values().some(isOwn))
-  return { copies: fullest.sort((a, b) => byHeld(a, b) || byReach(a, b)), have: hasSome ? 'some' : undefined }
+  return {
+    copies: fullest.sort((a, b) => byHeld(a, b) || byReachability(a, b)),
+    have: hasSome ? 'some' : undefined
+  }
 }

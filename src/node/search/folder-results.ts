@@ -1,6 +1,6 @@
 /**
- * Turns the hits of a page into folders that can be downloaded. A place is one folder of one share at one peer; places whose files
- * mostly agree are one result. Pure.
+ * Turns a page of hits into downloadable folders. A remote folder is one folder of one share at one peer; remote folders whose
+ * files mostly agree form one result. Pure.
  */
 import { folderOf, folderTarget, locationsOf } from '../../base/hit-folders.ts'
 import { folderMatches, matchingFolderOf, type ParsedQuery } from '../../catalog/index.ts'
@@ -9,35 +9,37 @@ import { isFolder } from '../../wire/list-message.ts'
 import type { Hit, Provider } from '../api/api.ts'
 import { REPLICAS_OF_ONE_AUTHOR } from './folder-rows.ts'
 
-/** Of one hit. */
-const MAX_PLACES = 8
+/** The maximum number of locations considered per hit. */
+const MAX_LOCATIONS = 8
 
-/** A folder as the hits name it. Shares with the same name may each have it. */
+/** A folder identified by the paths of hits. Several shares with the same name may each contain it. */
 export interface HitFolder {
   provider: Provider
   path: string
-  /** Its name matches the query, or completes a match with the folders above it. */
+  /** Whether the folder's name matches the query, alone or together with its ancestors' names. */
   isMatch: boolean
-  /** In the order of their rows. `depth`: 0 for the entry of the folder itself, 1 for a file directly in it. */
+  /** The hits in row order. `depth` is 0 for the folder's own entry, and 1 for a file directly in it. */
   hits: Array<{ hit: Hit; path: string; depth: number }>
 }
 
-/** `path` means only this share. The totals are unknown if the provider did not answer. */
+/** A folder whose `path` identifies exactly one share. Its totals are unknown if the provider did not respond. */
 export interface RemoteFolder extends HitFolder {
   files?: number | undefined
   size?: number | undefined
   restricted?: true | undefined
   isReachable: boolean
-  /** Of the folder itself, if its provider has listed it. */
+  /** The folder's own cid, if its provider has listed it. */
   cid?: string | undefined
-  /** Of all its files. Needed only where `mayBeCopies` holds. */
+  /** The cids of all files in the folder. Needed only if `mayBeCopies` holds. */
   cids?: ReadonlySet<string> | undefined
 }
 
 /**
- * The folders that may become results: those with several matches, those that match, and the others that have their files.
+ * Returns the folders that may become results: folders that match or contain several matches, and other folders that have the
+ * same hits.
  *
- * @param homeOf - the folder that a hit in `folder` counts for. That one also matches by the folders above it.
+ * @param homeOf - returns the folder that a hit in `folder` is attributed to. That folder can also match through its ancestors'
+ *   names.
  */
 export function hitFolders(
   hits: readonly Hit[],
@@ -55,7 +57,7 @@ export function hitFolders(
     return known
   }
   for (const hit of hits)
-    for (const { provider, path } of locationsOf(hit).slice(0, MAX_PLACES)) {
+    for (const { provider, path } of locationsOf(hit).slice(0, MAX_LOCATIONS)) {
       let depth = isFolder(hit) ? 0 : 1
       const start = depth === 0 ? path : folderOf(path)
       const home = homeOf?.(provider.peerId, start, hit)
@@ -74,28 +76,36 @@ export function hitFolders(
     folders
       .values()
       .filter(deservesResultRow)
-      .flatMap(({ hits: some }) => some.map(hitKey))
+      .flatMap(({ hits: folderHits }) => folderHits.map(hitKey))
   )
-  return [...folders.values().filter(({ hits: some }) => some.some(each => grouped.has(hitKey(each))))]
+  return [
+    ...folders.values().filter(({ hits: folderHits }) => folderHits.some(each => grouped.has(hitKey(each))))
+  ]
 }
 
-/** The places that share a hit with another of a similar, but different size. Only their cids tell whether they are copies. */
-export function possibleDuplicates(places: readonly RemoteFolder[]): RemoteFolder[] {
-  const byHit = placesByHit(places)
-  return places.filter(place =>
-    place.hits.some(each =>
-      byHit.get(hitKey(each))?.some(other => mayBeCopies(place, other) && !isSame(place, other))
+/**
+ * Returns the folders that share a hit with another folder of similar but different size. Only their cids can show whether they
+ * are copies.
+ */
+export function possibleDuplicates(folders: readonly RemoteFolder[]): RemoteFolder[] {
+  const byHit = foldersByHit(folders)
+  return folders.filter(folder =>
+    folder.hits.some(each =>
+      byHit.get(hitKey(each))?.some(other => mayBeCopies(folder, other) && !isSame(folder, other))
     )
   )
 }
 
-/** In the order of their best hits, each folder before those inside it. A hit is in the `rows` of at most one. */
+/**
+ * Returns the results ordered by their best hits, each folder before its subfolders. A hit appears in the `rows` of at most one
+ * result.
+ */
 export function folderResults(
-  places: readonly RemoteFolder[]
+  folders: readonly RemoteFolder[]
 ): Array<Omit<FolderResult, 'row'> & { row?: number }> {
-  const byHit = placesByHit(places)
+  const byHit = foldersByHit(folders)
   const isGrouped = new Set<RemoteFolder>()
-  const groups = places.toSorted(byPreference).flatMap(first => {
+  const groups = folders.toSorted(byPreference).flatMap(first => {
     if (isGrouped.has(first)) return []
     const copies = [first]
     for (const other of new Set(first.hits.flatMap(each => byHit.get(hitKey(each)) ?? [])))
@@ -162,15 +172,15 @@ export function deservesResultRow({ isMatch, hits }: Pick<HitFolder, 'isMatch' |
   return isMatch || hits.length > 1 || hits[0]?.depth === 0
 }
 
-/** Copies have a file at the same depth. */
+/** Returns a key that includes the depth, because copies of a folder contain a file at the same depth. */
 function hitKey({ hit, depth }: HitFolder['hits'][number]): string {
   return `${hit.row} ${depth}`
 }
 
-function placesByHit(places: readonly RemoteFolder[]): Map<string, RemoteFolder[]> {
+function foldersByHit(folders: readonly RemoteFolder[]): Map<string, RemoteFolder[]> {
   const byHit = new Map<string, RemoteFolder[]>()
-  for (const place of places)
-    for (const each of place.hits) byHit.set(hitKey(each), [...(byHit.get(hitKey(each)) ?? []), place])
+  for (const folder of folders)
+    for (const each of folder.hits) byHit.set(hitKey(each), [...(byHit.get(hitKey(each)) ?? []), folder])
   return byHit
 }
 
@@ -178,7 +188,7 @@ function mayBeCopies({ files: a = 0 }: RemoteFolder, { files: b = 0 }: RemoteFol
   return 2 * Math.min(a, b) > Math.max(a, b)
 }
 
-/** For places that share a hit. */
+/** Whether two folders that share a hit have the same file count and size. */
 function isSame(a: RemoteFolder, b: RemoteFolder): boolean {
   return a.files !== undefined && a.files === b.files && a.size === b.size
 }
@@ -187,11 +197,11 @@ function areCopies(a: RemoteFolder, b: RemoteFolder): boolean {
   if (isSame(a, b)) return true
   const cidsOf = ({ cids, hits }: RemoteFolder): ReadonlySet<string> =>
     cids ?? new Set(hits.map(({ hit }) => hit.cid))
-  const countOf = (place: RemoteFolder): number => place.cids?.size ?? place.files ?? place.hits.length
+  const countOf = (folder: RemoteFolder): number => folder.cids?.size ?? folder.files ?? folder.hits.length
   return 2 * cidsOf(a).intersection(cidsOf(b)).size > Math.max(countOf(a), countOf(b))
 }
 
-/** A peer's copy comes before this node's, which may be a partial download of it. */
+/** Ranks a folder as a download source. A reachable peer's copy outranks this node's, which may be a partial download of it. */
 function readiness({ provider, isReachable }: RemoteFolder): number {
   return provider.how === 'own' ? 1 : isReachable ? 2 : 0
 }

@@ -1,6 +1,6 @@
 /**
- * Row numbers for subfolders, which have no entry. They follow those of the entries, which scripts rely on. The node and the
- * command line both derive them from the same list. Pure.
+ * Row numbers for subfolders, which have no catalog entry. They come after the entries' row numbers, which scripts rely on. The
+ * node and the CLI both derive them from the same list. Pure.
  */
 import { compareNames, displayLocationOf, folderTarget } from '../../base/hit-folders.ts'
 import type { PeerKey } from '../../base/ports.ts'
@@ -13,18 +13,18 @@ export interface NumberedFolder extends SavedRow {
   row: number
   path: string
   peerId: PeerKey
-  /** Of the listed files below it, as is `size`. */
+  /** The number of listed files below the folder. `size` is their total size. */
   files: number
 }
 
-/** Only a prefix of announced paths: no such folder is served. */
+/** Matches the path prefix of announced replicas, which is not a folder that can be fetched. */
 export const REPLICAS_OF_ONE_AUTHOR = /^replica of \w{40,}$/
 
 type Listed = Pick<Entry, 'path' | 'size' | 'mime'>
 
 /**
- * The folders above hits, except those that are hits themselves. Most are not shown, but they keep their numbers, because a
- * released command line prints them.
+ * Numbers the ancestor folders of hits, except folders that are hits themselves. Most are not shown, but they keep their numbers
+ * because older CLI versions print them.
  */
 export function hitFolderRows(hits: Iterable<Hit>): NumberedFolder[] {
   const all = [...hits]

@@ -1,21 +1,21 @@
 /**
- * The order in which a search that is over shows its hits. Pure, and light: the CLI needs it, too.
+ * The order in which a finished search shows its hits. Pure, and lightweight because the CLI imports it too.
  */
 import type { Hit } from '../api/api.ts'
 
 type Providers = Pick<Hit, 'providers'>
 
-/** All who are said to have it were asked, and deny it. */
+/** Whether every reported provider of a hit was queried and denied having it. */
 export function isDenied({ providers }: Providers): boolean {
   return providers.length > 0 && providers.every(({ denied }) => denied)
 }
 
-/** In the order of their rows, except that those come last which all their providers deny. */
+/** Sorts hits by row, with hits that all their providers deny last. */
 export function deniedLast<H extends Pick<Hit, 'row' | 'providers'>>(hits: Iterable<H>): H[] {
   return [...hits].sort((a, b) => Number(isDenied(a)) - Number(isDenied(b)) || a.row - b.row)
 }
 
-/** Hits that a provider confirmed first, those that all their providers deny last; else as they came. */
+/** Sorts hits that a provider confirmed first, and hits that all their providers deny last; otherwise by row. */
 export function confirmedFirst<H extends Pick<Hit, 'row' | 'providers'>>(hits: Iterable<H>): H[] {
   return [...hits].sort((a, b) => rankOf(a) - rankOf(b) || a.row - b.row)
 }

@@ -1,5 +1,6 @@
 /**
- * Rows that people saw, for `get N`. Each terminal has those of its own last list; who asks without one has the last of all.
+ * The numbered rows shown to users, for `get N`. Each terminal has the rows of its own last list; a request without a terminal
+ * uses the most recent list overall.
  */
 import { folderOf, folderTarget } from '../../base/hit-folders.ts'
 import type { PeerKey } from '../../base/ports.ts'
@@ -12,34 +13,34 @@ import { MAX_LISTED_ROWS } from '../api/limits.ts'
 import type { RowStore, SavedRow } from '../node-ports.ts'
 import { subfolderRows } from './folder-rows.ts'
 
-/** Terminals whose rows are remembered; who rested longest has to search again. */
+/** The maximum number of terminals whose rows are remembered. The terminal with the oldest list is evicted first. */
 const MAX_TERMINALS = 64
 
-/** In place of a terminal: a list that nobody sees, and that replaces no other. No header can contain it. */
+/** A pseudo-terminal for a list that is not displayed and replaces no other list. No HTTP header can contain this value. */
 export const UNLISTED = '\0'
 
 export class ListedRows {
   readonly #store: RowStore
   readonly #onError: (error: unknown) => void
-  readonly #ofTerminals = new Map<string, SavedRow[]>()
-  /** The last search of each terminal, and under '' the last of all. */
+  readonly #byTerminal = new Map<string, SavedRow[]>()
+  /** The last search of each terminal. The key '' holds the most recent search overall. */
   readonly #searches = new Map<
     string,
     { rows: SavedRow[]; next?: string | undefined; isOver: boolean; hasGaps: boolean }
   >()
-  /** Read from disk when they are first asked for. */
+  /** The most recent list. It is loaded from disk on first use. */
   #last: SavedRow[] | undefined
   #saving: Promise<void> = Promise.resolve()
 
-  /** @param onError - the rows could not be saved; they still work until the node stops */
+  /** @param onError - called if the rows could not be saved; they still work until the node stops */
   constructor(store: RowStore, onError: (error: unknown) => void) {
     this.#store = store
     this.#onError = onError
   }
 
   /**
-   * A list that begins now. It takes the place of the one before with its first row, so what is refused or finds nothing
-   * leaves that as it is.
+   * Starts a new list. It replaces the previous list only when its first row is set, so a rejected or empty search leaves that
+   * list intact.
    *
    * @param terminal - empty for none
    * @param after - the token of a search that is continued, whose rows keep their numbers
@@ -51,7 +52,7 @@ export class ListedRows {
     set(row: number, item: SavedRow): void
     /** Replaces all rows after `last`. */
     replace(last: number, results: readonly ResultRow[]): void
-    /** The list is that of a search, which is still running or has reached `end`. */
+    /** Records that the list belongs to a search, which is still running or has finished with `end`. */
     noteSearch(end?: { next?: string | undefined; truncated?: boolean }): void
     saveSoon(): void
   } {
@@ -116,7 +117,7 @@ export class ListedRows {
     })
   }
 
-  /** Numbers the entries of a peer as they pass, and then its subfolders. */
+  /** Numbers a peer's entries while yielding them, and then numbers its subfolders. */
   async *number<E extends ListedEntry>(
     entries: AsyncIterable<E>,
     peer: PeerKey,
@@ -127,7 +128,7 @@ export class ListedRows {
     try {
       for await (const entry of entries) {
         const path = entry.uniquePath ?? entry.path
-        // The path of a folder also says which share it is, and can be browsed in turn.
+        // Unlike its cid, a folder's path identifies its share, and can be browsed further.
         const cid =
           isFolder(entry) && (summary?.collapsed || entry.uniquePath) ? folderTarget(peer, path) : entry.cid
         if (listed.length <= MAX_LISTED_ROWS)
@@ -147,57 +148,63 @@ export class ListedRows {
 
   /** @throws NodeError `bad-input` when there is no such row */
   async get(number: number, terminal = ''): Promise<SavedRow> {
-    const rows = await this.#of(terminal)
+    const rows = await this.#rowsOf(terminal)
     const row = rows?.[number - 1]
     if (row !== undefined) return row
-    throw new NodeError({ code: 'bad-input', field: 'target', message: refusal(number, rows) })
+    throw new NodeError({ code: 'bad-input', field: 'target', message: missingRowMessage(number, rows) })
   }
 
-  /** A copy in which a terminal's list stays as it is now, whatever is searched later. */
+  /** Returns a snapshot of a terminal's list, which later searches do not change. */
   async snapshot(terminal = ''): Promise<ListedRows> {
-    const rows = ((await this.#of(terminal)) ?? this.#last ?? []).slice()
+    const rows = ((await this.#rowsOf(terminal)) ?? this.#last ?? []).slice()
     return new ListedRows({ load: async () => rows, save: async () => undefined }, this.#onError)
   }
 
-  /** Whether the list has other content with the name and the peer of this row. A `PEER/PATH` row may be the same folder. */
+  /**
+   * Whether the list has a row with the same name and peer but other content. `PEER/PATH` rows are ignored, because they may be
+   * the same folder.
+   */
   async hasNamesake({ cid, name, from }: SavedRow, terminal = ''): Promise<boolean> {
-    const rows = (await this.#of(terminal)) ?? []
+    const rows = (await this.#rowsOf(terminal)) ?? []
     return rows.some(
       other => other?.name === name && other.from === from && other.cid !== cid && !other.cid.includes('/')
     )
   }
 
   /**
-   * For rows that are requested together, which must not save a file twice: the row that replaces each. A heading gives way to the
-   * rows under it, and any other folder includes the rows inside it.
+   * Maps each redundant row in a batch to the row that replaces it, so that no file is saved twice. A heading is replaced by the
+   * rows under it, and a row inside any other requested folder is replaced by that folder.
    */
   async replacements(
     requests: ReadonlyMap<number, { ifShown?: boolean | undefined }>,
     terminal = ''
   ): Promise<Map<number, number>> {
-    const rows = (await this.#of(terminal)) ?? []
+    const rows = (await this.#rowsOf(terminal)) ?? []
     const replaced = new Map<number, number>()
     const chosen = [...requests].flatMap(([number, { ifShown }]) => {
       const row = rows[number - 1]
       if (row?.isHeading && requests.has(number + 1)) replaced.set(number, number + 1)
       return row === undefined || replaced.has(number) || (ifShown && row.isHidden) ? [] : { ...row, number }
     })
-    const placeOf = ({ cid, from = '', path = '' }: SavedRow): string =>
+    const targetOf = ({ cid, from = '', path = '' }: SavedRow): string =>
       cid.includes('/') ? cid : folderTarget(from, path)
-    const byPlace = Map.groupBy(rows.filter(Boolean), placeOf)
+    const byTarget = Map.groupBy(rows.filter(Boolean), targetOf)
     // Several shares may have the same path.
     const folders = new Map(
-      chosen.flatMap(row => (byPlace.get(placeOf(row))?.[1] ? [] : [[placeOf(row), row.number]]))
+      chosen.flatMap(row => (byTarget.get(targetOf(row))?.[1] ? [] : [[targetOf(row), row.number]]))
     )
     for (const row of chosen)
-      for (const place of [...(row.copies ?? []), placeOf(row)])
-        for (let above = folderOf(place); above !== ''; above = folderOf(above))
+      for (const target of [...(row.copies ?? []), targetOf(row)])
+        for (let above = folderOf(target); above !== ''; above = folderOf(above))
           if (folders.has(above)) replaced.set(row.number, folders.get(above) as number)
     for (const [row, other] of [...replaced].reverse()) replaced.set(row, replaced.get(other) ?? other)
     return replaced
   }
 
-  /** A search must not wait for a disk that a download keeps busy. A list that is replaced before its turn is skipped, and one that lacks some rows is not kept. */
+  /**
+   * Saves a list in the background, so that a search does not wait for a disk that is busy with a download. A list that is
+   * replaced before the write starts is skipped, and a list with missing rows is saved as empty.
+   */
   #saveSoon(rows: SavedRow[]): void {
     this.#saving = this.#saving
       .then(() =>
@@ -208,12 +215,12 @@ export class ListedRows {
 
   #show(rows: SavedRow[], terminal: string): void {
     this.#last = rows
-    if (terminal !== '') setMostRecent(this.#ofTerminals, terminal, rows, MAX_TERMINALS)
+    if (terminal !== '') setMostRecent(this.#byTerminal, terminal, rows, MAX_TERMINALS)
   }
 
-  /** Undefined: only other terminals have rows. */
-  async #of(terminal: string): Promise<SavedRow[] | undefined> {
-    const own = this.#ofTerminals.get(terminal)
+  /** Returns a terminal's rows, or undefined if only other terminals have rows. */
+  async #rowsOf(terminal: string): Promise<SavedRow[] | undefined> {
+    const own = this.#byTerminal.get(terminal)
     if (own !== undefined) return own
     this.#last ??= await this.#store.load()
     const owner = this.#last[0]?.terminal
@@ -227,7 +234,7 @@ function savedRow({ target, name, size = 0, restricted, holders }: FileResult): 
   return { cid: target, name, size, restricted, from: first?.peerId, path: first?.path, copies }
 }
 
-function refusal(number: number, rows: readonly SavedRow[] | undefined): string {
+function missingRowMessage(number: number, rows: readonly SavedRow[] | undefined): string {
   if (rows === undefined) return 'this terminal has no search results yet: run a search first, or use a cid'
   if (rows.length === 0) return `there is no row ${number}: search first, or use a cid`
   if (rows.length === MAX_LISTED_ROWS)

@@ -1,5 +1,5 @@
 /**
- * What searches and the want list need from the network and the disk.
+ * The network and storage ports for searches and the want list.
  */
 import type { PeerKey } from '../../base/ports.ts'
 import type {
@@ -13,11 +13,11 @@ import type { FindRequest, LibraryMessage } from '../../wire/library-message.ts'
 import type { SearchMessage } from '../../wire/search-message.ts'
 import type { Want } from '../api/api.ts'
 
-/** Links to the neighbours, as far as searching needs them. */
+/** The operations on neighbour connections that searches need. */
 export interface SearchLinks {
   neighbours(): NeighbourView[]
   factsOf(peer: PeerKey): NeighbourInfo | undefined
-  /** False: the link is gone or has no room. */
+  /** Returns false if the connection is closed or its send queue is full. */
   send(peer: PeerKey, message: SearchMessage): boolean
   strike(peer: PeerKey, reason: SearchStrike): void
   onMessage(handler: (peer: PeerKey, message: SearchMessage) => void): void
@@ -25,7 +25,7 @@ export interface SearchLinks {
   onLeave(handler: (peer: PeerKey) => void): void
 }
 
-/** Requests to single providers, and theirs to this node. */
+/** Sends requests to individual providers, and handles peers' requests to this node. */
 export interface LibraryLinks {
   readonly canDial: boolean
   isConnected(peer: PeerKey): boolean
@@ -35,24 +35,27 @@ export interface LibraryLinks {
     request: FindRequest,
     options: Omit<FindHandlers, 'onAnswered'> & { dialMs: number }
   ): Promise<FindResponse>
-  /** Undefined: every request is answered with `busy`. */
+  /** Sets the request handler. While it is undefined, every request gets the response `busy`. */
   serve(server: LibraryServer | undefined): void
 }
 
 export type LibraryServer = (from: PeerKey, request: LibraryMessage) => LibraryMessage
 
 export interface ReceiptSeal {
-  /** Undefined: this node's key cannot sign receipts. */
+  /** Returns undefined if this node's key cannot sign receipts. */
   sign(payload: Uint8Array): Uint8Array | undefined
   verify(provider: PeerKey, payload: Uint8Array, signature: Uint8Array): boolean
 }
 
-/** Asks a provider whether it has a cid now; null: it cannot be reached, or does not say. Never rejects. */
+/**
+ * Checks with a provider whether it currently has a cid. Resolves to null if the provider is unreachable or gives no definite
+ * response. Never rejects.
+ */
 export interface ProviderCheck {
   has(peer: PeerKey, cid: string, signal: AbortSignal): Promise<boolean | null>
 }
 
-/** As it is kept across restarts. */
+/** A want in the form that is stored across restarts. */
 export interface SavedWant extends Omit<Want, 'count' | 'gaps'> {
   /** Cids that were fetched, or that the user cancelled, so that each is fetched once. */
   fetched: string[]

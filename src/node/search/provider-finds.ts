@@ -1,5 +1,5 @@
 /**
- * Asks one provider for its matches, and retries in the background those that searches have given up.
+ * Queries individual providers for their matches, and retries in the background the providers that searches have given up on.
  */
 import type { Clock, PeerKey, Random } from '../../base/ports.ts'
 import { bytesOf, matches, parseQuery } from '../../catalog/index.ts'
@@ -17,11 +17,11 @@ import { timeLimit } from '../timing/time-limit.ts'
 import { workTime } from '../timing/work-time.ts'
 import type { LibraryLinks, SearchLinks } from './ports.ts'
 
-/** For a request that nobody waits for, ms. */
-const BACKGROUND_MS = 30_000
-/** A node that does not dial has no way to retry, so after this time its next search does, ms. */
+/** The timeout of a background request, in ms. */
+const BACKGROUND_TIMEOUT_MS = 30_000
+/** A node that cannot dial cannot retry in the background, so after this time its next search tries the provider again, in ms. */
 const UNDIALLED_ABSENCE_MS = 60_000
-/** How long the list of a released provider is read before what was found is handed over, ms. */
+/** How long a legacy provider's list is read before the matches so far are returned, in ms. */
 const READ_SLICE_MS = 2_000
 
 export interface ProviderFindsPorts {
@@ -41,7 +41,9 @@ export class ProviderFinds {
     this.#ports = ports
   }
 
-  /** Never rejects. @param readsOldList - the whole list of a released provider is read, and matched here */
+  /**
+   * Queries a provider. Never rejects. @param readsOldList - whether to read a legacy provider's entire list and match it locally
+   */
   async find(
     peer: PeerKey,
     request: FindRequest,
@@ -49,19 +51,19 @@ export class ProviderFinds {
     readsOldList = false
   ): Promise<FindResponse> {
     const { library, links } = this.#ports
-    const answer = await library.find(peer, request, { ...options, dialMs: dialMs(links.neighbours()) })
-    return answer.kind === 'old-version' && readsOldList
+    const response = await library.find(peer, request, { ...options, dialMs: dialMs(links.neighbours()) })
+    return response.kind === 'old-version' && readsOldList
       ? await this.#readList(peer, request, options.signal)
-      : answer
+      : response
   }
 
-  /** Like `find`, with time for a slow dial. */
+  /** Like `find`, but with a timeout long enough for a slow dial. */
   async findInBackground(peer: PeerKey, request: FindRequest, signal: AbortSignal): Promise<FindResponse> {
-    using limit = timeLimit(this.#ports.clock, BACKGROUND_MS, signal)
+    using limit = timeLimit(this.#ports.clock, BACKGROUND_TIMEOUT_MS, signal)
     return await this.#ports.library.find(peer, request, {
       signal: limit.signal,
       onSent: () => {},
-      dialMs: BACKGROUND_MS
+      dialMs: BACKGROUND_TIMEOUT_MS
     })
   }
 
@@ -85,7 +87,10 @@ export class ProviderFinds {
     this.absences.forget(due.peer)
   }
 
-  /** The cursor is the hash of the last page read. If that page has changed, reading starts again. */
+  /**
+   * Reads a legacy provider's list and matches it locally. The cursor is the hash of the last page read; if that page has
+   * changed, reading restarts.
+   */
   async #readList(
     peer: PeerKey,
     { text, cursor, limit }: FindRequest,

@@ -1,36 +1,46 @@
 /**
- * The offers in recent hits. They stand in for the catalog where a provider is not cached, and are only claims.
+ * The provider entries from recent hits. They substitute for the catalog if a provider is not cached, and are unverified.
  */
 import { setMostRecent } from '../../base/set-most-recent.ts'
 import type { EntryStore, ProviderEntry } from '../../catalog/index.ts'
 
 /** About 5 MB. */
 const MAX_CIDS = 10_000
-const MAX_OFFERS = 8
+const MAX_PROVIDERS_PER_CID = 8
 
 export class RecentHitEntries implements Pick<EntryStore, 'byCid'> {
   readonly #catalog: Pick<EntryStore, 'byCid'>
-  readonly #offers = new Map<string, ProviderEntry[]>()
+  readonly #entries = new Map<string, ProviderEntry[]>()
 
   constructor(catalog: Pick<EntryStore, 'byCid'>) {
     this.#catalog = catalog
   }
 
-  add(offer: ProviderEntry): void {
+  add(providerEntry: ProviderEntry): void {
     const others =
-      this.#offers.get(offer.entry.cid)?.filter(({ provider }) => provider !== offer.provider) ?? []
-    setMostRecent(this.#offers, offer.entry.cid, [offer, ...others].slice(0, MAX_OFFERS), MAX_CIDS)
+      this.#entries
+        .get(providerEntry.entry.cid)
+        ?.filter(({ provider }) => provider !== providerEntry.provider) ?? []
+    setMostRecent(
+      this.#entries,
+      providerEntry.entry.cid,
+      [providerEntry, ...others].slice(0, MAX_PROVIDERS_PER_CID),
+      MAX_CIDS
+    )
   }
 
-  /** Without those of the catalog. */
+  /** Yields the entries from recent hits, excluding the catalog's. */
   *values(): Generator<ProviderEntry, undefined> {
-    for (const offers of this.#offers.values()) yield* offers
+    for (const entries of this.#entries.values()) yield* entries
   }
 
-  /** Those of the catalog first. */
+  /** Returns the catalog's entries for a cid, followed by those from recent hits. */
   byCid(cid: string): ProviderEntry[] {
     const cached = this.#catalog.byCid(cid)
-    const recent = this.#offers.get(cid) ?? []
-    return [...cached, ...recent.filter(({ provider }) => !cached.some(offer => offer.provider === provider))]
+    const recent = this.#entries.get(cid) ?? []
+    return [
+      ...cached,
+      ...recent.filter(({ provider }) => !cached.some(providerEntry => providerEntry.provider === provider))
+    ]
   }
 }

@@ -26,23 +26,23 @@ import {
 } from './folder-results.ts'
 import { deniedLast, isDenied } from './hit-order.ts'
 
-/** Matches that are numbered in all folders together, and in each at least. */
+/** The number of matches that get row numbers across all folders, and the minimum per folder. */
 const NUMBERED_MATCHES = 50
-const LEAST_MATCHES = 2
-/** Fewer matching tracks do not stand for their album. */
-const LEAST_TRACKS = 3
+const MIN_NUMBERED_MATCHES = 2
+/** The minimum number of matching tracks for which the album is shown as a single result. */
+const MIN_ALBUM_TRACKS = 3
 
 export interface RowContext {
   query: ParsedQuery
-  /** Where this node has a file or folder. */
+  /** Returns the path of a file or folder on this node, if it has the cid. */
   ownPath(cid: string): string | undefined
   isConnected(peer: string): boolean
-  /** Every match gets a number. */
+  /** Whether every match gets a row number. */
   isWhole: boolean
   earlier: Numbering
 }
 
-/** What the pages of a search have shown so far. */
+/** The rows that the earlier pages of a search have shown. */
 export interface Numbering {
   last: number
   /** The rows of folders, by the `PEER/PATH` of each copy. */
@@ -53,14 +53,14 @@ type Copy = FolderCopy & { place: RemoteFolder }
 
 interface Branch {
   result: Omit<ResultRow, 'row'>
-  /** `PEER/PATH` of each copy. */
+  /** The `PEER/PATH` of each copy. */
   places: string[]
-  /** The row of its best hit. */
+  /** The row of the branch's best hit. */
   rank: number
   below: Branch[]
 }
 
-/** The folders that may become rows. Discs and artwork belong to their album. */
+/** Returns the folders that may become rows. Disc and artwork subfolders count as part of their album. */
 export function rowFolders(hits: readonly Hit[], query: ParsedQuery): HitFolder[] {
   const albums = new Set(
     hits
@@ -74,64 +74,66 @@ export function rowFolders(hits: readonly Hit[], query: ParsedQuery): HitFolder[
   })
 }
 
-/** In the order in which they are shown and numbered. @param places - of `rowFolders` */
+/** Returns the rows in display order, numbered. @param remoteFolders - the folders from `rowFolders` */
 export function resultRows(
   hits: readonly Hit[],
-  places: readonly RemoteFolder[],
+  remoteFolders: readonly RemoteFolder[],
   context: RowContext
 ): { rows: ResultRow[]; numbering: Numbering } {
-  const copies = places.map(copyOf)
+  const copies = remoteFolders.map(copyOf)
   const groups = groupCopies(
-    copies.filter(({ place }) => !isHeading(place)),
+    copies.filter(({ place: remote }) => !isHeading(remote)),
     context.query.words
   )
-  const headings = copies.filter(({ place }) => isHeading(place))
+  const headings = copies.filter(({ place: remote }) => isHeading(remote))
   const claimed = new Set<Hit>()
   const branches = groups
-    .map(group => ({ group, own: deniedLast(new Set(group.flatMap(({ place }) => hitsIn(place)))) }))
-    .filter(({ group, own }) => own.length > 1 || group.some(({ place }) => deservesResultRow(place)))
+    .map(group => ({ group, own: deniedLast(new Set(group.flatMap(({ place: remote }) => hitsIn(remote)))) }))
+    .filter(
+      ({ group, own }) => own.length > 1 || group.some(({ place: remote }) => deservesResultRow(remote))
+    )
     .sort((a, b) => b.own.length - a.own.length)
     .flatMap(({ group, own }) => {
       // A hit names one path per peer, so a second copy of an artist's folder has only its own entry.
-      const whole = own.length === 0 && headings.find(({ size }) => size && size === group[0].size)
-      return whole ? [] : folderBranch(group, own, claimed, context)
+      const sameSizeHeading = own.length === 0 && headings.find(({ size }) => size && size === group[0].size)
+      return sameSizeHeading ? [] : folderBranch(group, own, claimed, context)
     })
-  for (const hit of headings.flatMap(({ place }) => artworkIn(place))) claimed.add(hit)
-  for (const { hit, depth } of places.flatMap(place => place.hits)) if (depth === 0) claimed.add(hit)
+  for (const hit of headings.flatMap(({ place: remote }) => artworkIn(remote))) claimed.add(hit)
+  for (const { hit, depth } of remoteFolders.flatMap(remote => remote.hits)) if (depth === 0) claimed.add(hit)
   branches.push(...hits.flatMap(hit => (claimed.has(hit) ? [] : fileBranch(hit, context))))
   return numbered(underHeadings(branches, headings, context), context)
 }
 
-function copyOf(place: RemoteFolder): Copy {
-  const known = place.hits.flatMap(({ hit }) => (isFolder(hit) ? [] : hit))
-  const entry = place.hits.find(
+function copyOf(remote: RemoteFolder): Copy {
+  const known = remote.hits.flatMap(({ hit }) => (isFolder(hit) ? [] : hit))
+  const entry = remote.hits.find(
     ({ hit, path, depth }) => depth === 0 && isFolder(hit) && albumOf(path) === path
   )
-  const cid = entry?.hit.cid ?? place.cid
-  return { ...folderCopy({ ...holderOf(place), cid }, known, place.cids), place }
+  const cid = entry?.hit.cid ?? remote.cid
+  return { ...folderCopy({ ...holderOf(remote), cid }, known, remote.cids), place: remote }
 }
 
 function hitsIn({ hits }: RemoteFolder): Hit[] {
   return hits.flatMap(({ hit, depth }) => (depth === 1 && !isFolder(hit) ? hit : []))
 }
 
-/** At least half of its matches are in other results. */
-function isHeading(place: RemoteFolder): boolean {
-  const below = place.hits.filter(({ hit, depth }) => depth > (isFolder(hit) ? 0 : 1)).length
-  return below > 0 && below >= hitsIn(place).length - artworkIn(place).length
+/** Whether a folder is shown as a heading, because at least half of its matches belong to other results. */
+function isHeading(remote: RemoteFolder): boolean {
+  const below = remote.hits.filter(({ hit, depth }) => depth > (isFolder(hit) ? 0 : 1)).length
+  return below > 0 && below >= hitsIn(remote).length - artworkIn(remote).length
 }
 
-/** The pictures directly in a folder that has music. */
-function artworkIn(place: RemoteFolder): Hit[] {
-  const hasMusic = place.hits.some(({ hit }) => isAudio(hit))
-  return hasMusic ? hitsIn(place).filter(({ mime }) => mime.startsWith('image/')) : []
+/** Returns the images directly in a folder that contains music. */
+function artworkIn(remote: RemoteFolder): Hit[] {
+  const hasMusic = remote.hits.some(({ hit }) => isAudio(hit))
+  return hasMusic ? hitsIn(remote).filter(({ mime }) => mime.startsWith('image/')) : []
 }
 
 function branchOf(kind: ResultRow['kind'], group: readonly Copy[], context: RowContext): Branch {
   const { copies, have } = bestCopyFirst(group, cid => context.ownPath(cid) !== undefined)
-  const [{ place, peerId, path, files, size, cid, content, count }] = copies
+  const [{ place: remote, peerId, path, files, size, cid, content, count }] = copies
   const fuller = copies.find(copy => !copy.isReachable && copy.count > count)
-  const known = place.hits.flatMap(({ hit }) => (isFolder(hit) ? [] : hit))
+  const known = remote.hits.flatMap(({ hit }) => (isFolder(hit) ? [] : hit))
   const ownFile = have && content.values().map(context.ownPath).find(Boolean)
   const result = {
     kind,
@@ -141,13 +143,13 @@ function branchOf(kind: ResultRow['kind'], group: readonly Copy[], context: RowC
     cid,
     files,
     size,
-    restricted: place.restricted,
+    restricted: remote.restricted,
     holders: copies.map(copy => holderOf(copy.place)),
     have,
     offlineFiles: kind === 'folder' && have !== 'all' ? fuller?.files : undefined,
     ownFolder: copies.find(({ isOwn }) => isOwn)?.path ?? (ownFile ? albumOf(folderOf(ownFile)) : undefined),
     hasAudio: known.some(isAudio) || (known.length === files ? false : undefined),
-    ...(kind === 'folder' && soundOfFolder(known, known.length === files))
+    ...(kind === 'folder' && audioSummaryOf(known, known.length === files))
   }
   const rank = group
     .flatMap(copy => copy.place.hits)
@@ -155,7 +157,7 @@ function branchOf(kind: ResultRow['kind'], group: readonly Copy[], context: RowC
   return { result, places: copies.map(each => folderTarget(each.peerId, each.path)), rank, below: [] }
 }
 
-/** @param claimed - the hits that other folders show; this one's are added */
+/** @param claimed - the hits that other folders show; this folder's hits are added to it */
 function folderBranch(group: readonly Copy[], own: Hit[], claimed: Set<Hit>, context: RowContext): Branch {
   const branch = branchOf('folder', group, context)
   const { files = 0, holders } = branch.result
@@ -163,7 +165,7 @@ function folderBranch(group: readonly Copy[], own: Hit[], claimed: Set<Hit>, con
   const isMost = 2 * own.length > files
   const isOneResult = isMatch
     ? isMost || context.query.filters.length === 0
-    : isMost && own.filter(isAudio).length >= LEAST_TRACKS
+    : isMost && own.filter(isAudio).length >= MIN_ALBUM_TRACKS
   const matches = own.flatMap(hit =>
     claimed.has(hit) && !isOneResult ? [] : fileResult(hit, context, holders[0])
   )
@@ -177,31 +179,31 @@ function folderBranch(group: readonly Copy[], own: Hit[], claimed: Set<Hit>, con
   return branch
 }
 
-function soundOfFolder(
+function audioSummaryOf(
   files: readonly Hit[],
   isAll: boolean
 ): Pick<ResultRow, 'format' | 'bitrate' | 'duration'> {
   const tracks = files.filter(isAudio)
-  const endings = (tracks.length > 0 ? tracks : files).flatMap(
+  const extensions = (tracks.length > 0 ? tracks : files).flatMap(
     ({ name }) => /\.([a-z\d]{1,4})$/i.exec(name)?.[1]?.toUpperCase() ?? []
   )
   const rates = tracks.flatMap(({ bitrate }) => bitrate || [])
   const times = tracks.flatMap(({ duration }) => duration || [])
   const sum = (values: number[]): number => values.reduce((a, b) => a + b, 0)
   return {
-    format: [...new Set(endings)].join(' ') || undefined,
+    format: [...new Set(extensions)].join(' ') || undefined,
     bitrate: Math.round(sum(rates) / rates.length) || undefined,
     duration: (isAll && times.length === tracks.length && sum(times)) || undefined
   }
 }
 
-/** @param folder - the copy that it is shown in */
+/** @param folder - the folder copy under which the file is shown */
 function fileResult(hit: Hit, { ownPath, isConnected }: RowContext, folder?: FolderHolder): FileResult {
   const { cid, size, mime, tags, duration, bitrate, restricted, providers } = hit
-  const places = locationsOf(hit)
+  const locations = locationsOf(hit)
   const { provider, path } =
-    places.find(each => each.provider.peerId === folder?.peerId) ?? displayLocationOf(hit)
-  const own = places.find(each => each.provider.how === 'own')?.path ?? ownPath(cid)
+    locations.find(each => each.provider.peerId === folder?.peerId) ?? displayLocationOf(hit)
+  const own = locations.find(each => each.provider.how === 'own')?.path ?? ownPath(cid)
   const holders = providers
     .toSorted((a, b) => Number(b === provider) - Number(a === provider))
     .map(({ peerId, nickname, how, confirmed, denied, path: at = hit.path }) => ({
@@ -226,7 +228,10 @@ function fileBranch(hit: Hit, context: RowContext): Branch {
   }
 }
 
-/** Innermost headings first. Folders that contain the same result, such as an artist at several peers, are one heading. */
+/**
+ * Nests results under headings, innermost first. Folders that contain the same result, such as an artist at several peers, form
+ * one heading.
+ */
 function underHeadings(results: Branch[], headings: readonly Copy[], context: RowContext): Branch[] {
   const byTarget = new Map(headings.map(each => [folderTarget(each.peerId, each.path), each]))
   const above = (target: string): Copy[] => {
@@ -237,7 +242,9 @@ function underHeadings(results: Branch[], headings: readonly Copy[], context: Ro
   const inner = headings.filter(each => !outer.has(each))
   if (inner.length === 0) return results
   const groupOf = new Map(inner.map(each => [each, [each]]))
-  const parents = results.map(({ places }) => places.flatMap(above).filter(each => groupOf.has(each)))
+  const parents = results.map(({ places: targets }) =>
+    targets.flatMap(above).filter(each => groupOf.has(each))
+  )
   for (const [first, ...others] of parents)
     for (const other of others) {
       const [group = [], joined = []] = [first && groupOf.get(first), groupOf.get(other)]
@@ -258,18 +265,21 @@ function numbered(top: Branch[], { earlier, isWhole }: RowContext): ReturnType<t
   const rows: ResultRow[] = []
   const folders = new Map(earlier.folders)
   let { last } = earlier
-  const most = isWhole ? Infinity : Math.max(LEAST_MATCHES, Math.floor(NUMBERED_MATCHES / top.length))
-  const isAway = ({ result }: Branch): number => Number(!result.holders.some(each => each.isReachable))
-  const add = ({ result, places, below }: Branch, parent?: number): void => {
-    const known = places.map(place => earlier.folders.get(place)).find(Boolean)
+  const maxNumbered = isWhole
+    ? Infinity
+    : Math.max(MIN_NUMBERED_MATCHES, Math.floor(NUMBERED_MATCHES / top.length))
+  const isUnreachable = ({ result }: Branch): number => Number(!result.holders.some(each => each.isReachable))
+  const add = ({ result, places: targets, below }: Branch, parent?: number): void => {
+    const known = targets.map(target => earlier.folders.get(target)).find(Boolean)
     const row = known ?? ++last
-    if (result.kind !== 'file') for (const place of places) folders.set(place, row)
+    if (result.kind !== 'file') for (const target of targets) folders.set(target, row)
     const all = result.matches?.length ?? 0
-    const count = !isWhole && !result.showsMatches ? 0 : all > most + 1 ? most : all
+    const count = !isWhole && !result.showsMatches ? 0 : all > maxNumbered + 1 ? maxNumbered : all
     const matches = result.matches?.map((match, i) => (i < count ? { ...match, row: ++last } : match))
     rows.push({ ...result, row, parent, matches, isRepeated: known === undefined ? undefined : true })
-    // Everything under a heading matches by that heading's name.
-    for (const each of below.sort((a, b) => isAway(a) - isAway(b) || a.rank - b.rank)) add(each, row)
+    // All rows under a heading match through its name, so reachable ones are listed first.
+    for (const each of below.sort((a, b) => isUnreachable(a) - isUnreachable(b) || a.rank - b.rank))
+      add(each, row)
   }
   for (const branch of top.sort((a, b) => a.rank - b.rank)) add(branch)
   return { rows, numbering: { last, folders } }

@@ -1,5 +1,5 @@
 /**
- * Checks what somebody wants to search for, and fills in what they did not say.
+ * Validates search requests, and fills in their defaults.
  */
 
 import { type ParsedQuery, parseQuery, QueryError } from '../../catalog/index.ts'
@@ -23,14 +23,14 @@ const STRATEGIES = ['auto', 'flood', 'index'] as const
 
 export interface CheckedSearch {
   query: ParsedQuery
-  /** The text was a link to a restricted share. */
+  /** Whether the search text was a link to a restricted share. */
   isRestrictedLink: boolean
   options: Omit<SearchSessionOptions, 'self' | 'nickname' | 'reputation' | 'absences'>
 }
 
 /**
  * @param request - its `from` is a PeerId
- * @throws NodeError `bad-input` that names the field, the value and one that would do
+ * @throws NodeError `bad-input` that names the field, its value and a valid example
  */
 export function checkSearch(request: SearchQuery, now: number, frequency: WordFrequency): CheckedSearch {
   const { strategy = 'auto', text, from, trace } = request
@@ -54,13 +54,16 @@ export function checkSearch(request: SearchQuery, now: number, frequency: WordFr
       from,
       wide: request.wide === true || request.all === true,
       trace,
-      ttl: whole('ttl', request.ttl, { from: 1, to: MAX_QUERY_REACH, usual: MAX_QUERY_REACH }),
+      ttl: checkInteger('ttl', request.ttl, { from: 1, to: MAX_QUERY_REACH, usual: MAX_QUERY_REACH }),
       ...checkPage(request, { limit: DEFAULT_LIMIT, timeoutMs: DEFAULT_TIMEOUT_MS })
     }
   }
 }
 
-/** The next page of a search. Only its size, grouping and time limit may differ. @throws as `checkSearch` */
+/**
+ * Validates a request for the next page of a search. Only the page size, grouping and time limit may differ. @throws as
+ * `checkSearch`
+ */
 export function checkContinuation(request: SearchQuery, earlier: CheckedSearch, now: number): CheckedSearch {
   if (request.text !== undefined && checkText(request.text, now).query.text !== earlier.query.text)
     throw badInput(
@@ -76,7 +79,7 @@ export function checkContinuation(request: SearchQuery, earlier: CheckedSearch, 
   return { ...earlier, options: { ...earlier.options, ...checkPage(request, earlier.options) } }
 }
 
-/** Adds the request's `without` to a test of entries. */
+/** Extends an entry filter with the request's `without` exclusions. */
 export function withExclusions(
   { without }: SearchQuery,
   accepts: ((entry: Entry) => boolean) | undefined,
@@ -91,23 +94,23 @@ export function withExclusions(
 
 type PageOptions = Pick<SearchSessionOptions, 'limit' | 'timeoutMs' | 'isGrouped' | 'isByAlbum'>
 
-function checkPage({ limit, timeoutMs, all, group, rows }: SearchQuery, usual: PageOptions): PageOptions {
+function checkPage({ limit, timeoutMs, all, group, rows }: SearchQuery, defaults: PageOptions): PageOptions {
   return {
-    isGrouped: (rows || group) ?? usual.isGrouped,
+    isGrouped: (rows || group) ?? defaults.isGrouped,
     isByAlbum: rows,
-    limit: whole('limit', limit, {
+    limit: checkInteger('limit', limit, {
       from: 1,
       to: MAX_SEARCH_LIMIT,
-      usual: all ? MAX_SEARCH_LIMIT : usual.limit
+      usual: all ? MAX_SEARCH_LIMIT : defaults.limit
     }),
-    timeoutMs: whole('timeoutMs', timeoutMs, { from: 1, to: MAX_SEARCH_MS, usual: usual.timeoutMs })
+    timeoutMs: checkInteger('timeoutMs', timeoutMs, { from: 1, to: MAX_SEARCH_MS, usual: defaults.timeoutMs })
   }
 }
 
 /**
- * Words as they are; a link or a cid, pasted where words belong, as the query for what it names.
+ * Converts a link or cid that was pasted as search text into a `cid:` query. Other text is returned unchanged.
  *
- * @throws NodeError `bad-input` for a damaged link
+ * @throws NodeError `bad-input` for a malformed link
  */
 export function withoutLink(typed: string): string {
   const { kind, text } = parseText(typed)
@@ -133,7 +136,7 @@ export function checkText(text: string, now: number): { query: ParsedQuery; isDo
   }
 }
 
-function whole(
+function checkInteger(
   field: string,
   value: number | undefined,
   range: { from: number; to: number; usual: number }

@@ -1,5 +1,5 @@
 /**
- * Answers the queries and requests of other nodes, within the processor time and the rates that each may use.
+ * Responds to other nodes' queries and requests, within each peer's CPU budget and rate limits.
  */
 
 import type { Counters } from '../../base/counters.ts'
@@ -15,7 +15,7 @@ import { itemBytes } from '../library/folder-pages.ts'
 import type { ResponseCpuBudget } from '../peers/response-cpu-budget.ts'
 import type { SuggestionPorts } from './search-suggestions.ts'
 
-/** Of one requester. The burst covers all the searches that a node runs at once. */
+/** The rate limit per requester. The burst covers the maximum number of concurrent searches of one node. */
 const REQUEST_RATE: BucketRate = { perSecond: 20, burst: 64 }
 const BYTE_RATE: BucketRate = { perSecond: 1024 * 1024, burst: 2 * 1024 * 1024 }
 const MAX_REQUESTERS = 512
@@ -24,7 +24,7 @@ export interface SearchResponderPorts extends Pick<SuggestionPorts, 'near'> {
   self: PeerKey
   store: Pick<StoreSearch, 'answer' | 'parse'>
   own: OwnResponses
-  /** The answer to a query for something that is sent with a code: it stands in no catalog. */
+  /** Returns the hit for a query about content that is being sent with a code, which is not listed in any catalog. */
   sent?: ((text: string) => WireHit | undefined) | undefined
   folderPage?: ((from: PeerKey, request: FolderRequest) => FolderPage) | undefined
   budget: ResponseCpuBudget
@@ -43,13 +43,13 @@ export class SearchResponder {
     this.#ports = ports
   }
 
-  /** Undefined: there is no time for it. */
+  /** Returns the hits for a query, or undefined if the peer's CPU budget is exhausted. */
   toQuery(
     text: string,
     ownOnly: boolean,
     limit: number,
     from: PeerKey,
-    onCut: () => void
+    onTruncated: () => void
   ): WireHit[] | undefined {
     const { store, sent, budget, counts, clock } = this.#ports
     const hit = sent?.(text)
@@ -57,7 +57,7 @@ export class SearchResponder {
     if (!budget.isLeft(from, clock.now())) return undefined
     const hits = budget.charge(
       from,
-      () => store.answer(text, ownOnly, limit, onCut),
+      () => store.answer(text, ownOnly, limit, onTruncated),
       () => clock.now()
     )
     counts.add(hits === undefined ? 'query-unreadable' : 'query-answered')

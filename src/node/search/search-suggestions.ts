@@ -1,5 +1,5 @@
 /**
- * Collects the suggestions for a search that has found nothing: from what this node knows, and from the providers that it had to ask.
+ * Collects suggestions for a search that found nothing, from local data and from the providers that the search had to query.
  */
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import {
@@ -17,14 +17,14 @@ import { sleep } from '../timing/timers.ts'
 import type { LibraryLinks } from './ports.ts'
 import type { CheckedSearch } from './search-request.ts'
 
-/** The largest are asked. */
+/** The maximum number of providers to query. Those with restricted shares come first, then the largest. */
 const MAX_PROVIDERS = 32
 const WAIT_MS = 1_500
 const MAX_RETRIES = 2
 
 export interface SuggestionPorts {
   store: Pick<EntryStore, 'search'>
-  /** Near matches among this node's shares. @param isUnannounced - only among those that `store` lacks */
+  /** Returns near matches among this node's shares. @param isUnannounced - whether to search only files that `store` lacks */
   near?: ((viewer: Viewer, query: ParsedQuery, isUnannounced: boolean) => TaggedEntry[]) | undefined
   library: Pick<LibraryLinks, 'find'>
   /** @param id - a PeerId or a cid */
@@ -47,23 +47,23 @@ export async function suggestionsFor(
   if (options.strategy !== 'auto' || !canSuggest(query)) return []
   using limit = timeLimit(clock, Math.min(WAIT_MS, options.timeoutMs), signal)
   const request = { text: options.wholeText, limit: 1, suggest: publicOnly ? 'public' : 'visible' } as const
-  const ask = async (peer: PeerKey, retries = MAX_RETRIES): Promise<TaggedEntry[]> => {
-    const answer = await library.find(peer, request, {
+  const requestFrom = async (peer: PeerKey, retries = MAX_RETRIES): Promise<TaggedEntry[]> => {
+    const response = await library.find(peer, request, {
       signal: limit.signal,
       onSent: () => {},
       dialMs: WAIT_MS
     })
-    if (answer.kind === 'found') return answer.near?.entries ?? []
-    if (answer.kind !== 'busy' || retries === 0 || answer.retryMs > WAIT_MS / 2) return []
-    await sleep(clock, answer.retryMs, { signal })
-    return await ask(peer, retries - 1)
+    if (response.kind === 'found') return response.near?.entries ?? []
+    if (response.kind !== 'busy' || retries === 0 || response.retryMs > WAIT_MS / 2) return []
+    await sleep(clock, response.retryMs, { signal })
+    return await requestFrom(peer, retries - 1)
   }
-  const answered = progress.coverage
+  const responders = progress.coverage
     .all()
     .filter(({ answers, isReleased }) => answers > 0 && !isReleased)
     .sort((a, b) => Number(b.isRestricted) - Number(a.isRestricted) || b.files - a.files)
   const remote = Promise.all(
-    [...new Set(answered.map(({ peer }) => peer))].slice(0, MAX_PROVIDERS).map(peer => ask(peer))
+    [...new Set(responders.map(({ peer }) => peer))].slice(0, MAX_PROVIDERS).map(peer => requestFrom(peer))
   )
   const local = [
     ...nearEntries(store, query, { provider: options.from, usesTags: true }, clock.now()),

@@ -1,5 +1,5 @@
 /**
- * Searches of this node and answers to those of its neighbours: drives both with real time.
+ * Runs this node's searches and responds to its neighbours' queries, driving both with real timers.
  */
 
 import { EventEmitter, on } from 'node:events'
@@ -50,7 +50,7 @@ import { SearchResponder, type SearchResponderPorts } from './search-responder.t
 import { suggestionsFor } from './search-suggestions.ts'
 import { UnlistedMatches } from './unlisted-matches.ts'
 
-/** Searches at the same time. */
+/** The maximum number of concurrent searches. */
 export const MAX_RUNNING_SEARCHES = 64
 /** Polling interval for deadlines. A search may overrun by this much, ms. */
 const TICK_MS = 25
@@ -58,86 +58,85 @@ const TICK_MS = 25
 const SLICE_MS = 25
 /** How often absent providers and continuations are checked, ms. */
 const UPKEEP_MS = 1_000
-/** Floods of all searches that nobody waits for. */
+/** The flood rate limit shared by all background searches. */
 const BACKGROUND_FLOODS = { perSecond: 1 / 5, burst: 1 }
 
 export interface SearchesOptions extends Pick<SearchResponderPorts, 'folderPage' | 'near'> {
   self: PeerKey
-  /** This node's own, at most MAX_NICKNAME_BYTES. */
+  /** This node's nickname, at most MAX_NICKNAME_BYTES. */
   nickname: string
   /** Nickname of a peer, when it is known. */
   nicknameOf(peer: PeerKey): string | undefined
   store: Pick<EntryStore, 'search' | 'count' | 'byCid'>
-  /** The lists of offline members, and `store` with them. Only this node's own searches read them. */
+  /** The kept lists of offline members, and a store that combines them with `store`. Only this node's own searches read them. */
   kept?: { library: Pick<KeptLibrary, 'providers' | 'filesOf'>; store: SearchesOptions['store'] } | undefined
   catalog: Pick<CatalogSync, 'own' | 'census' | 'readPages'>
   links: SearchLinks
   library: LibraryLinks
   seal: ReceiptSeal
-  /** A public folder that has this cid and no entry. */
+  /** Looks up a public subfolder by cid, since subfolders have no catalog entry. */
   subfolder?: ((cid: string) => Entry | undefined) | undefined
-  /** This node's shared files that match and are in no catalog, in small groups. */
+  /** Yields this node's matching shared files that are not in any catalog, in small groups. */
   unlisted?: ((viewer: 'owner' | 'account', query: ParsedQuery) => Iterable<ListedEntry[]>) | undefined
-  /** Nodes that this one has heard of by other means than their heads. */
+  /** Returns the number of nodes that this node has discovered other than through their catalog heads. */
   knownNodes?: (() => number) | undefined
   /** @param id - a PeerId or a cid */
   isBlocked?: ((id: string) => boolean) | undefined
-  /** How much longer the node's first neighbour is worth waiting for, ms. Default: 0. */
+  /** Returns how much longer a search should wait for the node's first neighbour, in ms. Default: 0. */
   joiningMs?: (() => number) | undefined
-  /** The word index; undefined: there is none to ask. */
+  /** The word index. Undefined if there is none to query. */
   index?: (SearchIndex & Pick<IndexSearch, 'ask'>) | undefined
-  /** Undefined: nobody is asked whether they have what others say. */
+  /** Confirms third-party hits with their providers. If undefined, hits are not confirmed. */
   providers?: ProviderCheck | undefined
-  /** The answer to a query for something that is sent with a code: it stands in no catalog. */
+  /** Returns the hit for a query about content that is being sent with a code, which is not listed in any catalog. */
   sent?: ((text: string) => WireHit | undefined) | undefined
-  /** Undefined: only public shares are searched. */
+  /** If undefined, only public shares are searched. */
   restricted?: RestrictedListings | undefined
-  /** For all answers of this node; its own when there is none. */
+  /** The CPU budget shared by all of this node's responses. If undefined, a separate budget is created. */
   answerBudget?: ResponseCpuBudget | undefined
   clock: Clock
   random: Random
   emit?: (event: NodeEvent) => void
-  /** What went wrong on the way and was survived. */
-  /** An expected failure, such as a peer that has left. */
+  /** Reports an expected failure, such as a peer that has disconnected. */
   onRequestFailed?: (error: unknown) => void
   onError?: (error: unknown) => void
 }
 
 export interface InternalSearchOptions extends Omit<SearchOptions, 'terminal'> {
-  /** Nobody waits for it, so it floods only now and then. */
+  /** Whether this is a background search, whose floods are rate-limited. */
   isBackground?: boolean | undefined
-  /** If nothing matches, `done` has similar queries. */
+  /** Whether `done` suggests similar queries if nothing matches. */
   suggests?: boolean | undefined
-  /** The text must not leave this node. */
+  /** Whether the search text must not leave this node. */
   isLocal?: boolean | undefined
-  /** This node's downloaded files that it does not offer. Not used with `publicOnly`. */
+  /** Finds this node's downloaded files that it does not share. Not used with `publicOnly`. */
   findCopies?: ((query: ParsedQuery) => AsyncIterable<ListedEntry[]>) | undefined
 }
 
-/** A search, over all its pages. */
+/** The state of a search across all its pages. */
 interface Search extends Omit<InternalSearchOptions, 'signal'> {
   checked: CheckedSearch
   progress: SearchProgress
   local: Pick<StoreSearch, 'find'> & Partial<Pick<UnlistedMatches, 'start'>>
-  /** It also reads the lists of offline members. */
+  /** Set if the search also reads the kept lists of offline members. */
   kept: SearchesOptions['kept']
-  /** It reads only this one's, as if that were this node's own. */
+  /** Set if the search reads only this member's kept list, which it treats as this node's own. */
   keptFrom?: PeerKey
-  /** It is for a restricted cid, which only the providers of restricted shares may see. */
+  /** Whether the search is for a restricted cid, which only the providers of restricted shares may see. */
   isPrivate: boolean
 }
 
 export class Searches {
   readonly finds: ProviderFinds
-  /** The catalog, with what this node's searches have found. Never told to others: it shows what was searched for. */
+  /** The catalog plus the hits of this node's searches. Never sent to peers, because it reveals what was searched for. */
   readonly found: RecentHitEntries
-  /** The catalog, with the hits that this node has passed on. */
+  /** The catalog plus the hits that this node has relayed. */
   readonly relayed: RecentHitEntries
   readonly #options: SearchesOptions
-  /** For all deadlines: others have their time though this node stood still. */
+  /** The clock for all deadlines, so that a stall of this node does not count against peers. */
   readonly #clock: StallAwareClock
   readonly #store: StoreSearch
-  readonly #answers: SearchResponder
+  readonly #responder: SearchResponder
   readonly #engine: SearchEngine<PeerKey>
   readonly #running = new Set<SearchRun>()
   readonly #continuations: Continuations<Search>
@@ -169,12 +168,18 @@ export class Searches {
       sign: payload => seal.sign(payload)
     })
     const budget = options.answerBudget ?? new ResponseCpuBudget(clock.now())
-    this.#answers = new SearchResponder({ ...options, store: this.#store, own, budget, counts: this.#counts })
+    this.#responder = new SearchResponder({
+      ...options,
+      store: this.#store,
+      own,
+      budget,
+      counts: this.#counts
+    })
     this.#engine = new SearchEngine(
       {
         self,
-        answer: (...query) => this.#answers.toQuery(...query),
-        answerWithReceipt: (...query) => this.#answers.withReceipt(...query),
+        answer: (...query) => this.#responder.toQuery(...query),
+        answerWithReceipt: (...query) => this.#responder.withReceipt(...query),
         linkOf: peer => links.factsOf(peer),
         sizeOf,
         random
@@ -215,14 +220,14 @@ export class Searches {
       if (this.#engine.isFrozen(peer)) this.finds.absences.forgetAll()
       this.#perform(this.#engine.onMessage(peer, message, this.#now()))
     })
-    library.serve((...request) => this.#answers.toRequest(...request))
+    library.serve((...request) => this.#responder.toRequest(...request))
     this.#cancelUpkeep = this.#options.clock.timers.every(UPKEEP_MS, () => {
       this.#continuations.expire(this.#options.clock.now())
       this.finds.retryAbsent(this.#now(), this.#ended.signal).catch(error => this.#options.onError?.(error))
     })
   }
 
-  /** Ends the running searches; those who wait for them get an error. */
+  /** Aborts the running searches, whose callers receive an error. */
   async stop(): Promise<void> {
     this.#ended.abort(new Error('the node is stopping'))
     this.#options.library.serve(undefined)
@@ -231,28 +236,28 @@ export class Searches {
     this.#stopTicking = undefined
   }
 
-  /** What was dropped, by reason, and what was answered. */
+  /** Returns the counts of dropped messages, by reason, and of responses. */
   stats(): Record<string, number> {
     return { ...this.#counts.toJSON(), ...this.#engine.drops.toJSON() }
   }
 
   /**
-   * Hits while they come, then `done`. Begins when it is first asked for an event; ends early when `signal` aborts
-   * (rejects with its reason) or nobody asks any more.
+   * Yields hits as they arrive, then `done`. The search starts when the first event is requested. It ends early if `signal`
+   * aborts (rejecting with its reason) or the caller stops iterating.
    *
    * @param request - its `from` is a PeerId, and its `after` a token
-   * @throws NodeError at once: `bad-input`, or `conflict` when too many searches run
+   * @throws NodeError synchronously: `bad-input`, or `conflict` if too many searches are running
    */
   search(request: SearchQuery, { signal, ...options }: InternalSearchOptions): AsyncIterable<SearchEvent> {
     const search =
       request.after === undefined
         ? this.#begin(request, options)
         : this.#continue(request.after, request, options)
-    this.#checkRoom()
+    this.#checkCapacity()
     return this.#pages(search, request.all === true, AbortSignal.any([signal, this.#ended.signal]))
   }
 
-  /** For a request that `search` has accepted. */
+  /** Returns the parsed query of a request that `search` has accepted. */
   queryOf({ text = '', after }: SearchQuery): ParsedQuery {
     const now = this.#options.clock.now()
     return after === undefined
@@ -260,7 +265,7 @@ export class Searches {
       : this.#continuations.get(after, now).checked.query
   }
 
-  /** The caller has numbered `count` more rows after a page. The next page leaves their numbers free. */
+  /** Reserves `count` row numbers that the caller has assigned after a page, so that the next page skips them. */
   skipRows(token: string, count: number): void {
     this.#continuations.get(token, this.#options.clock.now()).progress.nextRow += count
   }
@@ -317,7 +322,7 @@ export class Searches {
     return { ...earlier, checked, progress }
   }
 
-  /** One page, or with `isAll` every page; either way one `done`. */
+  /** Yields the hits of one page, or of every page with `isAll`, followed by a single `done`. */
   async *#pages(search: Search, isAll: boolean, signal: AbortSignal): AsyncGenerator<SearchEvent> {
     const { self, links, emit, clock } = this.#options
     const { checked, progress } = search
@@ -361,7 +366,7 @@ export class Searches {
     }
   }
 
-  /** Adds the offline members whose lists the search has read. */
+  /** Adds the offline members whose kept lists the search has read to its coverage. */
   #withKept(
     { kept, checked: { options } }: Search,
     coverage: SearchDone['coverage']
@@ -387,7 +392,7 @@ export class Searches {
     const { checked, progress, accepts, local } = search
     if (local.start && progress.pages === 0) await abortable(local.start(), signal)
     signal.throwIfAborted()
-    this.#checkRoom()
+    this.#checkCapacity()
     const { self, nickname, nicknameOf, isBlocked } = this.#options
     const emitter = new EventEmitter()
     const events = on(emitter, 'event', { signal }) as AsyncIterable<[SearchEvent, Promise<void> | undefined]>
@@ -432,7 +437,7 @@ export class Searches {
     }
   }
 
-  /** A restricted cid is saved as such before anybody sees it, so that it is never flooded. */
+  /** Records a hit. A restricted cid is saved as restricted before the caller sees it, so that it is never flooded. */
   #remember({ cid, name, path, size, mime, providers, restricted }: Hit): Promise<void> | undefined {
     const others = providers.flatMap(({ peerId }) => (peerId === this.#options.self ? [] : peerId))
     if (restricted && others.length > 0) return this.#options.restricted?.cids.add(others, [{ cid, name }])
@@ -445,7 +450,7 @@ export class Searches {
     return undefined
   }
 
-  /** Waits for the first neighbour of a node that is still joining. @returns what is left of `timeoutMs` */
+  /** Waits for the first neighbour of a node that is still joining. @returns the remainder of `timeoutMs` */
   async #waitToJoin(timeoutMs: number, signal: AbortSignal): Promise<number> {
     const deadline = this.#options.clock.timers.uptime() + timeoutMs
     const waitMs = (): number =>
@@ -454,12 +459,12 @@ export class Searches {
       using limit = timeLimit(this.#options.clock, Math.max(1, waitMs()), signal)
       await this.#joins.after(0, limit.signal)
     }
-    // A search that asks nobody does no I/O, so a caller that repeats it would block the event loop.
+    // A search that queries no peer does no I/O, so a caller that repeats it would block the event loop.
     await yieldToOthers()
     return Math.max(1, Math.ceil(deadline - this.#options.clock.timers.uptime()))
   }
 
-  #checkRoom(): void {
+  #checkCapacity(): void {
     if (this.#running.size < MAX_RUNNING_SEARCHES) return
     const message = `${MAX_RUNNING_SEARCHES} searches are already running; wait for one to finish`
     throw new NodeError({ code: 'conflict', message })
@@ -486,12 +491,12 @@ export class Searches {
       canDial: library.canDial,
       isBackground,
       mayFlood: () => !isBackground || this.#backgroundFloods.take(1, this.#now()),
-      ask: (...query) => this.#ask(...query),
+      ask: (...query) => this.#prepareQuery(...query),
       cancel: id => this.#perform(this.#engine.cancel(id, this.#now())),
       find: (...request) =>
         void this.#request(
           () => this.#find(search, ...request),
-          answer => request[2].onAnswered(answer ?? { kind: 'unreachable' })
+          response => request[2].onAnswered(response ?? { kind: 'unreachable' })
         ),
       verify: (...signed) => seal.verify(...signed),
       index: isPrivate ? undefined : index,
@@ -516,34 +521,34 @@ export class Searches {
     ...[{ peer, isRestricted }, request, handlers]: Parameters<SearchPorts['find']>
   ): Promise<FindResponse | undefined> {
     const { wide, from } = checked.options
-    const isInsistent = wide || from !== undefined || request.cursor !== undefined
-    if (this.#engine.isFrozen(peer) && !isInsistent) return { kind: 'silent' }
+    const triesFrozenPeer = wide || from !== undefined || request.cursor !== undefined
+    if (this.#engine.isFrozen(peer) && !triesFrozenPeer) return { kind: 'silent' }
     if (isRestricted)
       return await this.#options.restricted?.find(peer, request, handlers.signal, wide || from !== undefined)
-    const answer = await this.finds.find(peer, request, handlers, from !== undefined)
-    if (answer.kind === 'silent') this.#perform(this.#engine.onFrozen(peer, this.#now()))
-    return answer
+    const response = await this.finds.find(peer, request, handlers, from !== undefined)
+    if (response.kind === 'silent') this.#perform(this.#engine.onFrozen(peer, this.#now()))
+    return response
   }
 
-  #ask(...[ask, isAsked]: Parameters<SearchPorts['ask']>): PreparedQuery {
-    const exclude = this.#options.links.neighbours().flatMap(({ peer }) => (isAsked(peer) ? [] : [peer]))
-    const { actions, ...asked } = this.#engine.ask({ ...ask, exclude }, this.#now())
-    return { ...asked, send: () => this.#perform(actions) }
+  #prepareQuery(...[query, isQueried]: Parameters<SearchPorts['ask']>): PreparedQuery {
+    const exclude = this.#options.links.neighbours().flatMap(({ peer }) => (isQueried(peer) ? [] : [peer]))
+    const { actions, ...prepared } = this.#engine.ask({ ...query, exclude }, this.#now())
+    return { ...prepared, send: () => this.#perform(actions) }
   }
 
-  /** Never rejects. `onAnswered` gets null when there is no answer. */
+  /** Runs a request. Never rejects; `onResponse` receives null if there is no response. */
   async #request<T>(
     request: () => Promise<T | null | undefined>,
-    onAnswered: (answer: T | null) => void
+    onResponse: (response: T | null) => void
   ): Promise<void> {
-    const answer = await request().catch(error => {
+    const response = await request().catch(error => {
       this.#counts.add('request-failed')
       this.#options.onRequestFailed?.(error)
     })
-    this.#guard(() => onAnswered(answer ?? null))
+    this.#guard(() => onResponse(response ?? null))
   }
 
-  /** Carries out what the engine decided. */
+  /** Executes the actions that the search engine returned. */
   #perform(actions: readonly SearchAction<PeerKey>[]): void {
     for (const action of actions) {
       if (action.kind === 'send') this.#send(action.to, action.message)
@@ -565,7 +570,7 @@ export class Searches {
     this.#perform(this.#engine.onSendFailed(to, message, this.#now()))
   }
 
-  /** One timer, and only while something waits for the time. */
+  /** Runs a single tick timer, only while a search is running or the engine has deadlines. */
   #keepTicking(): void {
     const isNeeded = this.#running.size > 0 || this.#engine.hasDeadlines
     if (!isNeeded || this.#ended.signal.aborted) {
@@ -573,7 +578,7 @@ export class Searches {
       this.#stopTicking = undefined
       return
     }
-    this.#stopTicking ??= everySoOften(this.#options.clock, TICK_MS, () => this.#tick(), this.#clock)
+    this.#stopTicking ??= everyAfterIo(this.#options.clock, TICK_MS, () => this.#tick(), this.#clock)
   }
 
   #tick(): void {
@@ -581,7 +586,7 @@ export class Searches {
     for (const search of [...this.#running]) this.#guard(() => search.tick())
   }
 
-  /** A timer has nobody to throw to, and what is wrong with one search must not end the others. */
+  /** Catches and reports errors, because a timer has no caller, and one search's failure must not end the others. */
   #guard(work: () => void): void {
     try {
       work()
@@ -601,14 +606,14 @@ function beginSlice(): () => boolean {
   return () => workTime() < endsAt
 }
 
-/** Bytes of a message with the varint that says its length. */
+/** Returns the encoded size of a message, including its varint length prefix. */
 function sizeOf(message: SearchMessage): number {
   const { length } = encodeSearchMessage(message)
   return length + (length < 0x80 ? 1 : length < 0x4000 ? 2 : 3)
 }
 
-/** Each time after what came in meanwhile was read: who answered while this node was busy is not late. */
-function everySoOften(clock: Clock, ms: number, task: () => void, stalls: StallAwareClock): () => void {
+/** Runs `task` periodically, each time after pending I/O, so that responses received during a stall do not time out. */
+function everyAfterIo(clock: Clock, ms: number, task: () => void, stalls: StallAwareClock): () => void {
   let next: NodeJS.Immediate | undefined
   stalls.expect(ms)
   const cancelTimer = clock.timers.every(

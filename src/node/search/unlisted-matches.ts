@@ -13,7 +13,7 @@ export const STEP_MATCHES = 1_000
 /** A search waits this long for the first step, so that its matches are ranked with those of the store. */
 const HEAD_START_MS = 250
 const SLICE_MS = 8
-/** In a cursor: the store has no more matches. */
+/** The cursor value that means the store has no more matches. */
 const END = 'end'
 
 interface UnlistedPorts {
@@ -26,7 +26,7 @@ export class UnlistedMatches implements Pick<StoreSearch, 'find'> {
   readonly #store: Pick<StoreSearch, 'find'>
   readonly #groups: AsyncIterator<ListedEntry[]>
   readonly #ports: UnlistedPorts
-  /** All so far, because a page may be requested again. */
+  /** All matches so far. They are retained because a page may be requested again. */
   readonly #found: ListedEntry[] = []
   #state: 'idle' | 'collecting' | 'ended' | 'failed' = 'idle'
 

@@ -1,5 +1,6 @@
 /**
- * Keeps wants up to date with the providers that the cache does not cover, and says which of them a want has not seen.
+ * Keeps wants up to date with the providers that the catalog cache does not cover, and reports the providers that a want has not
+ * been matched against.
  */
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import type { KnownProvider } from '../../catalog/index.ts'
@@ -23,7 +24,9 @@ export interface WantCoveragePorts {
 
 export class WantCoverage {
   readonly #ports: WantCoveragePorts
-  /** At the last check. One that was uncached only once is probably being pulled. */
+  /**
+   * The providers that were uncached at the last check. A provider that is uncached at only one check is probably being pulled.
+   */
   #uncached = new Set<PeerKey>()
   #cancelTimer: (() => void) | undefined
 

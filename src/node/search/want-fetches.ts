@@ -1,5 +1,5 @@
 /**
- * Downloads of what is wanted: a few at a time, and again later when one came to nothing.
+ * Downloads the matches of wants, a few at a time, and retries failed downloads later.
  */
 
 import type { Clock } from '../../base/ports.ts'
@@ -7,28 +7,31 @@ import { reasonOf } from '../../base/reasons.ts'
 import type { Download, NodeApi } from '../api/api.ts'
 import { NodeError } from '../api/errors.ts'
 
-/** Open at once. Whoever invents files that match may make us look for no more. A guess. */
+/**
+ * The maximum number of concurrent downloads, which bounds the work that a peer can cause with fake matches. The value is a
+ * guess.
+ */
 export const MAX_FETCHES = 16
-/** From this many waiting, those that no want lists any more are dropped. */
+/** The queue length at which cids that no want lists any more are dropped. */
 const PRUNE_FROM = 2_000
-/** One that failed is tried again after so long, ms, or when somebody else offers it. */
+/** The delay before a failed download is retried, in ms. It is retried sooner if another provider announces the cid. */
 export const RETRY_MS = 60 * 60_000
-/** A wanted file is looked for so long, ms, before it is the turn of the next: somebody has just offered it. */
+/** How long to look for sources of a wanted file before moving on to the next, in ms. A provider has just announced it. */
 const WANTED_TIMEOUT_MS = 10 * 60_000
 
 export interface WantFetchPorts {
   clock: Clock
-  /** Rejects when it is to be tried again. */
+  /** Downloads a cid. Rejects if the download should be retried. */
   fetch(cid: string): Promise<void>
-  /** Asked when its turn has come. */
+  /** Called just before a queued download starts. */
   isWanted(cid: string): boolean
   onFetched(cid: string): void
 }
 
 export class WantFetches {
   readonly #ports: WantFetchPorts
-  readonly #open = new Set<string>()
-  /** When they may begin, by cid; ms since the epoch. */
+  readonly #running = new Set<string>()
+  /** The earliest start time of each queued cid, in ms on the steady clock. */
   readonly #waiting = new Map<string, number>()
   #pruneAt = PRUNE_FROM
   #cancelTimer: (() => void) | undefined
@@ -38,29 +41,29 @@ export class WantFetches {
     this.#ports = ports
   }
 
-  /** Somebody offers it. */
+  /** Queues a cid that a provider has announced. */
   add(cid: string): void {
-    if (!this.#open.has(cid)) this.#wait(cid, 0)
-    this.#begin()
+    if (!this.#running.has(cid)) this.#enqueue(cid, 0)
+    this.#startDue()
   }
 
-  /** Begins nothing more. */
+  /** Stops starting new downloads. */
   stop(): void {
     this.#isStopped = true
     this.#cancelTimer?.()
   }
 
-  #wait(cid: string, beginAt: number): void {
+  #enqueue(cid: string, beginAt: number): void {
     this.#waiting.set(cid, beginAt)
     if (this.#waiting.size < this.#pruneAt) return
     for (const each of this.#waiting.keys()) if (!this.#ports.isWanted(each)) this.#waiting.delete(each)
     this.#pruneAt = Math.max(PRUNE_FROM, 2 * this.#waiting.size)
   }
 
-  #begin(): void {
+  #startDue(): void {
     const now = this.#ports.clock.steadyNow()
     for (const [cid, beginAt] of this.#waiting) {
-      if (this.#isStopped || this.#open.size >= MAX_FETCHES) return
+      if (this.#isStopped || this.#running.size >= MAX_FETCHES) return
       if (beginAt > now) continue
       this.#waiting.delete(cid)
       if (this.#ports.isWanted(cid)) void this.#fetch(cid)
@@ -68,32 +71,32 @@ export class WantFetches {
   }
 
   async #fetch(cid: string): Promise<void> {
-    this.#open.add(cid)
+    this.#running.add(cid)
     try {
       await this.#ports.fetch(cid)
       this.#ports.onFetched(cid)
     } catch {
-      // Why is told with the download.
-      this.#wait(cid, this.#ports.clock.steadyNow() + RETRY_MS)
+      // The download itself reports the reason for the failure.
+      this.#enqueue(cid, this.#ports.clock.steadyNow() + RETRY_MS)
       this.#retryLater()
     }
-    this.#open.delete(cid)
-    this.#begin()
+    this.#running.delete(cid)
+    this.#startDue()
   }
 
   #retryLater(): void {
     if (this.#isStopped) return
     this.#cancelTimer ??= this.#ports.clock.timers.after(RETRY_MS, () => {
       this.#cancelTimer = undefined
-      this.#begin()
+      this.#startDue()
       if (this.#waiting.size > 0) this.#retryLater()
     })
   }
 }
 
 /**
- * Resolves also when it was cancelled: who does that does not want it. What nobody gives rests until it is tried again, or
- * whoever invents files that match would have us look for ever more of them; with nothing of it there it leaves the list.
+ * Downloads a wanted cid. Also resolves if the download is cancelled, since the user then does not want it. A download without a
+ * usable source is paused until its retry, or removed if it has no data, so that fake matches cannot accumulate active downloads.
  */
 export async function fetchWanted(
   node: Pick<NodeApi, 'get' | 'cancel' | 'pause'>,

@@ -1,6 +1,6 @@
 /**
- * Matches wants against providers that are not cached, without revealing the queries: it reads the pages of such neighbours,
- * keeping only their hashes, and has the others confirm the entries that their announcements hint at.
+ * Matches wants against uncached providers without revealing the queries. It reads the catalog pages of uncached neighbours,
+ * retaining only the page hashes, and has other providers confirm the entries that their announcements hint at.
  */
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import type { KnownProvider } from '../../catalog/index.ts'
@@ -10,8 +10,8 @@ import type { CatalogSync } from '../announce/catalog-sync.ts'
 import { PeerTasks } from '../restricted/peer-tasks.ts'
 import type { ProviderFinds } from './provider-finds.ts'
 
-/** Between two reads of one provider, ms: a large one announces no more often. */
-const MAX_PAUSE_MS = 10_000
+/** The maximum delay between two reads of one provider, in ms. A large provider announces no more often than this. */
+const MAX_READ_DELAY_MS = 10_000
 /** Unconfirmed cids, of all providers together. Further hints are ignored; the wants report a gap for these providers anyway. */
 const MAX_HINTS = 1_000
 
@@ -26,7 +26,7 @@ export interface WantPagesPorts {
 
 export class WantPages {
   readonly #ports: WantPagesPorts
-  /** `seq`: of the last head whose pages were all read. */
+  /** The hashes of the pages read from each provider. `seq` belongs to the last head whose pages were all read. */
   #read = new Map<PeerKey, { hashes: Set<string>; seq?: number }>()
   readonly #hints = new Map<string, { provider: PeerKey; cid: string }>()
   readonly #reading: PeerTasks
@@ -38,13 +38,13 @@ export class WantPages {
       ports.clock,
       (peer, signal) => this.#readPages(peer, signal),
       ports.onError,
-      MAX_PAUSE_MS
+      MAX_READ_DELAY_MS
     )
     this.#confirming = new PeerTasks(
       ports.clock,
       (peer, signal) => this.#confirm(peer, signal),
       ports.onError,
-      MAX_PAUSE_MS
+      MAX_READ_DELAY_MS
     )
   }
 
@@ -68,12 +68,12 @@ export class WantPages {
       if (this.canRead(provider) && !this.hasRead(provider)) this.#reading.request(provider.peer)
   }
 
-  /** A new want has seen none of the pages. */
+  /** Forgets which pages were read, because a new want has not been matched against any of them. */
   startOver(): void {
     this.#read = new Map()
   }
 
-  /** Anybody may have made these up. */
+  /** Queues hinted entries for confirmation by their provider, because any peer could have forged them. */
   onHints(provider: PeerKey, entries: readonly Entry[]): void {
     if (this.#ports.isNeighbour(provider) && this.#read.has(provider)) return
     for (const { cid } of entries) {
@@ -106,13 +106,13 @@ export class WantPages {
     let isReachable = true
     for (const [key, { provider, cid }] of this.#hints) {
       if (provider !== peer) continue
-      const answer: FindResponse | undefined = isReachable
+      const response: FindResponse | undefined = isReachable
         ? await finds.findInBackground(peer, { text: `cid:${cid}`, limit: 10 }, signal)
         : undefined
-      if (answer?.kind === 'busy') return this.#confirming.request(peer)
+      if (response?.kind === 'busy') return this.#confirming.request(peer)
       this.#hints.delete(key)
-      isReachable = answer?.kind === 'found'
-      if (answer?.kind === 'found') onEntries(peer, answer.entries)
+      isReachable = response?.kind === 'found'
+      if (response?.kind === 'found') onEntries(peer, response.entries)
     }
   }
 }

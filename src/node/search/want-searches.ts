@@ -1,5 +1,6 @@
 /**
- * Searches for the wants that may use the network: once everywhere, and then at each uncached provider that appears or changes.
+ * Runs searches for the wants that may use the network: once network-wide, and then at each uncached provider that appears or
+ * changes.
  */
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import type { KnownProvider } from '../../catalog/index.ts'
@@ -10,8 +11,8 @@ import type { SavedWant } from './ports.ts'
 import type { Searches } from './searches.ts'
 import { MAX_MATCHES } from './wants.ts'
 
-/** Between two requests of one want to one provider, ms. */
-const PAUSE_MS = 60_000
+/** The minimum interval between two requests for one want to one provider, in ms. */
+const REQUERY_INTERVAL_MS = 60_000
 const MAX_RUNNING = 4
 
 export interface WantSearchesPorts {
@@ -22,7 +23,7 @@ export interface WantSearchesPorts {
   onError(error: unknown): void
 }
 
-interface Asked {
+interface LastQuery {
   seq: number
   at: number
   gap: GapReason | undefined
@@ -30,8 +31,8 @@ interface Asked {
 
 export class WantSearches {
   readonly #ports: WantSearchesPorts
-  /** By the id of the want. `running` settles when its search ends. */
-  readonly #wants = new Map<string, { asked: Map<PeerKey, Asked>; running: Promise<void> | undefined }>()
+  /** The search state by want id. `running` settles when the want's search ends. */
+  readonly #wants = new Map<string, { asked: Map<PeerKey, LastQuery>; running: Promise<void> | undefined }>()
   readonly #lanes = new TaskLanes<'all'>(MAX_RUNNING)
   readonly #stopping = new AbortController()
 
@@ -44,13 +45,16 @@ export class WantSearches {
     await Promise.all(this.#wants.values().map(({ running }) => running))
   }
 
-  /** Undefined: the want has seen the provider's current files. One that waits for its turn counts as `busy`. */
+  /**
+   * Returns undefined if the want has been matched against the provider's current files. A provider that is still queued counts
+   * as `busy`.
+   */
   gapOf({ id }: SavedWant, { peer, seq }: KnownProvider): GapReason | undefined {
     const asked = this.#wants.get(id)?.asked.get(peer)
     return asked?.seq === seq ? asked.gap : 'busy'
   }
 
-  /** Starts the searches that are due. @param wants - all that have `network` */
+  /** Starts the searches that are due. @param wants - all wants that have `network` */
   update(wants: readonly SavedWant[], uncached: readonly KnownProvider[]): void {
     const now = this.#ports.clock.steadyNow()
     const peers = new Set(uncached.map(({ peer }) => peer))
@@ -59,24 +63,24 @@ export class WantSearches {
       const { asked, running } = this.#wants.get(want.id) ?? {}
       if (running !== undefined) continue
       for (const [peer, { at }] of asked ?? [])
-        if (!peers.has(peer) && now >= at + PAUSE_MS) asked?.delete(peer)
+        if (!peers.has(peer) && now >= at + REQUERY_INTERVAL_MS) asked?.delete(peer)
       const due = uncached.filter(
         each =>
           this.gapOf(want, each) !== undefined &&
-          now >= (asked?.get(each.peer)?.at ?? Number.NEGATIVE_INFINITY) + PAUSE_MS
+          now >= (asked?.get(each.peer)?.at ?? Number.NEGATIVE_INFINITY) + REQUERY_INTERVAL_MS
       )
       if (due.length > 0) void this.#start(want, asked === undefined ? undefined : due, true)
     }
   }
 
-  /** The search of a want that was just added. Never rejects. */
+  /** Runs the first search for a newly added want. Never rejects. */
   async searchNow(want: SavedWant): Promise<void> {
     await (this.#wants.get(want.id)?.running ?? this.#start(want, undefined, false))
   }
 
-  /** @param only - undefined: everybody */
+  /** @param only - the providers to query; undefined for a network-wide search */
   #start(want: SavedWant, only: readonly KnownProvider[] | undefined, isBackground: boolean): Promise<void> {
-    const state = this.#wants.get(want.id) ?? { asked: new Map<PeerKey, Asked>(), running: undefined }
+    const state = this.#wants.get(want.id) ?? { asked: new Map<PeerKey, LastQuery>(), running: undefined }
     const work = async (): Promise<void> => {
       if (only === undefined) await this.#search(want, state.asked, this.#ports.providers(), {}, isBackground)
       for (const provider of only ?? [])
@@ -93,7 +97,7 @@ export class WantSearches {
 
   async #search(
     want: SavedWant,
-    asked: Map<PeerKey, Asked>,
+    asked: Map<PeerKey, LastQuery>,
     providers: readonly KnownProvider[],
     query: SearchQuery,
     isBackground: boolean
@@ -111,7 +115,7 @@ export class WantSearches {
     })) {
       if (event.type !== 'done') onHit(want, event)
       else {
-        // A full page is as many matches as a want keeps, and it reports that itself.
+        // A full page has as many matches as a want retains, and the want reports that gap itself.
         const gaps = event.hits === MAX_MATCHES ? [] : event.gaps
         // A gap names only its first providers, so any other may be affected.
         const gapOf = (peer: PeerKey) =>

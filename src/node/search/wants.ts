@@ -1,6 +1,6 @@
 /**
- * The want list: saved queries, matched against the entries of others as this node learns of them. A query leaves this node
- * only if its want has `network`.
+ * The want list: saved queries that are matched against other nodes' entries as they arrive. A query leaves this node only if its
+ * want has `network`.
  */
 import type { Clock, PeerKey, Random } from '../../base/ports.ts'
 import {
@@ -22,24 +22,27 @@ import { checkQueryText, withoutSecrets } from '../secrets.ts'
 import type { SavedWant, WantStore } from './ports.ts'
 import { WantFetches } from './want-fetches.ts'
 
-/** Wants of one node. */
+/** The maximum number of wants per node. */
 export const MAX_WANTS = 256
-/** Matches that a want remembers; the oldest goes. */
+/** The maximum number of matches that a want retains. The oldest is evicted first. */
 export const MAX_MATCHES = 1_000
-/** Matches are written together, ms after the first. */
+/** The delay after a match before saving, in ms, so that matches are written in batches. */
 const SAVE_MS = 1_000
 
 export interface WantPorts {
   store: WantStore
-  /** The known matches of other providers, when a want is added. */
+  /** Returns the already known matches from other providers. Called when a want is added. */
   search(query: ParsedQuery, limit: number): Promise<ProviderEntry[]>
-  /** Providers whose entries a want may not have seen. */
+  /** Returns the providers whose entries a want may not have been matched against. */
   gapsOf?(want: SavedWant): Gap[]
   self: PeerKey
   clock: Clock
   random: Random
   emit(event: NodeEvent): void
-  /** Downloads, with the rights of `account` if given. Resolves when it is there, or was cancelled; rejects when it is to be tried again. */
+  /**
+   * Downloads a cid, with the rights of `account` if given. Resolves when the download completes or is cancelled; rejects if it
+   * should be retried.
+   */
   fetch(cid: string, account?: string): Promise<void>
   onAdded?(want: SavedWant): Promise<void> | void
   /** Called for a match from a restricted share, before it is fetched. */
@@ -57,9 +60,12 @@ interface Item {
 export class Wants {
   readonly #ports: WantPorts
   readonly #items = new Map<string, Item>()
-  /** Saved by a version that reads more queries: kept for it. */
-  readonly #unread: SavedWant[] = []
-  /** Wants by a word that a match must have: most entries need be compared with none. Under '' those without one. */
+  /** The wants whose queries this version cannot parse. They are preserved for the version that saved them. */
+  readonly #unparsed: SavedWant[] = []
+  /**
+   * The wants indexed by a word that a match must contain, so that most entries need no comparison. Wants without such a word are
+   * under ''.
+   */
   readonly #byWord = new Map<string, Set<Item>>()
   readonly #fetches: WantFetches
   #cancelSaving: (() => void) | undefined
@@ -77,13 +83,13 @@ export class Wants {
     })
   }
 
-  /** What was not fetched in earlier runs is asked for again. */
+  /** Loads the wants, and requeues the matches that were not downloaded in earlier runs. */
   async start(): Promise<void> {
     for (const saved of await this.#ports.store.load()) {
       try {
         this.#add(saved, parseQuery(saved.text, this.#ports.clock.now()))
       } catch (error) {
-        this.#unread.push(saved)
+        this.#unparsed.push(saved)
         this.#ports.onError?.(error)
       }
     }
@@ -114,7 +120,7 @@ export class Wants {
     return [...this.#items.values()].map(({ saved }) => saved)
   }
 
-  /** @throws NodeError `bad-input` for a query that makes no sense, `conflict` for one too many, `disk` */
+  /** @throws NodeError `bad-input` for an invalid query; `conflict` for a duplicate or too many wants; `disk` */
   async add(text: string, options: WantOptions = {}, account?: string): Promise<Want> {
     checkQueryText('text', text)
     const query = this.#parse(text)
@@ -178,19 +184,19 @@ export class Wants {
     return this.#view(item.saved)
   }
 
-  /** The catalog has learned that `provider` offers these; some of them it may have told before. */
+  /** Matches entries that the catalog has received from `provider`. Some may have been reported before. */
   onEntries(provider: PeerKey, entries: readonly ListedEntry[]): void {
     if (this.#items.size === 0 || provider === this.#ports.self) return
     for (const entry of entries)
       for (const item of this.#newlyMatching(provider, entry)) this.#match(item, provider, entry)
   }
 
-  /** Whether `onEntries` would make it a new match of some want. */
+  /** Whether `onEntries` would record the entry as a new match of some want. */
   isNewMatch(provider: PeerKey, entry: ListedEntry): boolean {
     return this.#items.size > 0 && this.#newlyMatching(provider, entry).length > 0
   }
 
-  /** The search of one want has found a file. */
+  /** Records a file that a want's own search has found. */
   onFound(id: string, provider: PeerKey, entry: Omit<ListedEntry, 'modified'>): void {
     const item = this.#items.get(id)
     if (item !== undefined && provider !== this.#ports.self) this.#match(item, provider, entry)
@@ -202,7 +208,7 @@ export class Wants {
     ])
     return candidates.filter(({ known, query, saved }) => {
       if (known.has(pair(provider, entry.cid))) return false
-      // `newer:` counts from now, not from when it was written.
+      // `newer:` is relative to the current time, not to when the want was saved.
       return matches(Number.isFinite(query.newerThan) ? this.#parse(saved.text) : query, entry)
     })
   }
@@ -228,11 +234,11 @@ export class Wants {
 
   #fetch({ saved, query }: Item, match: WantMatch): void {
     if (match.restricted) this.#ports.onRestricted?.(match)
-    if (!saved.get || saved.fetched.includes(match.cid) || comesWithFolder(match, query)) return
+    if (!saved.get || saved.fetched.includes(match.cid) || isInWantedFolder(match, query)) return
     this.#fetches.add(match.cid)
   }
 
-  /** Wants for which a cid is to be fetched. */
+  /** Returns the wants that still need a cid to be downloaded. */
   #wanting(cid: string): SavedWant[] {
     return [...this.#items.values()]
       .map(({ saved }) => saved)
@@ -282,12 +288,12 @@ export class Wants {
 
   async #saveNow(): Promise<void> {
     this.#cancelSaving = undefined
-    // What was matched can be matched again, and what was fetched is found where it is.
+    // A failed save is harmless: matches can be found again, and finished downloads are detected on disk.
     await this.#save().catch(error => this.#ports.onError?.(error))
   }
 
   async #save(): Promise<void> {
-    await this.#ports.store.save([...this.saved(), ...this.#unread])
+    await this.#ports.store.save([...this.saved(), ...this.#unparsed])
   }
 
   #view(saved: SavedWant): Want {
@@ -300,13 +306,13 @@ export class Wants {
 }
 
 /**
- * Whether the folder in which a file is shared is wanted, too. That is told after its files, when all of them are hashed: so
- * it is known by its name, and taken for as large and new as can be.
+ * Whether the shared folder that contains a file also matches the want. A folder is announced only after all its files are
+ * hashed, so it is matched by name, assuming the largest size and the latest date.
  */
-function comesWithFolder({ path }: WantMatch, query: ParsedQuery): boolean {
+function isInWantedFolder({ path }: WantMatch, query: ParsedQuery): boolean {
   const share = path.split('/', 1)[0] as string
-  const most = Number.MAX_SAFE_INTEGER
-  const folder = { cid: '', name: share, path: share, size: most, modified: most, mime: FOLDER_MIME }
+  const max = Number.MAX_SAFE_INTEGER
+  const folder = { cid: '', name: share, path: share, size: max, modified: max, mime: FOLDER_MIME }
   return share !== path && matches(query, folder)
 }
 
