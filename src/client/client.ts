@@ -1,7 +1,7 @@
 /**
- * Client of the local API: finds the node of a data folder and asks it.
+ * Client for the local API: locates the node of a data folder and sends requests to it.
  *
- * node:http and not fetch: fetch gives up on an answer that takes five minutes, and a scan may take an hour.
+ * Uses node:http because fetch times out on a response that takes five minutes, and a scan may take an hour.
  */
 
 import { once } from 'node:events'
@@ -24,11 +24,11 @@ import type {
 import { CliError, type ErrorReport } from './errors.ts'
 import { type ApiDescription, type HttpCall, routeOf, supportedCall } from './older-node.ts'
 
-/** An `import` would ask the module for all that it exports, and so load `fetch`, which takes a command longer than all it does. */
+/** An `import` would evaluate all of the module's exports and so load `fetch`, which takes longer than the rest of a command. */
 const { request } = process.getBuiltinModule('node:http')
 
-/** Errors of a socket to which nobody listens, or not any more. */
-const GONE = new Set([
+/** Socket error codes that mean the node is not, or no longer, reachable. */
+const UNREACHABLE_CODES = new Set([
   'ECONNREFUSED',
   'ECONNRESET',
   'EPIPE',
@@ -49,8 +49,8 @@ export class ApiClient {
   #description: ApiDescription | undefined
 
   /**
-   * @param advice - what is said when the node does not answer
-   * @param terminal - whose rows are meant; empty for none
+   * @param advice - the error message used when the node is unreachable
+   * @param terminal - identifies the terminal whose search rows are used; empty for none
    */
   constructor(access: ApiAccess, advice: string, signal: AbortSignal, terminal = '') {
     this.#access = access
@@ -63,12 +63,12 @@ export class ApiClient {
     return this.#access.url
   }
 
-  /** The same node by another address that leads to it. */
+  /** Returns a client for the same node at another URL. */
   at(url: string): ApiClient {
     return new ApiClient({ ...this.#access, url }, this.#advice, this.#signal, this.#terminal)
   }
 
-  /** False if the node is too old for the operation, or for one of its query parameters. */
+  /** Whether the node supports the operation and the given query parameter; an older node may not. */
   async supports(name: OperationName, parameter?: string): Promise<boolean> {
     const description = await this.#olderApi(name)
     if (description === undefined) return true
@@ -78,7 +78,7 @@ export class ApiClient {
       : route?.parameters?.some(each => each.name === parameter) === true
   }
 
-  /** The OpenAPI document of a node that may be too old for the operation. */
+  /** Fetches the node's OpenAPI document if the node may be too old for the operation; otherwise returns undefined. */
   async #olderApi(name: string): Promise<ApiDescription | undefined> {
     const { version } = this.#access
     if (UNIVERSAL.has(name) || (version !== undefined && !isOlder(version))) return undefined
@@ -86,7 +86,7 @@ export class ApiClient {
     return this.#description
   }
 
-  /** @throws CliError as the node says, `conflict` if it is too old for the request, or `not-running` */
+  /** @throws CliError the node's error, `conflict` if the node is too old for the request, or `not-running` */
   async ask<Name extends OperationsWith<'output'>>(
     name: Name,
     ...[call]: Arguments<OperationInput<Name>>
@@ -95,7 +95,7 @@ export class ApiClient {
     return JSON.parse(await this.#text(response))
   }
 
-  /** @throws CliError as the node says, now or in the middle, or `not-running` when the stream breaks off */
+  /** @throws CliError the node's error, before or during the stream, or `not-running` if the connection is lost */
   async *events<Name extends OperationsWith<'events'>>(
     name: Name,
     ...[call]: Arguments<OperationInput<Name>>
@@ -111,17 +111,17 @@ export class ApiClient {
         }
       }
     } catch (error) {
-      throw this.#explained(error)
+      throw this.#translateError(error)
     } finally {
       response.destroy()
     }
   }
 
   /**
-   * The bytes of a file from `start` on, as they come.
+   * Streams a file's bytes from offset `start`.
    *
-   * @param onTag - told the entity tag of the answer, before the first byte
-   * @throws CliError as the node says, before the first byte; `cut` when the answer breaks off
+   * @param onTag - called with the response's entity tag, before the first byte
+   * @throws CliError the node's error, before the first byte, or `cut` if the response is interrupted
    */
   async *bytes(
     call: OperationInput<'GET /content/:cid'>,
@@ -141,8 +141,11 @@ export class ApiClient {
     }
   }
 
-  /** Over TLS the one certificate of the node is right, and no other: its name may be another one than that of loopback. */
-  async #request(url: URL, options: RequestOptions): Promise<ClientRequest> {
+  /**
+   * Creates the HTTP request. Over TLS, only the node's own certificate is trusted. The host name is not checked, because the
+   * certificate may not name loopback.
+   */
+  async #createRequest(url: URL, options: RequestOptions): Promise<ClientRequest> {
     if (url.protocol === 'http:') return request(url, options)
     const https = await import('node:https')
     const ca = this.#access.certificate
@@ -154,7 +157,7 @@ export class ApiClient {
     name: string,
     accept: string,
     call: HttpCall = {},
-    more: Readonly<Record<string, string>> = {}
+    extraHeaders: Readonly<Record<string, string>> = {}
   ): Promise<IncomingMessage> {
     const older = await this.#olderApi(name)
     const { body, ...parts } = older === undefined ? call : supportedCall(older, name, call)
@@ -164,24 +167,24 @@ export class ApiClient {
       accept,
       authorization: `Bearer ${this.#access.token}`,
       [TERMINAL_HEADER]: this.#terminal,
-      ...more
+      ...extraHeaders
     }
     const text = body === undefined ? undefined : JSON.stringify(body)
     if (text !== undefined) {
       headers['content-type'] = 'application/json'
-      // Without it Node sends no body with DELETE.
+      // Without this header, Node sends no body with DELETE.
       headers['content-length'] = String(Buffer.byteLength(text))
     }
-    const asked = await this.#request(url, { method, headers, agent: false, signal: this.#signal })
+    const outgoing = await this.#createRequest(url, { method, headers, agent: false, signal: this.#signal })
     try {
-      asked.end(text)
-      const [response] = (await once(asked, 'response')) as [IncomingMessage]
-      // Aborting after the answer began fails the request once more; the answer's own error tells it.
-      asked.on('error', () => undefined)
+      outgoing.end(text)
+      const [response] = (await once(outgoing, 'response')) as [IncomingMessage]
+      // Aborting after the response has started also emits an error on the request; the response's own error reports it.
+      outgoing.on('error', () => undefined)
       if ((response.statusCode ?? 500) < 400) return response
       throw errorOf(await this.#text(response), response.statusCode)
     } catch (error) {
-      throw this.#explained(error)
+      throw this.#translateError(error)
     }
   }
 
@@ -190,28 +193,28 @@ export class ApiClient {
     try {
       for await (const chunk of response) chunks.push(chunk as Buffer)
     } catch (error) {
-      throw this.#explained(error)
+      throw this.#translateError(error)
     }
     return Buffer.concat(chunks).toString('utf8')
   }
 
-  #explained(error: unknown): unknown {
+  #translateError(error: unknown): unknown {
     this.#signal.throwIfAborted()
-    if (GONE.has((error as NodeJS.ErrnoException).code ?? ''))
+    if (UNREACHABLE_CODES.has((error as NodeJS.ErrnoException).code ?? ''))
       return new CliError('not-running', this.#advice, { cause: error })
     return error
   }
 }
 
-/** What people call the peers that are connected, by PeerId. */
+/** Returns the nicknames of connected peers, by PeerId. */
 export async function nicknames(client: ApiClient): Promise<Map<string, string | null>> {
   const { peers } = await client.ask('GET /peers')
   return new Map(peers.map(({ peerId, nickname }) => [peerId, nickname]))
 }
 
 /**
- * @param start - the command that starts a node with this folder
- * @throws CliError `not-running` when no node has left its address in `dataFolder`
+ * @param start - the command that starts a node with this data folder
+ * @throws CliError `not-running` if no node has written its address to `dataFolder`
  */
 export async function openClient(
   dataFolder: string,
@@ -237,7 +240,7 @@ function errorOf(text: string, status: number | undefined): CliError {
     const body = JSON.parse(text) as ErrorReport
     if (body.type === 'error') return remoteError(body)
   } catch {
-    // Not ours: another program has taken the port.
+    // The body is not JSON, so another program has taken the port.
   }
   return new CliError(
     'not-running',

@@ -1,5 +1,5 @@
 /**
- * What goes wrong in a command, in the one shape in which it is printed.
+ * Command errors, and the single format in which they are printed.
  */
 import { firstFailure, isDiskFailure, type Reason, reasonOf, withReason } from '../base/reasons.ts'
 import { NodeError } from '../node/api/errors.ts'
@@ -12,14 +12,14 @@ export interface ErrorReport {
   reason?: Reason
 }
 
-/** An error with a code of `exit-codes.ts`. */
+/** An error with a code from `exit-codes.ts`. */
 export class CliError extends Error {
   override readonly name = 'CliError'
   readonly code: string
   readonly field: string | undefined
   readonly reason: Reason | undefined
 
-  /** Without `options.reason`, it takes the reason of `options.cause`. */
+  /** The reason defaults to the reason of `options.cause`. */
   constructor(
     code: string,
     message: string,

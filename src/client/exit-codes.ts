@@ -1,5 +1,5 @@
 /**
- * How a command ends: one table from what went wrong to its exit code.
+ * Exit codes, and the table that maps error codes to them.
  */
 
 export const EXIT = {
@@ -16,7 +16,7 @@ export const EXIT = {
   interrupted: 130
 } as const
 
-/** Exit code of every error code, the node's and our own. A code that is not here is `unexpected`. */
+/** The exit code for each error code of the node or the CLI. An unlisted code maps to `unexpected`. */
 const EXIT_BY_CODE: Readonly<Record<string, number>> = {
   usage: EXIT.usage,
   'bad-input': EXIT.usage,

@@ -1,5 +1,5 @@
 /**
- * Checks a request against the OpenAPI document of an older running node, which could ignore what it does not know.
+ * Checks a request against the OpenAPI document of an older running node, which might silently ignore unknown fields.
  */
 import { splitOperation, type UrlParts } from '../base/operation-url.ts'
 import type { OperationName } from '../node/api/operations.ts'
@@ -24,7 +24,7 @@ export interface ApiDescription {
   paths: Record<string, Record<string, Route>>
 }
 
-/** Fields that a command adds by itself, and can do without. Any other unknown field fails the command. */
+/** Fields that a command adds automatically and can work without. Any other unsupported field fails the command. */
 const DISPENSABLE: Partial<Record<OperationName, readonly string[]>> = {
   'GET /search': ['folders', 'group', 'rows'],
   'GET /browse/:peer': ['collapseAbove'],
@@ -52,7 +52,7 @@ export function supportedCall(description: ApiDescription, name: string, call: H
   for (const part of ['query', 'body'] as const) {
     if (call[part] == null) continue
     const fields = Object.entries(call[part]).filter(([key, value]) => {
-      const lacking = lackOf(schemas[part], { [key]: value })
+      const lacking = findUnsupported(schemas[part], { [key]: value })
       if (lacking !== undefined && !DISPENSABLE[name as OperationName]?.includes(key)) throw tooOld(lacking)
       return lacking === undefined
     })
@@ -62,18 +62,21 @@ export function supportedCall(description: ApiDescription, name: string, call: H
 }
 
 /** Describes the first field or enumerated value that `schema` does not know. The node validates the rest. */
-function lackOf(schema: Schema, value: unknown, field = ''): string | undefined {
+function findUnsupported(schema: Schema, value: unknown, field = ''): string | undefined {
   if (value == null) return undefined
   const { anyOf, items, properties } = schema
   if (anyOf !== undefined) {
-    const lacks = anyOf.filter(each => each.type !== 'null').map(each => lackOf(each, value, field))
+    const lacks = anyOf.filter(each => each.type !== 'null').map(each => findUnsupported(each, value, field))
     return lacks.includes(undefined) ? undefined : lacks[0]
   }
-  if (Array.isArray(value)) return value.map(each => lackOf(items ?? schema, each, field)).find(Boolean)
+  if (Array.isArray(value))
+    return value.map(each => findUnsupported(items ?? schema, each, field)).find(Boolean)
   if (typeof value === 'object' && properties !== undefined)
     return Object.entries(value)
       .filter(([, each]) => each !== undefined)
-      .map(([key, each]) => (properties[key] ? lackOf(properties[key], each, key) : `the option "${key}"`))
+      .map(([key, each]) =>
+        properties[key] ? findUnsupported(properties[key], each, key) : `the option "${key}"`
+      )
       .find(Boolean)
   const isKnown = schema.enum?.map(String).includes(String(value)) ?? true
   return isKnown ? undefined : `the option "${field}" with this value`

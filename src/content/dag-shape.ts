@@ -1,18 +1,18 @@
 /**
- * The balanced DAG of IPFS profile unixfs-v1-2025, as arithmetic: the size of a file alone says how many nodes
- * there are on each level and which leaves each one covers.
+ * Computes the shape of the balanced DAG of IPFS profile unixfs-v1-2025. A file's size alone determines the number of nodes on
+ * each level and the leaves that each node covers.
  *
- * Level 0 are the leaves. Every node but the last of its level has MAX_NODE_LINKS links; all leaves are equally deep.
+ * The leaves are level 0. Every node but the last of its level has MAX_NODE_LINKS links; all leaves have the same depth.
  */
 import { BLOCK_BYTES, MAX_FILE_BLOCKS, MAX_NODE_LINKS } from '../wire/limits.ts'
 
-/** Longest file, bytes. */
+/** The maximum file size, in bytes. */
 export const MAX_FILE_BYTES = MAX_FILE_BLOCKS * BLOCK_BYTES
 
 /**
- * Leaves of a file of `size` bytes: at least one, which is empty when the file is.
+ * Returns the number of leaves in a file of `size` bytes. An empty file has one empty leaf.
  *
- * @throws RangeError for a size that no file here can have
+ * @throws RangeError if the size is negative, not an integer or above MAX_FILE_BYTES
  */
 export function blockCount(size: number): number {
   if (!Number.isInteger(size) || size < 0 || size > MAX_FILE_BYTES)
@@ -21,9 +21,9 @@ export function blockCount(size: number): number {
 }
 
 /**
- * Bytes of leaf `index`: BLOCK_BYTES, but for the last one.
+ * Returns the length of leaf `index`, which is BLOCK_BYTES for every leaf but the last.
  *
- * @param file - size in bytes, or anything that has one, such as a manifest
+ * @param file - the size in bytes, or an object with a size, such as a manifest
  */
 export function blockLength(file: number | { size: number }, index: number): number {
   const size = typeof file === 'number' ? file : file.size
@@ -32,19 +32,19 @@ export function blockLength(file: number | { size: number }, index: number): num
   return Math.min(BLOCK_BYTES, size - index * BLOCK_BYTES)
 }
 
-/** Levels of inner nodes above `blocks` leaves; 0 when the only leaf is the root. */
+/** Returns the number of inner-node levels above `blocks` leaves; 0 if the only leaf is the root. */
 export function innerLevels(blocks: number): number {
   let levels = 0
   for (let nodes = blocks; nodes > 1; nodes = Math.ceil(nodes / MAX_NODE_LINKS)) levels++
   return levels
 }
 
-/** Number of nodes on `level`. */
+/** Returns the number of nodes on `level`. */
 export function nodesOnLevel(blocks: number, level: number): number {
   return Math.ceil(blocks / MAX_NODE_LINKS ** level)
 }
 
-/** File bytes below each link of node `index` on `level`, 1 or higher. */
+/** Returns the number of file bytes covered by each link of node `index` on `level`, which must be at least 1. */
 export function linkSizes(size: number, level: number, index: number): number[] {
   const below = MAX_NODE_LINKS ** (level - 1) * BLOCK_BYTES
   const first = index * MAX_NODE_LINKS

@@ -1,7 +1,7 @@
 /**
- * Nodes of folders: dag-pb around a UnixFS message that says which kind of folder, and links that carry the names.
+ * Encodes and decodes folder nodes: dag-pb with a UnixFS message that specifies the folder type, and links that carry the names.
  *
- * Written in one way, that of the profile; read as others may write it, too (with modes and times, which are skipped).
+ * Encoding follows the profile exactly. Decoding also accepts nodes from other implementations, and skips their modes and times.
  */
 
 import type * as dagPb from '@ipld/dag-pb'
@@ -10,29 +10,31 @@ import { MAX_DIRECTORY_NODE_BYTES } from '../wire/limits.ts'
 import { type Codec, readCid } from './cid.ts'
 import { decodeDagPb, NodeFlawError, TYPE_DIRECTORY, TYPE_HAMT_SHARD } from './inner-node.ts'
 
-/** Version, codec, and sha2-256 of 32 bytes: what goes before the digest. */
+/** The cid bytes before the digest: version, codec, and sha2-256 with a length of 32 bytes. */
 const RAW_CID_START = '\x01\x55\x12\x20'
 const DAG_PB_CID_START = '\x01\x70\x12\x20'
 const CID_BYTES = 36
 /** Multicodec of murmur3-x64-64. */
 const MURMUR3 = 0x22
-/** Shards of others: a power of two in these bounds. */
+/** The fanout accepted in a decoded shard is a power of two within these bounds. */
 const MIN_SLOTS = 8
 const MAX_SLOTS = 1024
 
-/** A file or folder under its name. */
+/** A named link to a file or folder. */
 export interface DirectoryLink {
   name: string
   codec: Codec
   digest: Uint8Array
-  /** Bytes of the node it names and of all nodes below; dag-pb's Tsize. Hearsay until they have come. */
+  /**
+   * The total size of the linked node and its descendants, in bytes (dag-pb's Tsize). Unverified until those nodes are received.
+   */
   dagSize: number
 }
 
 export type DirectoryNode = {
-  /** Names in this node. */
+  /** The files and subfolders linked directly from this node. */
   entries: DirectoryLink[]
-  /** Shards of the same folder that go on with it. */
+  /** The links to child shards of the same folder. */
   shards: DirectoryLink[]
 }
 
@@ -41,19 +43,19 @@ export function encodeFlatDirectory(links: readonly DirectoryLink[]): Uint8Array
   return encode(Uint8Array.of(0x08, TYPE_DIRECTORY), links)
 }
 
-/** @param links - named by slot and name, in the order of their slots, which `slots` has */
+/** @param links - each named by its slot prefix and name, in the same order as `slots` */
 export function encodeShard(slots: readonly number[], links: readonly DirectoryLink[]): Uint8Array {
   const bits = new Uint8Array(Math.floor(Math.max(...slots) / 8) + 1)
-  // Little endian in Go: the highest slots come first.
+  // The bitfield follows the Go implementation: the bytes with the highest slots come first.
   for (const slot of slots) bits[bits.length - 1 - (slot >> 3)]! |= 1 << (slot & 7)
   const data = [0x08, TYPE_HAMT_SHARD, 0x12, bits.length, ...bits, 0x28, MURMUR3, 0x30, 0x80, 0x02]
   return encode(Uint8Array.from(data), links)
 }
 
 /**
- * Reads a node whose hash was already checked.
+ * Decodes a node whose hash has already been verified.
  *
- * @throws NodeFlawError when it is no folder
+ * @throws NodeFlawError if it is not a folder
  */
 export function decodeDirectoryNode(bytes: Uint8Array): DirectoryNode {
   const node = decodeDagPb(bytes)
@@ -75,21 +77,21 @@ export function decodeDirectoryNode(bytes: Uint8Array): DirectoryNode {
   return { entries, shards }
 }
 
-/** Whether this is a folder, or a part of one. */
+/** Whether the bytes encode a folder node or a shard of one. */
 export function isDirectoryNode(bytes: Uint8Array): boolean {
   if (bytes.length > MAX_DIRECTORY_NODE_BYTES) return false
   try {
     const { type } = readUnixfs(decodeDagPb(bytes).Data)
     return type === TYPE_DIRECTORY || type === TYPE_HAMT_SHARD
   } catch {
-    // Not even a node: whoever reads it as something else says why not.
+    // Not a valid node. The reason is reported when the caller decodes it as another type.
     return false
   }
 }
 
 /**
- * A dag-pb node, links first. By hand: @ipld/dag-pb took 80 µs for a shard of three links, and a folder of 100,000
- * names has 30,000 shards; this takes 5.
+ * Encodes a dag-pb node, links first. Handwritten for speed: @ipld/dag-pb takes 80 µs for a shard of three links and this takes 5
+ * µs, and a folder of 100,000 names has 30,000 shards.
  */
 function encode(data: Uint8Array, links: readonly DirectoryLink[]): Uint8Array {
   const named = links.map(({ name, codec, digest, dagSize }) => ({
@@ -136,7 +138,7 @@ function linkLength({ bytes, dagSize }: { bytes: Uint8Array; dagSize: number }):
   )
 }
 
-/** Bytes of a link in a node, with its key and length. */
+/** Returns the encoded size of a link in bytes, including its protobuf key and length prefix. */
 export function linkBytes({ name, dagSize }: Pick<DirectoryLink, 'name' | 'dagSize'>): number {
   const nameBytes = Buffer.byteLength(name)
   const length =
@@ -168,7 +170,7 @@ function prefixDigits(slots: number | undefined): number {
   return (slots - 1).toString(16).length
 }
 
-/** Type and fanout; other fields are skipped. */
+/** Reads the type and fanout from a UnixFS message; other fields are skipped. */
 function readUnixfs(data: Uint8Array | undefined): { type: number | undefined; slots: number | undefined } {
   if (data == null) throw new NodeFlawError('not-unixfs', 'it has no UnixFS message')
   const found: { type: number | undefined; slots: number | undefined } = { type: undefined, slots: undefined }
@@ -186,7 +188,7 @@ function readUnixfs(data: Uint8Array | undefined): { type: number | undefined; s
 
 function readVarint(data: Uint8Array, from: number): { value: number; next: number } {
   let value = 0
-  // 8 bytes make a safe integer, and no field of a folder needs more.
+  // Eight bytes are enough for any safe integer, and no folder field needs more.
   for (let at = from, factor = 1; at < from + 8; at++, factor *= 0x80) {
     const byte = data[at]
     if (byte == null) break

@@ -1,7 +1,7 @@
 /**
- * A folder as UnixFS has it: one node with all names, or, when that would be too long, a tree of shards.
+ * Builds a UnixFS folder: one node with all names or, if that would be too large, a tree of shards.
  *
- * Built from the cids of what is in it, so a tree of folders is built from the bottom up. Equal to what Kubo makes with profile
+ * A folder is built from the cids of its entries, so a folder tree is built bottom-up. The result matches Kubo with profile
  * `unixfs-v1-2025`: https://specs.ipfs.tech/ipips/ipip-0499/ and https://specs.ipfs.tech/unixfs/#dag-pb-hamtdirectory
  */
 import { MAX_DIRECTORY_NODE_BYTES } from '../wire/limits.ts'
@@ -9,12 +9,12 @@ import { cidText, sha256 } from './cid.ts'
 import { type DirectoryLink, encodeFlatDirectory, linkBytes } from './directory-node.ts'
 import { ShardTree, STEP_LINKS } from './shard-tree.ts'
 
-/** Bytes of a node above which a folder is sharded. */
+/** The node size above which a folder is sharded, in bytes. */
 const SHARD_ABOVE_BYTES = 256 * 1024
-/** Of a node without links: it only says that it is a folder. */
+/** The size of a node without links, which holds only the folder type. */
 const EMPTY_NODE_BYTES = 4
 
-/** What is in a folder, and whether it is a folder itself. */
+/** A file or subfolder in a folder. */
 export interface DirectoryEntry extends DirectoryLink {
   isFolder: boolean
 }
@@ -23,38 +23,38 @@ export interface Directory {
   /** CIDv1 of the folder. */
   cid: string
   digest: Uint8Array
-  /** Bytes of all its nodes and of everything below. */
+  /** The total size of the folder's nodes and all their descendants, in bytes. */
   dagSize: number
-  /** Root first, breadth first: what a manifest is for a file. */
+  /** The folder's encoded nodes, breadth first from the root; the counterpart of a file's manifest. */
   nodes: Uint8Array[]
 }
 
 export type BuiltDirectory = Omit<Directory, 'nodes'>
 
-/** Whether a folder takes shards, from the `linkBytes` of all its files and of all its subfolders. */
+/** Decides whether a folder is sharded, given the total `linkBytes` of its files and of its subfolders. */
 export type ShardRule = (fileBytes: number, folderBytes: number) => boolean
 
-/** IPIP-499: when the node of all names would be longer than 256 KiB. */
+/** The IPIP-499 rule: shards a folder if a single node with all names would exceed 256 KiB. */
 export const isSharded: ShardRule = (fileBytes, folderBytes) =>
   EMPTY_NODE_BYTES + fileBytes + folderBytes > SHARD_ABOVE_BYTES
 
-/** Version 0.1.0 counted the folders in a folder only once the node was longer than peers take. */
+/** The rule of version 0.1.0, which counted subfolder links only once the node exceeded the size that peers accept. */
 export const wasSharded: ShardRule = (fileBytes, folderBytes) =>
   isSharded(fileBytes, 0) || EMPTY_NODE_BYTES + fileBytes + folderBytes > MAX_DIRECTORY_NODE_BYTES
 
-/** The entries of a folder. They stay with the caller, so that they are in memory only once. */
+/** Provides a folder's entries. The caller retains them, so that they are in memory only once. */
 export interface DirectorySource {
-  /** In any order, each once. */
+  /** Returns each name once, in any order. */
   names(): Iterable<string>
   entry(name: string): DirectoryEntry
 }
 
-/** Builds one folder, and encodes its nodes again on request. Long work comes in steps. */
+/** Builds one folder, and re-encodes its nodes on demand. The methods are generators that yield periodically during long work. */
 export class DirectoryBuilder {
   #shards: ShardTree | undefined;
 
-  *build(source: DirectorySource, takesShards: boolean): Generator<void, BuiltDirectory> {
-    if (takesShards) {
+  *build(source: DirectorySource, shouldShard: boolean): Generator<void, BuiltDirectory> {
+    if (shouldShard) {
       this.#shards = yield* shardTreeOf(source)
       const { digest, dagSize } = yield* this.#shards.build(source.entry)
       return { cid: cidText('dag-pb', digest), digest, dagSize }
@@ -64,13 +64,13 @@ export class DirectoryBuilder {
     return { cid: cidText('dag-pb', digest), digest, dagSize }
   }
 
-  /** Of a folder that is built: the shard that `slots` lead to, or the root node for none. */
+  /** Encodes the shard at the path `slots`, or the root node if `slots` is empty. The folder must be built. */
   *node(source: DirectorySource, slots: readonly number[]): Generator<void, Uint8Array | undefined> {
     if (this.#shards !== undefined) return this.#shards.node(slots, source.entry)
     return slots.length === 0 ? (yield* this.#flat(source)).node : undefined
   }
 
-  /** Of a folder that is built: root first, breadth first. */
+  /** Encodes all nodes, breadth first from the root. The folder must be built. */
   *nodes(source: DirectorySource): Generator<void, Uint8Array[]> {
     if (this.#shards !== undefined) return yield* this.#shards.nodes(source.entry)
     return [(yield* this.#flat(source)).node]

@@ -1,11 +1,11 @@
 /**
- * What can be wrong with content: its name, its nodes, its blocks, or the file it was hashed from.
+ * Content errors: an invalid cid, link, node or block, or a source file that changed after it was hashed.
  */
 import type { Reason } from '../base/reasons.ts'
 
 /**
- * Why an inner node was refused. `wrong-hash`, `too-long` and `unexpected` are the sender's fault; with any other
- * reason the node is what its cid names, so that nobody can give a better one.
+ * The reason an inner node was rejected. `wrong-hash`, `too-long` and `unexpected` are the sender's fault. With any other flaw
+ * the node matches its cid, so no other peer can send a valid one.
  */
 export type NodeFlaw =
   | 'wrong-hash'
@@ -26,7 +26,7 @@ export type ContentFault =
   | { code: 'missing-key' }
   | { code: 'bad-node'; root: string; flaw: NodeFlaw; detail: string }
   | { code: 'bad-block'; root: string; block: number }
-  /** The file is not what was hashed: other size, other times, or another file under its name. */
+  /** The file has changed since it was hashed: its size or timestamps differ, or another file has replaced it. */
   | { code: 'changed'; name: string }
   | { code: 'vanished'; name: string }
 
@@ -37,7 +37,7 @@ const REASON_BY_CODE: Partial<Record<ContentFault['code'], Reason>> = {
   vanished: 'path-missing'
 }
 
-/** Content that is not what it should be. Match on `fault.code`, not on the text. */
+/** An error for invalid or changed content. Match on `fault.code`, not on the message. */
 export class ContentError extends Error {
   override readonly name = 'ContentError'
   readonly fault: ContentFault
@@ -50,7 +50,7 @@ export class ContentError extends Error {
   }
 }
 
-/** Whether the one who sent what `error` complains about is to blame, and another source may do better. */
+/** Whether `error` was caused by the peer that sent the data, so that another source may succeed. */
 export function isSendersFault(error: unknown): boolean {
   if (!(error instanceof ContentError)) return false
   const { fault } = error

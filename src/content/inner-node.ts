@@ -1,8 +1,8 @@
 /**
- * Inner nodes of a file: dag-pb around a UnixFS message that has no bytes of the file, only sizes.
+ * Encodes and decodes a file's inner nodes: dag-pb with a UnixFS message that holds only sizes, no file data.
  *
- * The UnixFS message is four fields of protobuf and is written by hand, so that there is one way to write it and
- * every other one is refused. https://specs.ipfs.tech/unixfs/#dag-pb-node
+ * The UnixFS message has few protobuf fields and is encoded manually, so that there is one canonical encoding and all others are
+ * rejected. https://specs.ipfs.tech/unixfs/#dag-pb-node
  */
 
 import * as dagPb from '@ipld/dag-pb'
@@ -11,12 +11,12 @@ import { MAX_NODE_LINKS } from '../wire/limits.ts'
 import { type Codec, readCid, toCid } from './cid.ts'
 import type { NodeFlaw } from './errors.ts'
 
-/** UnixFS `Type`: 1 and 5 are folders. */
+/** Values of the UnixFS `Type` field; 1 and 5 are folders. */
 const TYPE_FILE = 2
 export const TYPE_DIRECTORY = 1
 export const TYPE_HAMT_SHARD = 5
 
-/** Keys (field number and wire type) of the UnixFS message. All four are varints. */
+/** Protobuf keys (field number and wire type) of the UnixFS message. All of these fields are varints. */
 const KEY_TYPE = 0x08
 const KEY_FILE_SIZE = 0x18
 const KEY_BLOCK_SIZE = 0x20
@@ -25,16 +25,18 @@ const KEY_BLOCK_SIZE = 0x20
 export interface NodeLink {
   codec: Codec
   digest: Uint8Array
-  /** File bytes below it. */
+  /** The number of file bytes that the link covers. */
   size: number
-  /** Bytes of the node it names and of all nodes below; dag-pb's Tsize. */
+  /** The total size of the linked node and its descendants, in bytes (dag-pb's Tsize). */
   dagSize: number
 }
 
-/** `Data` of a folder that is one node: type 1 and nothing more. The sizes at the end of a file's cannot look like it. */
+/**
+ * The final bytes of an unsharded folder node: a `Data` field with only type 1. The sizes that end a file node cannot match them.
+ */
 const FOLDER_END = [0x0a, 0x02, 0x08, 0x01]
 
-/** An inner node that cannot be one of this profile. */
+/** Thrown for an inner node that does not conform to this profile. */
 export class NodeFlawError extends Error {
   override readonly name = 'NodeFlawError'
   readonly flaw: NodeFlaw
@@ -53,12 +55,12 @@ export function encodeInnerNode(links: readonly NodeLink[]): Uint8Array {
 }
 
 /**
- * Reads a node whose hash was already checked.
+ * Decodes a node whose hash has already been verified.
  *
- * @throws NodeFlawError when it is a folder or anything else that this profile has not
+ * @throws NodeFlawError if it is a folder or otherwise not a file node of this profile
  */
 export function decodeInnerNode(bytes: Uint8Array): NodeLink[] {
-  // Before its links are read, which may be thousands of names.
+  // Detects a folder before decoding its links, of which there may be thousands.
   if (FOLDER_END.every((byte, i) => bytes[bytes.length - FOLDER_END.length + i] === byte))
     throw new NodeFlawError('a-folder', 'it is a folder')
   const { Data: data, Links: links } = decodeDagPb(bytes)
@@ -121,7 +123,7 @@ function decodeSizes(data: Uint8Array): number[] {
   return sizes
 }
 
-/** One varint, in its shortest form and no larger than a safe integer. */
+/** Reads one varint, which must be minimally encoded and a safe integer. */
 function readVarint(input: { data: Uint8Array; at: number }): number {
   let value = 0
   for (let factor = 1; ; factor *= 0x80) {
@@ -133,12 +135,12 @@ function readVarint(input: { data: Uint8Array; at: number }): number {
       if (byte === 0 && factor > 1) throw new NodeFlawError('not-unixfs', 'a varint is not minimally encoded')
       return value
     }
-    // A long row of 0x80 adds nothing and would pass the check above.
+    // A long run of 0x80 bytes adds nothing to the value and would pass the check above.
     if (factor > Number.MAX_SAFE_INTEGER) throw new NodeFlawError('not-unixfs', 'a varint is too long')
   }
 }
 
-/** Bytes of the file whose root is this node, as its hash says. @throws NodeFlawError */
+/** Returns the size in bytes of the file whose root is this node, as committed to by its hash. @throws NodeFlawError */
 export function fileSizeOf(bytes: Uint8Array): number {
   return decodeInnerNode(bytes).reduce((sum, link) => sum + link.size, 0)
 }

@@ -1,5 +1,5 @@
 /**
- * Links to content, for people to send around: `p2p:<cid>?name=…&size=…&path=…&share=…&restricted=1&p=<address>…`.
+ * Shareable links to content: `p2p:<cid>?name=…&size=…&path=…&share=…&restricted=1&p=<address>…`.
  */
 import { MAX_ADDRESS_BYTES, MAX_FOLLOWED_PATH_BYTES, MAX_NAME_BYTES } from '../wire/limits.ts'
 import { parseCid } from './cid.ts'
@@ -7,27 +7,27 @@ import { ContentError } from './errors.ts'
 
 const SCHEME = 'p2p:'
 
-/** Addresses of one link. More do not fit a QR code anyway. */
+/** The maximum number of addresses in a link. More would not fit in a QR code anyway. */
 export const MAX_LINK_ADDRESSES = 16
-/** Characters of a link: all its parts at their longest, each byte as `%xx`, stay below. */
+/** The maximum link length. It allows every part at its longest, with each byte encoded as `%xx`. */
 const MAX_LINK_CHARS = 32 * 1024
 const SHARE_ID = /^[0-9a-f]{8}$/
 
 export interface Link {
   cid: string
-  /** Proposed name. From a stranger: not safe as a file name as it is. */
+  /** The suggested name. It is untrusted, and must be sanitised before use as a file name. */
   name?: string
-  /** Bytes, as the link claims. */
+  /** The size that the link claims, in bytes. */
   size?: number
-  /** It is offered to some only: whoever opens it asks nobody else for it. */
+  /** Set if the content is shared only with an audience. The downloader then does not query other peers for it. */
   restricted?: true
-  /** Of a shared folder: its share at the peer in `addresses`, and its path inside, which is empty for the whole share. */
+  /** For a shared folder, the share's id at the peer in `addresses` and the path within the share (empty for its root). */
   folder?: { share: string; path: string }
-  /** Multiaddrs of peers that may have it. Not parsed here. */
+  /** Multiaddrs of peers that may have the content. This module does not parse them. */
   addresses: string[]
 }
 
-/** Whether `text` means to be a link. */
+/** Whether `text` starts with the link scheme; the rest is not validated. */
 export function isLink(text: string): boolean {
   return text.slice(0, SCHEME.length).toLowerCase() === SCHEME
 }
@@ -42,7 +42,10 @@ export function formatLink(link: Link): string {
   return `${SCHEME}${link.cid}${parts.length > 0 ? '?' : ''}${parts.join('&')}`
 }
 
-/** The share comes last and has a fixed length, so that a link which was cut names no other folder. */
+/**
+ * Formats the `path` and `share` parameters. The share id is last and has a fixed length, so that a truncated link cannot refer
+ * to another folder.
+ */
 export function folderParameters(
   { folder }: Pick<Link, 'folder'>,
   encoded: (text: string) => string,
@@ -55,9 +58,9 @@ export function folderParameters(
 }
 
 /**
- * Parameters that are not known are ignored.
+ * Parses a link, ignoring unknown parameters.
  *
- * @throws ContentError `bad-link`, or `bad-cid` when only the cid is wrong
+ * @throws ContentError `bad-link`, or `bad-cid` if only the cid is invalid
  */
 export function parseLink(text: string): Link {
   if (!isLink(text)) throw bad('it does not begin with p2p:')
@@ -79,7 +82,7 @@ export function parseLink(text: string): Link {
   return link
 }
 
-/** As encodeURIComponent, but `/` and `:` stay legible: RFC 3986 allows both in a query. */
+/** Like encodeURIComponent, but leaves `/` and `:` readable, because RFC 3986 allows both in a query. */
 function encode(text: string): string {
   return encodeURIComponent(text).replaceAll('%2F', '/').replaceAll('%3A', ':')
 }

@@ -1,6 +1,6 @@
 /**
- * Verifies the inner nodes of a file as they arrive from a stranger: from its cid down, breadth first, each against
- * the hash in the node above it, and against the one shape that a file of its size can have.
+ * Verifies a file's inner nodes as they arrive from an untrusted peer: breadth first from the root cid, each against the hash in
+ * its parent and against the only DAG shape possible for the file's size.
  */
 import { equals } from 'multiformats/bytes'
 import { BLOCK_BYTES, HASH_BYTES, MAX_DIRECTORY_NODE_BYTES, MAX_INNER_NODE_BYTES } from '../wire/limits.ts'
@@ -13,14 +13,14 @@ import { buildManifest, type Manifest } from './manifest.ts'
 
 export class ManifestVerifier {
   readonly #root: string
-  /** Level of the nodes that come now, 1 above the leaves; unknown before the root has come. */
+  /** The level being received, where 1 is directly above the leaves. Provisional until the root node arrives. */
   #level = 0
-  /** Bytes of the file, from the root node. */
+  /** The file size in bytes, from the root node. */
   #size: number | null = null
-  /** Hashes of the nodes of this level; `#next` of them have come. On level 0 they are the leaves. */
-  #wanted: PackedDigests
+  /** The expected hashes of the current level, of which `#next` have been received. On level 0 they are the leaf hashes. */
+  #expected: PackedDigests
   #next = 0
-  /** Hashes of the level below, as far as its links are known. */
+  /** The hashes of the level below, collected from the links received so far. */
   #below = new PackedDigests()
   #manifest: Manifest | undefined
 
@@ -28,30 +28,30 @@ export class ManifestVerifier {
   constructor(root: string) {
     const { text, codec, digest } = parseCid(root)
     this.#root = text
-    this.#wanted = new PackedDigests()
-    this.#wanted.push(digest)
+    this.#expected = new PackedDigests()
+    this.#expected.push(digest)
     if (codec === 'dag-pb') this.#level = 1
   }
 
-  /** Whether all inner nodes are there. At once for a raw root, which is the only leaf. */
+  /** Whether all inner nodes have been received. True immediately for a raw root, which is the only leaf. */
   get done(): boolean {
     return this.#level === 0
   }
 
-  /** Bytes of the file; null before the root node, and for a raw root, whose size only its leaf proves. */
+  /** The file size in bytes. Null until the root node arrives, and for a raw root, whose size only the leaf can prove. */
   get size(): number | null {
     return this.#size
   }
 
   /**
-   * Takes the next node.
+   * Verifies and adds the next node.
    *
-   * @throws ContentError `bad-node`; see NodeFlaw for who is to blame. After a fault of the sender's the right node
-   * can still come from another
+   * @throws ContentError `bad-node`; see NodeFlaw for which flaws are the sender's fault. After such a flaw, the correct node can
+   *   still be added from another peer
    */
   add(bytes: Uint8Array): void {
     try {
-      this.#take(bytes)
+      this.#verifyNext(bytes)
     } catch (cause) {
       if (!(cause instanceof NodeFlawError)) throw cause
       const fault = { code: 'bad-node' as const, root: this.#root, flaw: cause.flaw, detail: cause.message }
@@ -60,37 +60,37 @@ export class ManifestVerifier {
   }
 
   /**
-   * What can be verified with now.
+   * Returns the manifest, with which blocks can be verified.
    *
-   * @param size - bytes of the file, for a raw root only: what somebody claims, or better the length of the verified leaf
-   * @throws Error when nodes are missing, or the size of a raw root
+   * @param size - the file size in bytes, for a raw root only: a claimed size, or preferably the length of the verified leaf
+   * @throws Error if nodes are missing, or if `size` is missing for a raw root
    */
   manifest(size?: number): Manifest {
     if (!this.done) throw new Error(`the manifest of ${this.#root} is not complete`)
     if (this.#manifest != null) return this.#manifest
     if (size == null || size > BLOCK_BYTES)
       throw new RangeError(`size ${size} of ${this.#root}, which is one leaf`)
-    return buildManifest(this.#wanted.bytes(), size)
+    return buildManifest(this.#expected.bytes(), size)
   }
 
-  #take(bytes: Uint8Array): void {
+  #verifyNext(bytes: Uint8Array): void {
     if (this.done) fail('unexpected', 'all nodes were already received')
     if (bytes.length > MAX_DIRECTORY_NODE_BYTES) fail('too-long', `${bytes.length} bytes`)
-    if (!equals(sha256(bytes), this.#wanted.at(this.#next)))
+    if (!equals(sha256(bytes), this.#expected.at(this.#next)))
       fail('wrong-hash', 'its hash does not match the requested hash')
-    // A folder may be asked for as a file by somebody who has only its cid; its node may be longer than those of files.
+    // A caller that has only a cid may request a folder as a file, and folder nodes may be larger than file nodes.
     if (bytes.length > MAX_INNER_NODE_BYTES && !isDirectoryNode(bytes))
       fail('too-long', `${bytes.length} bytes`)
     const links = decodeInnerNode(bytes)
-    this.#size ??= this.#takeRoot(links)
+    this.#size ??= this.#readRoot(links)
     this.#checkLinks(links, this.#size)
     for (const link of links) this.#below.push(link.digest)
     this.#next++
-    if (this.#next === this.#wanted.count) this.#endLevel()
+    if (this.#next === this.#expected.count) this.#endLevel()
   }
 
-  /** The root's sizes say how large the file is, and so how many levels there are. */
-  #takeRoot(links: NodeLink[]): number {
+  /** Derives the file size, and from it the number of levels, from the root's link sizes. Returns the size. */
+  #readRoot(links: NodeLink[]): number {
     const size = links.reduce((sum, link) => sum + link.size, 0)
     if (size > MAX_FILE_BYTES) fail('too-many-blocks', `${size} bytes`)
     const levels = innerLevels(blockCount(size))
@@ -112,21 +112,21 @@ export class ManifestVerifier {
   }
 
   #endLevel(): void {
-    const wanted = this.#below
+    const expected = this.#below
     if (this.#level === 1) {
-      const manifest = buildManifest(wanted.bytes(), this.#size as number)
-      // What is left to be wrong are tree sizes and odd encodings: the same file built here has another cid then.
+      const manifest = buildManifest(expected.bytes(), this.#size as number)
+      // Only Tsize values or a non-canonical encoding can still be wrong; the locally rebuilt root then has a different cid.
       if (manifest.root !== this.#root) fail('not-this-profile', `its leaves hash to ${manifest.root}`)
       this.#manifest = manifest
     }
-    this.#wanted = wanted
+    this.#expected = expected
     this.#below = new PackedDigests()
     this.#next = 0
     this.#level--
   }
 }
 
-/** Hashes one after the other in memory that grows as they come, not as somebody claims they will. */
+/** A packed array of digests that grows as they are received, rather than being allocated for a size that a peer claims. */
 class PackedDigests {
   #bytes = new Uint8Array(HASH_BYTES)
   count = 0

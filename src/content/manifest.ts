@@ -1,6 +1,6 @@
 /**
- * Manifest: what is needed to verify any block of one file, and to name it. The hashes of its leaves and its size
- * say all; the inner nodes are computed from them.
+ * A manifest holds the data needed to identify a file and verify any of its blocks. The leaf hashes and the size determine it
+ * fully; the inner nodes are computed from them.
  */
 import { equals } from 'multiformats/bytes'
 import { BLOCK_BYTES, HASH_BYTES, MAX_NODE_LINKS } from '../wire/limits.ts'
@@ -11,24 +11,28 @@ import { encodeInnerNode, type NodeLink } from './inner-node.ts'
 export interface Manifest {
   /** CIDv1 of the file. */
   readonly root: string
-  /** Bytes of the file. */
+  /** The file size, in bytes. */
   readonly size: number
-  /** Leaves: 1 for up to BLOCK_BYTES, the empty file included. */
+  /** The number of leaves: 1 for a file of up to BLOCK_BYTES, including an empty file. */
   readonly blocks: number
-  /** sha2-256 of every leaf, 32 bytes each, one after the other. Not to be changed. */
+  /** The concatenated sha2-256 digests of all leaves, 32 bytes each. Must not be modified. */
   readonly digests: Uint8Array
-  /** sha2-256 of leaf `index`: a view, not a copy. */
+  /** Returns the sha2-256 digest of leaf `index`, as a view rather than a copy. */
   digest(index: number): Uint8Array
-  /** Root first, breadth first; empty when the root is the only leaf. Encoded anew at each call: 53 bytes per block. */
+  /**
+   * The inner nodes, breadth first from the root; empty if the root is the only leaf. Re-encoded on each access, at 53 bytes per
+   * block.
+   */
   readonly innerNodes: Uint8Array[]
 }
 
 /**
- * The manifest of a file.
+ * Builds the manifest of a file.
  *
- * @param digests - sha2-256 of each leaf, in order; packed (32 bytes each) or one by one. A packed array is kept, not copied
- * @param size - bytes of the file
- * @throws RangeError when the number of digests does not fit the size
+ * @param digests - the sha2-256 of each leaf, in order, packed (32 bytes each) or as a list. A packed array is retained, not
+ *   copied
+ * @param size - the file size, in bytes
+ * @throws RangeError if the number of digests does not match the size
  */
 export function buildManifest(digests: Uint8Array | readonly Uint8Array[], size: number): Manifest {
   const packed = digests instanceof Uint8Array ? digests : pack(digests)
@@ -61,7 +65,10 @@ class TreeManifest implements Manifest {
   }
 }
 
-/** Keeps only the cid, which contains the one digest: a folder download holds a manifest for each of its files. */
+/**
+ * A single-block manifest. To save memory it stores only the cid, which contains the digest, because a folder download holds one
+ * manifest per file.
+ */
 class LeafManifest implements Manifest {
   readonly root: string
   readonly size: number
@@ -91,21 +98,24 @@ function digestOf({ blocks, digests }: Manifest, index: number): Uint8Array {
 }
 
 /**
- * Whether `bytes`, whole or in pieces, are leaf `index`.
+ * Whether `bytes`, given as one buffer or as chunks, match leaf `index`.
  *
- * @throws RangeError when the file has no such leaf
+ * @throws RangeError if the file has no such leaf
  */
 export function verifyBlock(
   manifest: Manifest,
   index: number,
   bytes: Uint8Array | readonly Uint8Array[]
 ): boolean {
-  const pieces = bytes instanceof Uint8Array ? [bytes] : bytes
-  const length = pieces.reduce((sum, piece) => sum + piece.length, 0)
-  return hasBlockLength(manifest, index, length) && equals(sha256OfPieces(pieces), manifest.digest(index))
+  const chunks = bytes instanceof Uint8Array ? [bytes] : bytes
+  const length = chunks.reduce((sum, chunk) => sum + chunk.length, 0)
+  return hasBlockLength(manifest, index, length) && equals(sha256OfPieces(chunks), manifest.digest(index))
 }
 
-/** Bytes of all nodes of a file of `size` bytes, leaves included: what a folder says as Tsize of its link. */
+/**
+ * Returns the total size of all nodes of a file of `size` bytes, including the leaves. This is the Tsize of a folder's link to
+ * the file.
+ */
 export function fileDagSize(size: number): number {
   const blocks = blockCount(size)
   let dagSize = (index: number): number => blockLength(size, index)
@@ -113,7 +123,7 @@ export function fileDagSize(size: number): number {
   for (let level = 1; level <= innerLevels(blocks); level++) {
     const count = nodesOnLevel(blocks, level)
     const below = dagSize
-    // All nodes but the last of a level are equally long.
+    // All nodes on a level except the last have the same size.
     const [inner, last] = [0, count - 1].map(node => nodeDagSizes(size, level, node, below)) as [
       NodeSizes,
       NodeSizes
@@ -125,7 +135,7 @@ export function fileDagSize(size: number): number {
 }
 
 interface NodeSizes {
-  /** Bytes of the node alone, and with all below. */
+  /** The size in bytes of the node alone (`node`) and including its descendants (`dag`). */
   node: number
   dag: number
 }
@@ -147,7 +157,7 @@ function nodeDagSizes(
 const NO_DIGEST = new Uint8Array(HASH_BYTES)
 
 function hasBlockLength(manifest: Manifest, index: number, length: number): boolean {
-  // The size of a file of one leaf is hearsay until the leaf has come: its hash alone decides.
+  // The size of a single-leaf file is unverified until the leaf arrives, so only the hash decides.
   if (manifest.blocks === 1) return index === 0 && length <= BLOCK_BYTES
   return length === blockLength(manifest, index)
 }
@@ -161,7 +171,7 @@ function pack(digests: readonly Uint8Array[]): Uint8Array {
   return packed
 }
 
-/** All inner nodes, root first. */
+/** Encodes all inner nodes, root first. */
 function encodeLevels(digests: Uint8Array, size: number): Uint8Array[] {
   const steps = innerNodesInSteps(digests, size)
   for (;;) {
@@ -171,10 +181,10 @@ function encodeLevels(digests: Uint8Array, size: number): Uint8Array[] {
 }
 
 /**
- * The inner nodes of a file, root first, for large ones: stops after each, so that others get a turn. A node takes
- * some 5 ms, and there is one for each GiB.
+ * Encodes a file's inner nodes, root first. Yields after each node, so that a large file need not block the event loop: a node
+ * takes about 5 ms, and there is one per GiB.
  *
- * @param digests - sha2-256 of each leaf, packed
+ * @param digests - the sha2-256 of each leaf, packed
  */
 export function* innerNodesInSteps(digests: Uint8Array, size: number): Generator<void, Uint8Array[]> {
   const blocks = blockCount(size)
@@ -185,7 +195,7 @@ export function* innerNodesInSteps(digests: Uint8Array, size: number): Generator
     dagSize: index => blockLength(size, index)
   }
   for (let level = 1; level <= innerLevels(blocks); level++) {
-    // From the leaves up, because a node holds the hashes of those below.
+    // Levels are encoded bottom-up, because a node contains the hashes of its children.
     const { nodes, above } = yield* encodeLevel(size, level, below)
     levels.push(nodes)
     below = above
@@ -193,7 +203,7 @@ export function* innerNodesInSteps(digests: Uint8Array, size: number): Generator
   return levels.reverse().flat()
 }
 
-/** What a level of nodes tells the one above it. */
+/** The data about one level that is needed to encode the level above it. */
 interface LevelBelow {
   codec: Codec
   digest(index: number): Uint8Array

@@ -1,23 +1,23 @@
 /**
- * Links on their way through shells, chats and mails: `p2p:<cid>+p=ip4/…+size=7+name=a:20b.txt`.
+ * A link format that survives shells, chats and email: `p2p:<cid>+p=ip4/…+size=7+name=a:20b.txt`.
  *
- * They have only letters, digits and `: / . _ - + =`, of which no shell makes anything, and say first what matters: one that was
- * cut still leads there. Otherwise they say the same as `p2p:<cid>?…`, with `:` for `%`, and addresses without their first
- * slash, which Git Bash takes for a folder of Windows.
+ * It uses only letters, digits and `: / . _ - + =`, which no shell interprets, and puts the most important parts first, so that a
+ * truncated link still works. Otherwise it is equivalent to `p2p:<cid>?…`, with `:` instead of `%`. Addresses omit their leading
+ * slash, because Git Bash would convert them to Windows paths.
  */
 import { linksIn } from '../typed/link-text.ts'
 import { parseCid } from './cid.ts'
 import { ContentError } from './errors.ts'
 import { folderParameters, isLink, type Link, parseLink } from './link.ts'
 
-/** An address as most are. Others, such as one with a path on a web server, are left out. */
+/** Matches an address that needs no escaping. Other addresses, e.g. with an HTTP path, are omitted from the link. */
 const PLAIN_ADDRESS = /^\/[\w:/.-]+$/
-/** Where IPFS and its gateways have a cid: `ipfs://CID`, `/ipfs/CID`, `https://host/ipfs/CID`, `https://CID.ipfs.host`. */
+/** Matches the cid in an IPFS or gateway URL: `ipfs://CID`, `/ipfs/CID`, `https://host/ipfs/CID`, `https://CID.ipfs.host`. */
 const IPFS = /^(?:ipfs:\/*|(?:https?:\/\/[^/?#]+)?\/?ipfs\/|https?:\/\/(?=\w+\.ipfs\.))(\w+)([^?#]*)/i
 
 export function formatPlainLink({ cid, name, size, restricted, folder, addresses }: Link): string {
   const parts = addresses.filter(text => PLAIN_ADDRESS.test(text)).map(text => `p=${text.slice(1)}`)
-  // Without it strangers would be asked: the last to be cut.
+  // This flag goes first so that truncation loses it last: without it, peers outside the audience would be queried.
   if (restricted) parts.unshift('restricted=1')
   parts.push(...folderParameters(folder ? { folder } : {}, encode, ':'))
   if (size != null) parts.push(`size=${size}`)
@@ -26,14 +26,14 @@ export function formatPlainLink({ cid, name, size, restricted, folder, addresses
 }
 
 /**
- * Reads a cid, a link of either form, or an address of IPFS, as people paste them.
+ * Parses a pasted cid, link in either format, or IPFS URL.
  *
  * @throws ContentError `bad-link` or `bad-cid`
  */
 export function readPasted(text: string): Link {
-  const told = decodeWhole(linksIn(text)[0] ?? text.trim())
-  if (isLink(told)) return parseLink(told.includes('?') ? told : inOldForm(told))
-  const [, cid = told, path = ''] = IPFS.exec(told) ?? []
+  const decoded = undoExtraEncoding(linksIn(text)[0] ?? text.trim())
+  if (isLink(decoded)) return parseLink(decoded.includes('?') ? decoded : toQueryForm(decoded))
+  const [, cid = decoded, path = ''] = IPFS.exec(decoded) ?? []
   if (/\/[^/]/.test(path))
     throw bad(
       `it points to a path inside a folder; use the folder's cid, ${cid}, and select the path with --only`
@@ -41,8 +41,8 @@ export function readPasted(text: string): Link {
   return { cid: parseCid(cid).text, addresses: [] }
 }
 
-/** A program that puts a link into one of its own encodes it once more. */
-function decodeWhole(link: string): string {
+/** Removes the extra percent-encoding that a program adds when it embeds a link in its own URL. */
+function undoExtraEncoding(link: string): string {
   if (link.includes('?') || !link.includes('%')) return link
   try {
     return decodeURIComponent(link)
@@ -51,8 +51,11 @@ function decodeWhole(link: string): string {
   }
 }
 
-/** The last part may have been cut: what says nothing is dropped. */
-function inOldForm(link: string): string {
+/**
+ * Converts a plain link to the `p2p:<cid>?…` format. Drops parts without a value and incomplete escapes, because the link may be
+ * truncated.
+ */
+function toQueryForm(link: string): string {
   const [cid, ...parts] = link.split('+')
   const query = parts
     .filter(part => /=./.test(part))
@@ -62,7 +65,10 @@ function inOldForm(link: string): string {
   return `${cid}?${query.join('&')}`
 }
 
-/** Also what encodeURIComponent leaves as it is, and a last full stop, which looks like the end of a sentence. */
+/**
+ * Encodes a name, including the `!~*'()` that encodeURIComponent skips and a final dot, which could be mistaken for the end of a
+ * sentence.
+ */
 function encode(name: string): string {
   return encodeURIComponent(name)
     .replace(/[!~*'()]|\.$/g, sign => `%${sign.charCodeAt(0).toString(16)}`)

@@ -1,57 +1,60 @@
 /**
- * Names from strangers, made into names of files that every common system takes.
+ * Converts untrusted names into file names that are valid on all common systems.
  */
 import { MAX_NAME_BYTES } from '../wire/limits.ts'
 
-/** What a name becomes of which nothing is left. */
-const NAMELESS = 'unnamed'
-/** Longest extension that is kept when a name is cut, characters with its dot. */
+/** The fallback for a name that is empty after sanitising. */
+const FALLBACK_NAME = 'unnamed'
+/** The longest extension that is preserved when a name is truncated, in characters including the dot. */
 const MAX_EXTENSION_CHARS = 16
 
 /**
- * Not allowed on Windows (`/` nowhere), control characters, separators of lines, and what is not to be seen: marks that turn
- * text around, spaces without width, blank letters.
+ * Characters that Windows forbids (`/` is forbidden everywhere), control characters, line separators, and invisible characters:
+ * bidirectional marks, zero-width spaces and blank letters.
  */
 const FORBIDDEN =
   /[<>:"\/\\\|?*\p{Cc}\p{Cs}\p{Zl}\p{Zp}\ufff9-\ufffb[\p{Default_Ignorable_Code_Point}--[\u200c\u200d\ufe0e\ufe0f]]]/gv
 /**
- * Joiners and selectors where they change nothing that is to be seen. Persian, Indic scripts and emoji need them behind their
- * own characters, and keycaps such as 1\ufe0f\u20e3 behind a digit.
+ * Joiners and variation selectors in positions where they have no visible effect. Persian, Indic scripts and emoji need them
+ * after their own characters, and keycaps such as 1\ufe0f\u20e3 after a digit.
  */
-const IDLE =
+const REDUNDANT_JOINERS =
   /(?<![\p{Extended_Pictographic}\p{Emoji_Modifier}\p{M}[\p{L}--[\p{Script=Latin}\p{Script=Greek}\p{Script=Cyrillic}]]])(?!\ufe0f\u20e3)[\u200c\u200d\ufe0e\ufe0f]+/gv
-/** Device names of Windows, with any extension; and a dash, with which options of commands begin: `rm *`. */
+/** Windows device names, with any extension, and a leading dash, which a command such as `rm *` would treat as an option. */
 const RESERVED = /^(?:-|(?:con|prn|aux|nul|com[0-9¹²³]|lpt[0-9¹²³]|conin\$|conout\$|clock\$)(?= *(?:\.|$)))/i
 
 /**
- * A file name, without folders, that is valid on Windows, macOS and Linux, at most 255 bytes of UTF-8 with the
- * extension kept, and cannot hide what it is. Good names stay as they are, but for NFC.
+ * Returns a file name, without folders, that is valid on Windows, macOS and Linux, has at most 255 bytes of UTF-8 with its
+ * extension preserved, and cannot disguise its type. Valid names are only normalised to NFC.
  * https://learn.microsoft.com/windows/win32/fileio/naming-a-file
  *
- * @param maxBytes - for those who append something
+ * @param maxBytes - a lower limit, for callers that append a suffix
  */
 export function safeName(name: string, maxBytes = MAX_NAME_BYTES): string {
-  const clean = name.normalize('NFC').replace(FORBIDDEN, '_').replace(IDLE, '_')
-  const free = trimEnds(clean).replace(RESERVED, '_$&')
-  const cut = trimEnds(shorten(free, maxBytes))
-  return cut === '' ? NAMELESS : cut
+  const clean = name.normalize('NFC').replace(FORBIDDEN, '_').replace(REDUNDANT_JOINERS, '_')
+  const unreserved = trimEnds(clean).replace(RESERVED, '_$&')
+  const truncated = trimEnds(shorten(unreserved, maxBytes))
+  return truncated === '' ? FALLBACK_NAME : truncated
 }
 
-/** `name.ext` as `name (2).ext`, which still fits MAX_NAME_BYTES. */
+/** Converts `name.ext` to `name (2).ext`, truncating the stem to fit MAX_NAME_BYTES. */
 export function numberedName(name: string, number: number): string {
   const [stem, extension] = splitName(name)
   const suffix = ` (${number})`
-  return `${cutBytes(stem, MAX_NAME_BYTES - Buffer.byteLength(suffix + extension)).trimEnd()}${suffix}${extension}`
+  return `${truncateBytes(stem, MAX_NAME_BYTES - Buffer.byteLength(suffix + extension)).trimEnd()}${suffix}${extension}`
 }
 
-/** Stem and extension with its dot. A leading dot begins no extension; `.tar.gz` and the like stay together. */
+/**
+ * Splits a name into its stem and its extension, including the dot. A leading dot does not start an extension; `.tar.gz` and the
+ * like count as one.
+ */
 export function splitName(name: string): [stem: string, extension: string] {
   const match = /^(.+?)((?:\.tar)?\.[^. ]+)$/.exec(name)
   if (match == null || (match[2] as string).length > MAX_EXTENSION_CHARS) return [name, '']
   return [match[1] as string, match[2] as string]
 }
 
-/** Windows drops trailing dots and spaces by itself, so that two names would be one file. */
+/** Trims whitespace and trailing dots. Windows silently drops trailing dots and spaces, so two names could refer to one file. */
 function trimEnds(name: string): string {
   return name.replace(/^\s+/u, '').replace(/[\s.]+$/u, '')
 }
@@ -59,11 +62,11 @@ function trimEnds(name: string): string {
 function shorten(name: string, maxBytes: number): string {
   if (Buffer.byteLength(name) <= maxBytes) return name
   const [stem, extension] = splitName(name)
-  return cutBytes(stem, maxBytes - Buffer.byteLength(extension)) + extension
+  return truncateBytes(stem, maxBytes - Buffer.byteLength(extension)) + extension
 }
 
-/** As many whole characters as fit. */
-function cutBytes(text: string, maxBytes: number): string {
+/** Truncates text to `maxBytes` of UTF-8 at a code point boundary. */
+function truncateBytes(text: string, maxBytes: number): string {
   let bytes = 0
   let out = ''
   for (const character of text) {

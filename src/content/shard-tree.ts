@@ -5,18 +5,18 @@ import { murmur364 } from '@multiformats/murmur3'
 import { sha256 } from './cid.ts'
 import { type DirectoryLink, encodeShard } from './directory-node.ts'
 
-/** Links encoded in one step: about a millisecond. */
+/** The number of links encoded between yields; about a millisecond of work. */
 export const STEP_LINKS = 250
 const HASH_LEVELS = 8
 const PREFIXES = Array.from({ length: 256 }, (_, slot) => slot.toString(16).toUpperCase().padStart(2, '0'))
 
-/** Strings instead of typed arrays, which take several times the memory: 100,000 names have 30,000 shards. */
+/** A HAMT node. Uses strings because typed arrays take several times the memory, and 100,000 names need 30,000 shards. */
 interface Shard {
   /** The used slots in ascending order, one character each. */
   slots: string
-  /** For each of `slots`: a name, or the shard of the names that share the slot. */
+  /** The content of each used slot: a name, or a child shard for the names that share the slot. */
   children: Array<string | Shard>
-  /** In latin1. Undefined until it is built. */
+  /** The shard's digest as a latin1 string. Undefined until the shard is built. */
   digest: string | undefined
   dagSize: number
 }
@@ -26,7 +26,7 @@ type LinkOf = (name: string) => DirectoryLink
 export class ShardTree {
   readonly #root: Shard = emptyShard()
 
-  /** Adds a name, before the tree is built. */
+  /** Adds a name. Must be called before the tree is built. */
   set(name: string): void {
     insert(this.#root, name, 0)
   }
@@ -49,7 +49,7 @@ export class ShardTree {
     return { digest: digestOf(this.#root), dagSize: this.#root.dagSize }
   }
 
-  /** The shard that `slots` lead to. The tree must be built. */
+  /** Encodes the shard at the path `slots`. The tree must be built. */
   node(slots: readonly number[], linkOf: LinkOf): Uint8Array | undefined {
     let shard = this.#root
     for (const slot of slots) {
@@ -60,7 +60,7 @@ export class ShardTree {
     return encode(shard, linkOf).bytes
   }
 
-  /** All shards, breadth first. The tree must be built. */
+  /** Encodes all shards, breadth first. The tree must be built. */
   *nodes(linkOf: LinkOf): Generator<void, Uint8Array[]> {
     const nodes: Uint8Array[] = []
     const queue = [this.#root]
@@ -93,18 +93,18 @@ function digestOf({ digest }: Shard): Uint8Array {
   return Buffer.from(digest as string, 'latin1')
 }
 
-/** Names that lead to the same slot go into a shard below, where the next byte of their hashes counts. */
+/** Inserts a name. Names that collide in a slot move to a child shard, which is indexed by the next byte of their hashes. */
 function insert(shard: Shard, name: string, level: number, above?: Uint8Array): void {
   const hash = hashAt(name, level, above)
   const slot = hash[level % HASH_LEVELS] as number
   const at = indexOf(shard, slot)
   const child = shard.children[at]
   if (child === undefined) {
-    let place = 0
-    while (place < shard.slots.length && shard.slots.charCodeAt(place) < slot) place++
-    shard.slots = shard.slots.slice(0, place) + String.fromCharCode(slot) + shard.slots.slice(place)
-    // A copy has no spare capacity.
-    shard.children = shard.children.toSpliced(place, 0, name)
+    let position = 0
+    while (position < shard.slots.length && shard.slots.charCodeAt(position) < slot) position++
+    shard.slots = shard.slots.slice(0, position) + String.fromCharCode(slot) + shard.slots.slice(position)
+    // `toSpliced` returns a new array without spare capacity, which saves memory.
+    shard.children = shard.children.toSpliced(position, 0, name)
   } else if (isShard(child)) insert(child, name, level + 1, hash)
   else if (child !== name) {
     const below = emptyShard()
@@ -115,15 +115,16 @@ function insert(shard: Shard, name: string, level: number, above?: Uint8Array): 
 }
 
 /**
- * The hash that has a name's slot for `level`. When one is used up, the next is that of the name followed by the round number.
+ * Returns the hash that contains a name's slot for `level`. Once a hash's bytes are exhausted, the next hash is of the name
+ * followed by the round number.
  *
- * @param above - the hash for the level above, if it is known
+ * @param above - the hash for the level above, if known
  */
 function hashAt(name: string, level: number, above: Uint8Array | undefined): Uint8Array {
   if (above !== undefined && level % HASH_LEVELS !== 0) return above
   const round = Math.floor(level / HASH_LEVELS)
   const bytes = Buffer.from(name)
-  // It returns at once, though its type allows a promise.
+  // `encode` is synchronous, although its type allows a promise.
   return murmur364.encode(round === 0 ? bytes : Buffer.concat([bytes, Uint8Array.of(round)])) as Uint8Array
 }
 

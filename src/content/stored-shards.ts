@@ -1,28 +1,28 @@
 /**
- * Edits the shards of a large folder (a UnixFS HAMT) where they are stored. Only the shards on the way to a changed name are read.
+ * Edits the stored shards of a large folder (a UnixFS HAMT) in place. Reads only the shards on the path to a changed name.
  */
 import { cidText, sha256 } from './cid.ts'
 import { type DirectoryLink, decodeDirectoryNode, encodeShard } from './directory-node.ts'
 import { slotAt } from './shard-tree.ts'
 
-/** By `shardPath`. */
+/** Stores encoded shards, keyed by `shardPath`. */
 export interface ShardStore {
   get(path: string): Uint8Array | undefined
-  /** Undefined deletes it. */
+  /** Stores a shard, or deletes it if `bytes` is undefined. */
   set(path: string, bytes: Uint8Array | undefined): void
 }
 
-/** By name. Undefined removes the name. */
+/** The new links, keyed by name. An undefined value removes the name. */
 type Changes = ReadonlyMap<string, DirectoryLink | undefined>
 
-/** What a slot holds. The link of a shard has no name. */
+/** The content of a slot. A link to a shard has an empty name. */
 type Child = DirectoryLink
 
 export function rootSlotOf(name: string): number {
   return slotAt(name, 0)
 }
 
-/** The slots that lead from the root to a shard, as text. */
+/** Formats the slots from the root to a shard as a hexadecimal string. */
 export function shardPath(slots: readonly number[]): string {
   return slots.map(slot => slot.toString(16).toUpperCase().padStart(2, '0')).join('')
 }
@@ -32,7 +32,11 @@ export function editShards(store: ShardStore, changes: Changes): Pick<DirectoryL
   return edit(store, '', changes, store.get('')) ?? { digest: new Uint8Array(), dagSize: 0 }
 }
 
-/** The node that `slots` lead to, or none. @param nodes - all of one folder, the root first */
+/**
+ * Returns the node at the path `slots`, or an empty array.
+ *
+ * @param nodes - all nodes of one folder, root first
+ */
 export function shardAt(nodes: readonly Uint8Array[], slots: readonly number[]): Uint8Array[] {
   const byCid = new Map(nodes.map(node => [cidText('dag-pb', sha256(node)), node]))
   let node = nodes[0]
@@ -43,7 +47,7 @@ export function shardAt(nodes: readonly Uint8Array[], slots: readonly number[]):
   return node === undefined ? [] : [node]
 }
 
-/** A shard below the root that is left with one name is replaced by that name. */
+/** Applies changes to the shard at `path`. A non-root shard that is left with one name is replaced by that name. */
 function edit(
   store: ShardStore,
   path: string,
@@ -57,7 +61,7 @@ function edit(
     ...shards.map(link => [Number.parseInt(link.name, 16), { ...link, name: '' }] as const)
   ])
   for (const [slot, inSlot] of Map.groupBy(changes, ([name]) => slotAt(name, level))) {
-    const child = changed(store, path + shardPath([slot]), children.get(slot), new Map(inSlot))
+    const child = editSlot(store, path + shardPath([slot]), children.get(slot), new Map(inSlot))
     if (child === undefined) children.delete(slot)
     else children.set(slot, child)
   }
@@ -73,8 +77,8 @@ function edit(
   return { name: '', codec: 'dag-pb', digest: sha256(bytes), dagSize }
 }
 
-/** What a slot holds after the changes of its names. */
-function changed(
+/** Applies the changes to one slot and returns its new content. */
+function editSlot(
   store: ShardStore,
   path: string,
   child: Child | undefined,

@@ -21,7 +21,7 @@ export interface AccessParts {
   services: Service[]
 }
 
-/** @param network - the host is built afterwards, because it needs the policy */
+/** @param network - its `host` is a function because the host needs the policy and is therefore built later */
 export function createAccess(
   { options, clock, log, group }: HostContext,
   network: Pick<AccessPorts, 'runsP2pnode' | 'now'> & { host(): Host; warn(message: string): void }

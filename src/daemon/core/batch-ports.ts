@@ -1,7 +1,7 @@
 import type { BatchPorts } from '../../node/download-batch.ts'
 import type { Core } from './core.ts'
 
-/** What a batch of downloads needs, for the owner and for accounts. */
+/** Creates the dependencies of a download batch, used both for the node's owner and for accounts. */
 export function batchPorts({ context: { clock, log }, network }: Core): BatchPorts {
   return {
     clock,

@@ -1,5 +1,5 @@
 /**
- * The file index, the library that reads it, and the catalog that is kept in step with the neighbours.
+ * Wires the file index, the library that reads it, and the catalog that is synchronised with the neighbours.
  */
 
 import { KeptHeadsFile } from '../../adapters/files/common/roster-file.ts'
@@ -28,11 +28,11 @@ const PEERS_UNSAVED = 'the addresses of peers cannot be saved, and are kept in m
 export interface CatalogParts extends Feature {
   index: SqliteFileIndex
   library: Library
-  /** The cache alone. */
+  /** The cache of other providers' entries, without this node's own. */
   others: SqliteEntryStore
   store: AllEntries
   sync: CatalogSync
-  /** Only in a group. `store` also has the entries of its offline members. */
+  /** The kept lists; undefined outside a group. Its `store` also includes the entries of offline members. */
   kept: { library: KeptLibrary; store: AllEntries } | undefined
 }
 
@@ -44,7 +44,7 @@ export async function openCatalog(
   const { self, nickname, privateKey, inData, events, clock, log, closing } = context
   const { host, links, access, protocols } = network
   const isBlocked = (id: string): boolean => access.isBlocked(id)
-  const onTrouble = (err: unknown): void => log.warn({ err }, UNSAVED)
+  const onSaveError = (err: unknown): void => log.warn({ err }, UNSAVED)
   const onError = (err: unknown): void => log.warn({ err }, 'file index')
   const onNetwork = isOnNetworkDisk(context.dataFolder)
   const { temporary = false, cachedEntries } = context.options
@@ -71,10 +71,10 @@ export async function openCatalog(
     onNetwork,
     onCorrupt(path, err) {
       context.onCorrupt(path, err)
-      // Not at once: it may be found out in the middle of a change.
+      // Deferred, because the corruption may be detected in the middle of an update.
       setImmediate(() => catalog.restock())
     },
-    onTrouble
+    onTrouble: onSaveError
   })
   closing.defer(async () => await others.close())
   const store = new AllEntries({ self, own, others, isBlocked })
@@ -182,6 +182,6 @@ export async function openCatalog(
   }
 }
 
-function diskWarnings(what: string, error: Error | undefined): Warning[] {
-  return error === undefined ? [] : [{ message: `${what}: ${error.message}`, reason: reasonOf(error) }]
+function diskWarnings(summary: string, error: Error | undefined): Warning[] {
+  return error === undefined ? [] : [{ message: `${summary}: ${error.message}`, reason: reasonOf(error) }]
 }

@@ -1,21 +1,21 @@
 /**
- * How features add content that is not in the library to what the core finds and serves.
+ * Lets features add content from outside the library to the content that the core finds and serves.
  */
 
 import type { Downloads } from '../../node/download/downloads.ts'
 import type { WireHit } from '../../wire/search-message.ts'
 
 export interface ContentSource {
-  /** Cids by which this node is to be found in the DHT. */
+  /** Returns the cids for which this node publishes provider records in the DHT. */
   openRoots?(): string[]
-  /** The answer to a query for something that is in no catalog. */
+  /** Returns the hit for a query about content that is in no catalog. */
   answer?(text: string): WireHit | undefined
-  /** Content of which only some blocks are here. */
+  /** Partially downloaded content, of which only some blocks exist locally. */
   partial?: Pick<Downloads, 'find' | 'follow' | 'sourcesOf'>
 }
 
 export class ContentSources extends Set<ContentSource> {
-  all<Value>(ask: (offer: ContentSource) => Value | Value[] | undefined): Value[] {
-    return [...this].flatMap(offer => ask(offer) ?? [])
+  all<Value>(select: (source: ContentSource) => Value | Value[] | undefined): Value[] {
+    return [...this].flatMap(source => select(source) ?? [])
   }
 }

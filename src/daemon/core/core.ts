@@ -1,5 +1,6 @@
 /**
- * The four jobs that define a node. They need no feature, and every feature is built on them.
+ * The four core functions of a node: discover, announce, search and transfer. They depend on no feature, and every feature builds
+ * on them.
  */
 import { randomBytes } from 'node:crypto'
 import { existsSync } from 'node:fs'
@@ -32,32 +33,32 @@ export interface Core {
   restricted: RestrictedFeature
   search: SearchFeature
   transfer: TransferFeature
-  /** In the order in which they start. */
+  /** The core features, in start order. */
   jobs: Feature[]
 }
 
-export async function createCore(lasting: LongLivedContext, run: RunContext): Promise<Core> {
-  const offers = new ContentSources()
+export async function createCore(longLived: LongLivedContext, run: RunContext): Promise<Core> {
+  const contentSources = new ContentSources()
   // Discover
-  const { context, network } = await openNetwork(lasting, run)
+  const { context, network } = await openNetwork(longLived, run)
   // Announce
   const catalog = await openCatalog(context, network, (peer, signal) =>
     restricted.listings.browse(peer, signal)
   )
   const restricted: RestrictedFeature = createRestricted(context, network, catalog)
   // Search
-  const search = createSearch(context, network, catalog, restricted, offers)
+  const search = createSearch(context, network, catalog, restricted, contentSources)
   // Transfer
-  const transfer = createTransfer({ context, network, catalog, search, offers })
+  const transfer = createTransfer({ context, network, catalog, search, offers: contentSources })
   const jobs = [network, ...(network.members ? [network.members] : []), restricted, search, catalog, transfer]
-  return { context, offers, network, catalog, restricted, search, transfer, jobs }
+  return { context, offers: contentSources, network, catalog, restricted, search, transfer, jobs }
 }
 
 async function openNetwork(
-  lasting: LongLivedContext,
+  longLived: LongLivedContext,
   run: RunContext
 ): Promise<Pick<Core, 'context' | 'network'>> {
-  const { folder, events, settings, clock } = lasting
+  const { folder, events, settings, clock } = longLived
   const options = settings.options()
   const { random = systemRandom } = options
   const log: Log = options.log ?? pino({ level: 'silent' })
@@ -75,8 +76,8 @@ async function openNetwork(
   }
   const network = await createNetwork(hostContext, folder.datastore)
   const self = network.host.peerId.toString()
-  const warn = (message: string, reason?: Reason, isOver?: () => boolean): void =>
-    network.view.warn(message, reason, isOver)
+  const warn = (message: string, reason?: Reason, isResolved?: () => boolean): void =>
+    network.view.warn(message, reason, isResolved)
   const onCorrupt = (path: string, err: unknown): void => {
     const message = existsSync(path)
       ? `a damaged file was moved to ${path}`
@@ -86,7 +87,7 @@ async function openNetwork(
   }
   if (folder.damage !== undefined) onCorrupt(folder.damage.path, folder.damage.error)
   const context = {
-    ...lasting,
+    ...longLived,
     ...run,
     ...hostContext,
     self,

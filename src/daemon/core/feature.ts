@@ -1,5 +1,5 @@
 /**
- * What each `createX` contributes to a node, and the order in which it starts.
+ * The interface of a feature, which each `createX` function returns, and the order in which its services start.
  */
 
 import type { PeerKey } from '../../base/ports.ts'
@@ -16,44 +16,46 @@ export interface Service {
 }
 
 /**
+ * The start phases, in order:
+ *
  * - `load`: reads stored lists
- * - `protocols`: registered before the host starts, so that peers learn of all of them at the first contact
- * - `host`: begins to listen
- * - `work`: loads state and resumes
- * - `peers`: dials, once the node is able to answer
+ * - `protocols`: registers protocols before the host starts, so that peers learn of all of them on first contact
+ * - `host`: starts listening
+ * - `work`: loads state and resumes work
+ * - `peers`: dials peers, once the node is able to respond
  */
 const PHASES = ['load', 'protocols', 'host', 'work', 'peers'] as const
 
-/** How a feature learns of changes in the core, which does not know the features. */
+/** Callbacks through which the core notifies features of changes without depending on them. */
 interface Reactions {
   event(event: NodeEvent): void
-  /** Blocks, trust or members have changed. @param block - the one that was added, removed or extended */
+  /** Called when the block list, trust or membership changes. @param block - the block that was added, removed or extended */
   access(block?: Block): void
   group(change: MembershipChange): void
-  /** This node's public entries have changed. */
+  /** Called when this node's public entries change. */
   ownEntries(): void
-  /** Entries of others were learned. */
+  /** Called when entries of another provider are received. */
   entries(provider: PeerKey, entries: readonly Entry[]): void
-  /** The kept list of a member has changed. */
+  /** Called when a member's kept list changes. */
   keptList(provider: PeerKey): void
-  /** Unsigned entries of a provider that is not cached. */
+  /** Called with unsigned entries of a provider that is not cached. */
   hints(provider: PeerKey, entries: readonly Entry[]): void
-  /** A peer has restricted shares for this node. */
+  /** Called when a peer reports that it has restricted shares for this node. */
   notice(peer: PeerKey): void
 }
 
-/** Calls `react` for each feature, in the order in which they start. */
+/** Calls `react` with each feature's callbacks, in start order. */
 export type Notify = (react: (on: Partial<Reactions>) => void) => void
 
 export interface Feature extends Reporter {
-  /** Its part of the node's methods. */
+  /** The node API methods that this feature implements. */
   api: Partial<NodeApi>
   on?: Partial<Reactions>
-  /** Undefined entries are disabled by an option. */
+  /** The services of each phase. An undefined entry is a service that an option has disabled. */
   services: Partial<Record<(typeof PHASES)[number], Array<Service | undefined>>>
 }
 
-/** A feature that only loads its lists, and has only some of its methods. */
+/** Reduces a feature to its `load` phase and the given API methods. */
 export function loadOnly({ api, services: { load }, ...rest }: Feature, ...methods: MethodName[]): Feature {
   return {
     api: buildApi(({ name }) => (methods.includes(name as MethodName) ? methodOf(api, name) : undefined)),
@@ -62,7 +64,7 @@ export function loadOnly({ api, services: { load }, ...rest }: Feature, ...metho
   }
 }
 
-/** Starts phase by phase, each in the order of `features`. Disposing of `started` stops them in reverse. */
+/** Starts the services phase by phase, each phase in the order of `features`. Disposing of `started` stops them in reverse. */
 export async function startFeatures(
   features: readonly Feature[],
   started: AsyncDisposableStack,

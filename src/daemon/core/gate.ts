@@ -1,6 +1,6 @@
 /**
- * The one way into a node, for every caller and role. The parts of a stopped run must not be used: they hold outdated state,
- * and would write it over that of the next run, or into a data folder that another node has opened since.
+ * The single entry point to a node, for every caller and role. It prevents use of a stopped run's components, whose outdated
+ * state could overwrite that of the next run, or be written to a data folder that another node has since opened.
  */
 import { abortable } from '../../base/abort.ts'
 import type { GuestApi, NodeApi } from '../../node/api/api.ts'
@@ -12,11 +12,14 @@ import { temporaryNode } from './temporary-node.ts'
 
 export interface Availability {
   isStopped(): boolean
-  /** Why the node has stopped by itself. */
+  /** Returns the error that made the node stop by itself, if any. */
   failure(): NodeError | undefined
-  /** Resolves when no restart is in progress; undefined when none is. */
+  /** Returns a promise that resolves when restarting has finished, or undefined if no restart is in progress. */
   restarting(): Promise<void> | undefined
-  /** From the request to create, join or leave a group until the node runs in its new network. */
+  /**
+   * Whether a network switch is in progress: from the request to create, join or leave a group until the node runs in its new
+   * network.
+   */
   isChangingNetwork(): boolean
   closed: Promise<void>
 }
@@ -26,7 +29,7 @@ export class Gate {
   readonly #inner: () => NodeApi
   readonly #state: Availability
 
-  /** @param inner - evaluated for each call, because a restart replaces the parts of the node */
+  /** @param inner - evaluated on each call, because a restart replaces the node's components */
   constructor(inner: () => NodeApi, state: Availability) {
     this.#inner = inner
     this.#state = state
@@ -41,8 +44,8 @@ export class Gate {
   }
 
   /**
-   * For callers that can wait even for the methods that return at once. Undefined during a change of network: requests that
-   * would reveal something must then be refused, not carried over into the next network.
+   * Returns the pending restart, for callers that can wait for it even before calling synchronous methods. Undefined during a
+   * network switch, when requests that would reveal data must be refused rather than carried over into the next network.
    */
   restarting(): Promise<void> | undefined {
     return this.#state.isChangingNetwork() ? undefined : this.#state.restarting()
@@ -57,12 +60,12 @@ export class Gate {
     if (rule === 'read') return call()
     if (rule.startsWith('stream')) return this.#stream(rule, call, signal)
     if (rule.startsWith('wait')) return this.#whenRunning(rule, call, signal)
-    this.#refuse(rule)
+    this.#checkAllowed(rule)
     if (this.#state.restarting() !== undefined) throw this.#interruption()
     return call()
   }
 
-  /** A stream starts its work when it is first read, so that is when it passes the gate. */
+  /** A stream starts its work when it is first read, so the gate is checked at that point. */
   async *#stream(
     rule: GateRule,
     call: () => unknown,
@@ -81,7 +84,7 @@ export class Gate {
     try {
       for (; result.done !== true; result = await events.next()) yield result.value
     } catch (error) {
-      throw this.#explained(error)
+      throw this.#withStopCause(error)
     } finally {
       await events.return?.()
     }
@@ -89,8 +92,8 @@ export class Gate {
 
   async #whenRunning<T>(rule: GateRule, call: () => T, signal: AbortSignal | undefined): Promise<Awaited<T>> {
     for (;;) {
-      // Also after the wait: a change of network may have waited for the same restart.
-      this.#refuse(rule)
+      // Checked again after each wait, because a network switch may have been waiting for the same restart.
+      this.#checkAllowed(rule)
       const restarting = this.#state.restarting()
       if (restarting === undefined) break
       await abortable(restarting, signal)
@@ -98,19 +101,19 @@ export class Gate {
     try {
       return await call()
     } catch (error) {
-      throw this.#explained(error)
+      throw this.#withStopCause(error)
     }
   }
 
-  #refuse(rule: GateRule): void {
+  #checkAllowed(rule: GateRule): void {
     if (this.#state.isStopped()) throw this.#interruption()
     if (!rule.endsWith('reveals') || !this.#state.isChangingNetwork()) return
     const message = 'the node is switching networks; try again in a few seconds'
     throw new NodeError({ code: 'conflict', field: 'network', reason: 'switching-networks', message })
   }
 
-  /** The parts of a run know only that they are stopping, not why. */
-  #explained(error: unknown): unknown {
+  /** Adds the cause to a `stopping` error, because a run's components know only that they are stopping, not why. */
+  #withStopCause(error: unknown): unknown {
     if (!hasFault(error, 'stopping')) return error
     const failure = this.#state.failure()
     return failure !== undefined && [error, error.cause].includes(failure) ? error : this.#interruption(error)
@@ -127,7 +130,7 @@ export class Gate {
     return new NodeError({ code, message: `the node ${restarting() ? 'is restarting' : 'has restarted'}` })
   }
 
-  /** Like `stop`, it may be repeated, and resolves when the data folder is free. */
+  /** Leaves the network. Like `stop`, it may be called repeatedly, and resolves when the data folder is released. */
   async #leave(options: Parameters<NodeApi['leave']>[0]): Promise<void> {
     const { isStopped, restarting, closed } = this.#state
     while (!isStopped() && restarting() !== undefined) await restarting()
@@ -136,7 +139,7 @@ export class Gate {
   }
 }
 
-/** The methods of some features as one node, which refuses all others. A later feature may replace a method. */
+/** Merges the features' methods into one node API, in which missing methods throw. A later feature may override a method. */
 export function nodeOf(features: ReadonlyArray<{ api: object }>): NodeApi {
   const refuse = (): never => {
     throw temporaryNode()

@@ -1,8 +1,8 @@
 /**
- * Moves a data folder between the open network and a group.
+ * Switches a data folder between the open network and a group.
  *
- * One atomic write decides each switch: `group.json` to enter, `group-leaving.json` to leave. The other steps can be repeated,
- * and every start completes them before it builds a host.
+ * One atomic write commits each switch: `group.json` to enter, `group-leaving.json` to leave. The other steps are idempotent, and
+ * every start completes them before it builds a host.
  */
 
 import { existsSync } from 'node:fs'
@@ -28,10 +28,10 @@ import type { Log } from './options.ts'
 
 const LEAVING = 'group-leaving.json'
 const ARCHIVE = 'left-groups'
-/** With less free space, a node that stops for a switch may be unable to open its databases again. */
+/** The free space required for a switch, in MiB. With less, the node may be unable to reopen its databases. */
 const SWITCH_MIB = 2
 
-/** Paths that `--share` and the config file may not share again by themselves. */
+/** Returns the file of paths that `--share` and the config file must not share again automatically after leaving a group. */
 export function withheldShares(data: string, options: StateFileOptions): JsonFile<string[]> {
   return new JsonFile(
     inData(data, 'withheld-shares.json'),
@@ -46,15 +46,15 @@ export class GroupStorage {
 
   constructor(path: string) {
     this.#path = path
-    this.file = new GroupFile(this.#in('group.json'))
+    this.file = new GroupFile(this.#pathOf('group.json'))
   }
 
   async isInGroup(): Promise<boolean> {
-    return existsSync(this.file.path) || (await isGroupIdentity(this.#in('key')))
+    return existsSync(this.file.path) || (await isGroupIdentity(this.#pathOf('key')))
   }
 
   isLeaving(): boolean {
-    return existsSync(this.#in(LEAVING))
+    return existsSync(this.#pathOf(LEAVING))
   }
 
   /** @throws NodeError `disk` when the disk is too full for a switch */
@@ -66,18 +66,18 @@ export class GroupStorage {
     throw new NodeError({ code: 'disk', reason: 'disk-full', message })
   }
 
-  /** Decides a switch, which the next start completes. The node must be stopped. */
+  /** Commits a switch, which the next start completes. The node must be stopped. */
   async switchTo(state: GroupState | undefined): Promise<void> {
     if (state !== undefined)
       return await this.file.save({ ...state, isEntering: !existsSync(this.file.path) })
-    await this.#leaving({}).save(String(Date.now()))
+    await this.#leavingFile({}).save(String(Date.now()))
   }
 
-  /** The state in which this folder last left a group: its removals, and the founder's key. */
+  /** Returns the state archived when this data folder last left `group`, including its removals and the founder's key. */
   async earlier(group: PeerKey, log: Log): Promise<GroupState | undefined> {
-    const names = existsSync(this.#in(ARCHIVE)) ? await readdir(this.#in(ARCHIVE)) : []
+    const names = existsSync(this.#pathOf(ARCHIVE)) ? await readdir(this.#pathOf(ARCHIVE)) : []
     for (const name of names.sort().reverse()) {
-      const file = new GroupFile(join(this.#in(ARCHIVE), name, 'group.json'))
+      const file = new GroupFile(join(this.#pathOf(ARCHIVE), name, 'group.json'))
       const state = await file.load().catch(err => void log.debug({ err }, 'archived group'))
       if (state?.id === group) return state
     }
@@ -85,16 +85,16 @@ export class GroupStorage {
   }
 
   /**
-   * Completes a switch, and returns the group of the folder.
+   * Completes any pending switch, and returns the data folder's group.
    *
    * @param configured - the `shares` option
-   * @throws NodeError `disk` when the folder belongs to a group whose file is missing or damaged
+   * @throws NodeError `disk` if the folder belongs to a group whose file is missing or damaged
    */
   async settle(data: DataFolder, configured: readonly string[], log: Log): Promise<SavedGroup | undefined> {
     const files = {
       onCorrupt: (path: string, err: unknown) => log.error({ err }, `a damaged file was moved to ${path}`)
     }
-    if (existsSync(this.#in(LEAVING))) {
+    if (existsSync(this.#pathOf(LEAVING))) {
       await this.#forgetNetwork(data, 'leave', files)
       await this.#leave(configured, files)
     }
@@ -104,11 +104,11 @@ export class GroupStorage {
       return undefined
     }
     const { isEntering, ...state } = saved
-    const hasKey = existsSync(this.#in('key'))
+    const hasKey = existsSync(this.#pathOf('key'))
     if (!hasKey && state.founder === undefined) throw this.file.lacksIdentity()
-    // The file may have been copied into a folder of the open network.
-    const wasOpen = hasKey && !(await isGroupIdentity(this.#in('key')))
-    await markIdentity(this.#in('key'), 'group')
+    // The group file may have been copied into a data folder that was in the open network.
+    const wasOpen = hasKey && !(await isGroupIdentity(this.#pathOf('key')))
+    await markIdentity(this.#pathOf('key'), 'group')
     if (isEntering || wasOpen) {
       await this.#forgetNetwork(data, 'enter', files)
       await this.#moveShares(state.id, files)
@@ -132,9 +132,9 @@ export class GroupStorage {
     for (const name of namesIn('learned')) await this.#delete(name)
   }
 
-  /** Shares of another group stay where they are. */
+  /** Assigns the open network's shares to the group. Shares of another group are unchanged. */
   async #moveShares(group: PeerKey, files: StateFileOptions): Promise<void> {
-    const store = new JsonShareStore(this.#in('shares.json'), files)
+    const store = new JsonShareStore(this.#pathOf('shares.json'), files)
     const open = (await store.load()).filter(({ network = OPEN_NETWORK }) => network === OPEN_NETWORK)
     await store.update(open.map(share => ({ ...share, network: group })))
     await store.compact()
@@ -144,8 +144,8 @@ export class GroupStorage {
     move: 'enter' | 'leave',
     files: Required<Pick<StateFileOptions, 'onCorrupt'>>
   ): Promise<void> {
-    // Resuming a download would ask the new network for its cid.
-    const downloads = new DiskDownloadStore(this.#in('downloads'), files.onCorrupt)
+    // Resuming a download would query the new network for its cid.
+    const downloads = new DiskDownloadStore(this.#pathOf('downloads'), files.onCorrupt)
     for (const { record } of await downloads.load()) {
       if (move === 'leave' && record.owner === 'replica') await downloads.remove(record.id)
       else if (record.state === 'unfinished' || (move === 'leave' && record.finish === 'hold'))
@@ -157,9 +157,9 @@ export class GroupStorage {
     }
   }
 
-  /** What came from the group is neither reshared nor reused in the open network. */
+  /** Marks files downloaded in the group as local, so that they are neither reshared nor reused in the open network. */
   #keepPlacedPrivate({ onCorrupt }: Required<Pick<StateFileOptions, 'onCorrupt'>>): void {
-    const placed = new SqlitePlacedIndex(this.#in('placed.db'), onCorrupt)
+    const placed = new SqlitePlacedIndex(this.#pathOf('placed.db'), onCorrupt)
     try {
       for (const { id } of placed.copies()) {
         const rows = [...placed.rows(id)].map(row => ({ ...row, origin: 'local' as const, placing: null }))
@@ -171,46 +171,46 @@ export class GroupStorage {
   }
 
   async #forgetMatches(files: StateFileOptions): Promise<void> {
-    const wants = new JsonWantStore(this.#in('wants.json'), files)
+    const wants = new JsonWantStore(this.#pathOf('wants.json'), files)
     const saved = await wants.load()
     if (saved.length > 0) await wants.save(saved.map(want => ({ ...want, matches: [] })))
   }
 
   async #leave(configured: readonly string[], files: StateFileOptions): Promise<void> {
-    const archive = join(this.#in(ARCHIVE), (await this.#leaving(files).load()) || String(Date.now()))
+    const archive = join(this.#pathOf(ARCHIVE), (await this.#leavingFile(files).load()) || String(Date.now()))
     await makeFolder(archive)
     const withheld = withheldShares(this.#path, files)
     const shares = [
-      ...(await new JsonShareStore(this.#in('shares.json'), files).load()).filter(
+      ...(await new JsonShareStore(this.#pathOf('shares.json'), files).load()).filter(
         ({ kind }) => kind === 'share'
       ),
-      ...(await new JsonConfiguredShareStore(this.#in('configured-shares.json'), files).load())
+      ...(await new JsonConfiguredShareStore(this.#pathOf('configured-shares.json'), files).load())
     ]
     await withheld.save([
       ...new Set([...(await withheld.load()), ...configured, ...shares.map(({ path }) => path)])
     ])
-    for (const path of namesIn('served').flatMap(name => withCompanions(this.#in(name)))) {
+    for (const path of namesIn('served').flatMap(name => withCompanions(this.#pathOf(name)))) {
       if (!existsSync(path)) continue
       const archived = join(archive, basename(path))
       await renameFile(path, existsSync(archived) ? `${archived}.${Date.now()}` : archived)
     }
     await syncFolder(archive)
     await syncFolder(this.#path)
-    await markIdentity(this.#in('key'), 'open')
-    await rm(this.#in(LEAVING), { force: true })
+    await markIdentity(this.#pathOf('key'), 'open')
+    await rm(this.#pathOf(LEAVING), { force: true })
     await syncFolder(this.#path)
   }
 
-  /** Holds the name of the archive folder. */
-  #leaving(options: StateFileOptions): JsonFile<string> {
-    return new JsonFile(this.#in(LEAVING), { schema: z.string().regex(/^\d+$/), empty: '' }, options)
+  /** Returns the marker file of a pending leave, which holds the name of the archive folder. */
+  #leavingFile(options: StateFileOptions): JsonFile<string> {
+    return new JsonFile(this.#pathOf(LEAVING), { schema: z.string().regex(/^\d+$/), empty: '' }, options)
   }
 
   async #delete(name: StateName): Promise<void> {
-    for (const path of withCompanions(this.#in(name))) await rm(path, { force: true })
+    for (const path of withCompanions(this.#pathOf(name))) await rm(path, { force: true })
   }
 
-  #in(name: StateName): string {
+  #pathOf(name: StateName): string {
     return inData(this.#path, name)
   }
 }

@@ -12,7 +12,7 @@ import type { Log } from './options.ts'
 
 export const statements = new GroupStatements(GROUP_SEALS)
 
-/** The identity of a data folder, and its group if it has one. @throws NodeError `disk` */
+/** Loads a data folder's identity, and its group if it has one. @throws NodeError `disk` */
 export async function openIdentity(
   data: DataFolder,
   configuredShares: readonly string[],
@@ -52,12 +52,12 @@ export function isMemberAddress(text: string): boolean {
     checkMemberAddress(text)
     return true
   } catch {
-    // An invitation's other addresses still work.
+    // An invalid address is skipped, because the invitation's other addresses may still work.
     return false
   }
 }
 
-/** @throws unless it is a multiaddr that ends in a valid PeerId */
+/** @throws unless `text` is a multiaddr that ends in a valid PeerId */
 export function checkMemberAddress(text: string): void {
   peerIdFromString(peerOf(text) ?? '')
 }

@@ -1,5 +1,6 @@
 /**
- * The settings `join` and `join-file`: a data folder enters a group before its node starts, so it is never in the open network.
+ * Implements the `join` and `join-file` settings: the data folder enters a group before its node starts, so the node never joins
+ * the open network.
  */
 import { existsSync } from 'node:fs'
 import { peerIdFromPrivateKey } from '@libp2p/peer-id'
@@ -16,16 +17,18 @@ import { GroupStorage } from './group-storage.ts'
 import { isMemberAddress, openIdentity } from './identity.ts'
 import type { Log, ParsedOptions } from './options.ts'
 
-/** More than a mail with the longest link. */
+/** Large enough for an email that contains the longest link. */
 const MAX_FILE_BYTES = 64 * 1024
 
 const statements = new GroupStatements(GROUP_SEALS)
 
-/** Does nothing for a member, unless its invitation is revoked. @throws NodeError */
+/**
+ * Joins the group of the configured invitation. Does nothing for a member, unless its invitation was revoked. @throws NodeError
+ */
 export async function joinAtStart(data: DataFolder, options: ParsedOptions, log: Log): Promise<void> {
   const { join, joinFile, mainData } = options
   const folder = new GroupStorage(data.path)
-  // The invitation is a secret, so a member may well have deleted it.
+  // The invitation is a secret, so a member may have deleted the file.
   const isUsedUp = joinFile !== undefined && !existsSync(joinFile) && (await folder.isInGroup())
   if (mainData !== undefined || isUsedUp) return
   const text = join ?? (joinFile && (await readLinkFile(joinFile)))
@@ -37,7 +40,7 @@ export async function joinAtStart(data: DataFolder, options: ParsedOptions, log:
       `the invitation is for the group ${name}, but this node is in another group, ${group.state.name}; start without --join or --join-file, or use another data folder (--data)`
     )
   if (group?.view().isRemoved === false) return
-  if (group === undefined) await refuseStranding(data.path, log)
+  if (group === undefined) await checkNoReplicas(data.path, log)
   const self = peerIdFromPrivateKey(privateKey).toString()
   const earlier = group?.state ?? (await folder.earlier(id, log))
   await folder.switchTo({
@@ -52,8 +55,8 @@ export async function joinAtStart(data: DataFolder, options: ParsedOptions, log:
   })
 }
 
-/** Only a running node can tell whether a copy is the last one. */
-async function refuseStranding(data: string, log: Log): Promise<void> {
+/** Refuses to join if the node stores replicas, because only a running node can check whether a replica is the last one. */
+async function checkNoReplicas(data: string, log: Log): Promise<void> {
   const onCorrupt = (path: string, err: unknown): void =>
     log.error({ err }, `a damaged file was moved to ${path}`)
   if ((await new JsonReplicaStore(inData(data, 'replicas.json'), { onCorrupt }).load()).length === 0) return

@@ -15,17 +15,17 @@ import {
 } from './options.ts'
 import { type NamedSetting, type Settings, settingsFrom } from './settings.ts'
 
-/** A node in a program has no HTTP API, and logs to `log`. */
+/** The settings that the library accepts unchanged. An embedded node has no HTTP API, and logs to `log`. */
 type LibraryKey = Exclude<keyof Settings, `api${string}` | 'logLevel' | 'pledge' | 'downloads' | 'name'>
 
 export type NodeOptions = ProgramOptions & {
   [Key in LibraryKey]?: Readonly<Settings[Key]> | string | undefined
 } & {
-  /** Folder for downloads without a path of their own. */
+  /** The folder for downloads that specify no destination. */
   downloads: string
-  /** Nickname; the name of the machine by default. */
+  /** The node's nickname; defaults to the host name. */
   name?: string | undefined
-  /** Paths to share from the start, besides those shared in earlier runs. The same as `share`. */
+  /** Paths to share at startup, in addition to those shared in earlier runs. An alias of `share`. */
   shares?: readonly string[] | string | undefined
   rates?: GroupedOptions['rates'] | undefined
   pledge?: GroupedOptions['pledge'] | number | string
@@ -40,7 +40,7 @@ export function parseOptions(options: NodeOptions): ParsedOptions {
     share: [shares, share].flat(),
     pledge: grouped.pledge ?? pledge
   }
-  const settings = settingsFrom(row => parsed(row, given[row.key] ?? grouped[row.key]))
+  const settings = settingsFrom(row => parseSetting(row, given[row.key] ?? grouped[row.key]))
   const { api: _api, logLevel: _level, ...fromSettings } = optionsOf(settings)
   return {
     ...(rest as ProgramOptions),
@@ -51,16 +51,16 @@ export function parseOptions(options: NodeOptions): ParsedOptions {
   }
 }
 
-function parsed({ key, parse, isList, isPath }: NamedSetting, value: unknown): unknown {
-  const one = (each: unknown): unknown => {
+function parseSetting({ key, parse, isList, isPath }: NamedSetting, value: unknown): unknown {
+  const parseOne = (each: unknown): unknown => {
     if (isPath) return absolute(key, each)
     return typeof each === 'string' ? parse(key, each) : each
   }
   if (value == null) return undefined
-  return isList ? [value].flat().map(one) : one(value)
+  return isList ? [value].flat().map(parseOne) : parseOne(value)
 }
 
-/** A relative path starts at the working directory, and `~` is the home folder unless a folder has that name. */
+/** Resolves a path against the working directory. `~` is the home folder, unless the literal path exists. */
 function absolute(field: string, path: unknown): string {
   if (typeof path !== 'string') throw badInput(field, `${field} must be a path, such as './${field}'`)
   if (path.trim() === '') throw badValue(field, path, 'a path', `./${field}`)

@@ -1,5 +1,5 @@
 /**
- * Where a node listens, and what is said when it cannot.
+ * Listen addresses: defaults, validation, and error messages for failures to listen.
  */
 import { isWebSocket, parseAddress } from '../../adapters/libp2p/host/addresses.ts'
 import type { Host } from '../../adapters/libp2p/host/host.ts'
@@ -13,20 +13,20 @@ const EXAMPLES = {
   listen: `/ip4/0.0.0.0/tcp/${DEFAULT_PORT}`
 }
 
-const REFUSALS: Readonly<Record<string, string>> = {
+const LISTEN_ERRORS: Readonly<Record<string, string>> = {
   EADDRINUSE: 'the port is in use; port 0 picks a free one',
   EADDRNOTAVAIL: 'this machine has no such address',
   UnsupportedListenAddressError: `unsupported address type; a node listens on TCP, as in ${EXAMPLES.listen}, or on WebSockets without TLS, as in /ip4/127.0.0.1/tcp/4802/ws`
 }
 
-/** @throws NodeError `bad-input` with the first that is no address */
+/** @throws NodeError `bad-input` that names the first invalid address */
 export function checkAddresses(field: keyof typeof EXAMPLES, addresses: readonly string[]): void {
   for (const address of addresses) {
     try {
       parseAddress(address)
     } catch (cause) {
-      const why = (cause as Error).message
-      const message = `${field} must be a multiaddr, got "${address}" (${why}); for example: ${EXAMPLES[field]}`
+      const detail = (cause as Error).message
+      const message = `${field} must be a multiaddr, got "${address}" (${detail}); for example: ${EXAMPLES[field]}`
       throw badInput(field, message, cause as Error)
     }
   }
@@ -46,28 +46,30 @@ export function listenWarnings({
     : []
 }
 
-/** On IPv4 and IPv6. The host takes a free port when this one is taken. */
+/** Returns the default IPv4 and IPv6 listen addresses. The host falls back to a free port if the default is in use. */
 export function defaultListen(): string[] {
   return [`/ip4/0.0.0.0/tcp/${DEFAULT_PORT}`, `/ip6/::/tcp/${DEFAULT_PORT}`]
 }
 
-/** @throws NodeError `bad-input`, field `listen`, when an address that was asked for cannot be had */
+/** @throws NodeError `bad-input`, field `listen`, if the host cannot listen on a requested address */
 export async function startHost(host: Host, listen: string[] | undefined): Promise<void> {
   try {
     await host.start()
   } catch (cause) {
     if ((cause as Error).name !== 'UnsupportedListenAddressesError') throw cause
-    const message = `cannot listen on ${refusals((cause as Error).message) || listen?.join(', ')}`
+    const message = `cannot listen on ${describeListenErrors((cause as Error).message) || listen?.join(', ')}`
     throw badInput('listen', message, cause as Error)
   }
 }
 
-/** Each address that libp2p names in its error, and why; it has a line for each, and the stack below. */
-function refusals(message: string): string {
+/**
+ * Extracts each failed address and its reason from libp2p's error message, which has one line per address, followed by its stack.
+ */
+function describeListenErrors(message: string): string {
   return [...message.matchAll(/^ {2}(\/\S+): (?:Error: )?(.+)$/gm)]
     .map(([, address, error = '']) => {
-      const known = Object.keys(REFUSALS).find(code => error.includes(code))
-      return `${address}: ${known === undefined ? error : REFUSALS[known]}`
+      const known = Object.keys(LISTEN_ERRORS).find(code => error.includes(code))
+      return `${address}: ${known === undefined ? error : LISTEN_ERRORS[known]}`
     })
     .join(', ')
 }

@@ -1,5 +1,5 @@
 /**
- * Wires how the members of a group find each other: the roster, and the DHT while the Internet option is on.
+ * Wires member discovery in a group: the roster, and the DHT while the Internet option is on.
  */
 
 import { RosterFile } from '../../adapters/files/common/roster-file.ts'
@@ -44,32 +44,32 @@ const MEMBERS: RequestProtocol<MembersMessage> = {
   encode: encodeMembersMessage,
   decode: decodeMembersMessage
 }
-/** Time to tell the neighbours that the option is off, before their connections through the DHT end, ms. */
+/** The time allowed for notifying neighbours that the option is off before connections made through the DHT close, in ms. */
 const FLUSH_MS = 3_000
 
 export interface MembersFeature extends Feature {
-  /** While a group's Internet option is in use. */
+  /** Returns the DHT rendezvous while the group's Internet option is in use. */
   rendezvous(): GroupRendezvous | undefined
   internet(): InternetStatus | undefined
-  /** The other devices of the group. */
+  /** Lists the group's other devices. */
   devices(): Array<{ peer: PeerKey; isOnline: boolean }>
-  /** Neither this node nor a neighbour is connected to it. */
+  /** Whether neither this node nor a neighbour is connected to the peer. */
   isOffline(peer: PeerKey): boolean
   lastSeenAt(peer: PeerKey): number | undefined
-  /** From a member's record. */
+  /** Returns the nickname from a member's record. */
   nicknameOf(peer: PeerKey): string | undefined
   currentRoster(): Roster
-  /** Its online states may be outdated. */
+  /** The roster's records, without a refresh; their online states may be outdated. */
   records: Pick<Roster, 'entries' | 'recordOf'>
-  /** Puts them into this device's record. */
+  /** Publishes the folder pointers in this device's record. */
   publishFolders(pointers: FolderPointer[]): void
-  /** Gets those of a record that this device has forgotten in a restore. */
+  /** Called with the folder pointers that this device signed but lost in a restore. */
   onForgottenFolders?(pointers: FolderPointer[]): Promise<void>
-  /** Resolves when the node uses the DHT as the group's state says. */
+  /** Starts or stops using the DHT to match the group's state, and resolves when done. */
   settle(): Promise<void>
 }
 
-/** The group's own bootstrap nodes, and those of the setting, in case the group's have moved. */
+/** Returns the group's DHT bootstrap nodes plus those of the `rendezvous` setting, in case the group's have moved. */
 export function dhtNodes(ofGroup: readonly string[], { rendezvous = [] }: ParsedOptions): string[] {
   return [...new Set([...ofGroup, ...rendezvous])]
 }
@@ -81,10 +81,10 @@ export function createMembers(
 ): MembersFeature {
   const { self, nickname, privateKey, options, events, clock, log } = context
   const { host, protocols, links, access } = network
-  const onDebug = (err: unknown, what: string): void => log.debug({ err }, what)
+  const onDebug = (err: unknown, label: string): void => log.debug({ err }, label)
   const roster = new Roster(self)
   const seal = new EnvelopeSeal(privateKey, purposeOf('device'))
-  const turns = new TaskLanes<'all'>(1)
+  const queue = new TaskLanes<'all'>(1)
   let inUse: { nodes: string[]; rendezvous?: GroupRendezvous; failure?: Problem } | undefined
   let isRunning = false
   let folders: FolderPointer[] = []
@@ -144,8 +144,8 @@ export function createMembers(
       return { nodes, failure: problemOf(error) }
     }
   }
-  const settle = (): Promise<void> =>
-    turns.run('all', async () => {
+  const syncDht = (): Promise<void> =>
+    queue.run('all', async () => {
       const { internet } = membership.view()
       const nodes = isRunning && internet?.state === 'on' ? dhtNodes(internet.rendezvous, options) : undefined
       if (nodes?.join() === inUse?.nodes.join()) return
@@ -157,14 +157,14 @@ export function createMembers(
       inUse = nodes && open(nodes)
       sync.wake()
     })
-  const run = (wanted: boolean): Promise<void> => {
-    isRunning = wanted
-    return settle()
+  const setRunning = (value: boolean): Promise<void> => {
+    isRunning = value
+    return syncDht()
   }
 
   const onChange = (change: MembershipChange): void => {
     sync.wake()
-    if (change !== 'devices') settle().catch(err => onDebug(err, 'DHT'))
+    if (change !== 'devices') syncDht().catch(err => onDebug(err, 'DHT'))
   }
   const onEvent = (event: NodeEvent): void => {
     if (event.type === 'neighbour:joined') sync.onNeighbour(event.peerId)
@@ -231,13 +231,13 @@ export function createMembers(
       folders = pointers
       sync.wake()
     },
-    settle,
+    settle: syncDht,
     api: {},
     on: { event: onEvent, group: onChange },
     services: {
       protocols: [
-        // Stops after the host, whose connections are then closed in order.
-        { stop: () => run(false) },
+        // Stops after the host, so that the host's connections are closed cleanly first.
+        { stop: () => setRunning(false) },
         {
           start: async signal => {
             host.addEventListener('self:peer:update', () => sync.wake(), { signal })
@@ -250,7 +250,7 @@ export function createMembers(
           }
         }
       ],
-      peers: [{ start: () => run(true) }]
+      peers: [{ start: () => setRunning(true) }]
     },
     warnings
   }

@@ -1,5 +1,5 @@
 /**
- * The network as the other parts see it: the host, its contacts and neighbours, and who is dialled.
+ * The network layer that other components use: the host, its contacts and neighbours, and dialling.
  */
 
 import { peerIdFromString } from '@libp2p/peer-id'
@@ -43,39 +43,39 @@ import type { MembersFeature } from './members.ts'
 import type { HostContext } from './node-context.ts'
 
 export interface Network extends Feature {
-  /** Undefined in the open network. */
+  /** Member discovery; undefined in the open network. */
   members?: MembersFeature | undefined
-  /** The sender of an Internet code is reached only through a host of its own. */
+  /** Maps each dedicated host to the sender of an Internet code, which is reachable only through that host. */
   routes: Map<Pick<Host, 'dialProtocol'>, PeerKey>
   reach: { facts(): ReachStatus }
   host: Host
-  /** Connects by the best way there is. */
+  /** Dials peers over the best available route. */
   dialer: PeerDialer
   policy: DialPolicy
   access: Access
   protocols: Protocols
-  /** What the host and its services keep. */
+  /** The persistent store of the host and its services. */
   datastore: Datastore
   links: Libp2pSearchLinks
   contacts: HostContacts
   guard: ConnectionGuard
   view: Libp2pHostView
   supervisor: Supervisor
-  /** A peer broke the protocol; three times cost it ten minutes. */
+  /** Records a protocol violation. Three strikes ban the peer for ten minutes. */
   strike(peer: PeerKey, reason: SearchStrike): void
-  /** Ends every exchange with peers, and refuses new ones. Connections stay open for the goodbye. */
+  /** Ends every exchange with peers and refuses new ones. Connections stay open for the goodbye message. */
   withdraw(): Promise<unknown>
-  /** After `withdraw`, those that the node had until then. */
+  /** Returns the current neighbours or, after `withdraw`, the neighbours at the time of that call. */
   neighbours(): PeerKey[]
 }
 
-/** Nothing of it runs yet. */
+/** Creates the network components without starting them. */
 export async function createNetwork(context: HostContext, datastore: Datastore): Promise<Network> {
   const { options, privateKey, nickname, events, clock, random, log, group } = context
   const { dht = true, dial = true, maxNeighbours } = options
   const discovers = dial && options.lan !== false
   const traffic = new Traffic()
-  // A clock that is given stands for all time there is.
+  // An injected clock also replaces the monotonic clock.
   const now = (): number => options.clock?.now() ?? performance.now()
   const accessParts = createAccess(context, {
     host: () => host,
@@ -96,7 +96,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
     meet: peer => network.members?.rendezvous()?.dial(peer),
     isOurs: peer => access.mayRelay(peer),
     isNeighbour: peer => links.isNeighbour(peer),
-    onDebug: (err, what) => log.debug({ err }, what),
+    onDebug: (err, label) => log.debug({ err }, label),
     onError: err => log.warn({ err }, 'reachability')
   })
   const host: Host = await createHost({
@@ -131,7 +131,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
   const dialer = reach.attach(host, policy, protocols)
   const links = new Libp2pSearchLinks({
     nickname,
-    referrals: asker => contacts.referrals(3, asker),
+    referrals: requester => contacts.referrals(3, requester),
     maxNeighbours: () => maxNeighbours ?? (reach.isPublic() ? MAX_PUBLIC_NEIGHBOURS : MAX_NEIGHBOURS),
     networkOf: peer => networkOf(host, peer),
     onStruckOut: peer => contacts.cut(peer, 'it violated the protocol three times'),
@@ -169,7 +169,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
     contacts,
     clock,
     bootstrap: options.bootstrap ?? [],
-    onDebug: (err, what) => log.debug({ err }, what)
+    onDebug: (err, label) => log.debug({ err }, label)
   })
   const ownAddresses = new OwnAddresses({
     host,
@@ -215,7 +215,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
       supervisor.found(peer, addresses.map(String), 'lan').catch(err => log.debug({ err }, 'discovery'))
       void network.members?.rendezvous()?.onLanPeer(peer, addresses)
     },
-    onDebug: (err, what) => log.debug({ err }, what)
+    onDebug: (err, label) => log.debug({ err }, label)
   })
   const network: Network = {
     routes: new Map(),
@@ -234,7 +234,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
     neighbours,
     withdraw: () => {
       lastNeighbours = neighbours()
-      // It waits for dials, which end only with the run.
+      // Not awaited, because it waits for dials that are aborted only when the run ends.
       supervisor.stop().catch(err => log.debug({ err }, 'supervisor'))
       const unlinked = links.stop()
       for (const stream of host.getConnections().flatMap(({ streams }) => streams))
@@ -258,7 +258,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
         contacts,
         guard,
         movedPeers,
-        new ConnectionMonitor({ host, onDebug: (err, what) => log.debug({ err }, what) }),
+        new ConnectionMonitor({ host, onDebug: (err, label) => log.debug({ err }, label) }),
         reach,
         { start: () => links.start(host, protocols), stop: () => links.stop() }
       ],
@@ -283,10 +283,10 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
   return network
 }
 
-/** The PeerId at the end of a multiaddr. */
+/** Returns the PeerId at the end of a multiaddr. */
 export function peerOf(address: string): string | undefined {
   const peer = peerAtEnd(parseAddress(address))
-  // A multiaddr may end in a truncated PeerId.
+  // Validates the PeerId, because a multiaddr may end in a truncated one.
   if (peer !== undefined) peerIdFromString(peer)
   return peer
 }

@@ -1,5 +1,5 @@
 /**
- * What the parts of a node stand on.
+ * The contexts that provide shared dependencies to a node's components.
  */
 
 import type { PrivateKey } from '@libp2p/interface'
@@ -14,14 +14,14 @@ import type { Notify } from './feature.ts'
 import type { Log, ParsedOptions, RunningNode } from './options.ts'
 import type { SavedSettings } from './saved-settings.ts'
 
-/** What the network is made of, too. */
+/** The dependencies that are available before the network is created, and are used to create it. */
 export interface HostContext {
   options: ParsedOptions
-  /** The addresses of the previous run in this process; undefined unless this is a restart. */
+  /** The listen addresses of the previous run in this process; undefined unless this is a restart. */
   listenedOn?: readonly string[] | undefined
   nickname: string
   privateKey: PrivateKey
-  /** Undefined in the open network. */
+  /** The group membership; undefined in the open network. */
   group?: Membership | undefined
   events: EventLog
   clock: Clock
@@ -29,25 +29,25 @@ export interface HostContext {
   log: Log
 }
 
-/** What outlives a restart. */
+/** The dependencies that outlive a restart. */
 export interface LongLivedContext {
   clock: Clock
   folder: DataFolder
   settings: SavedSettings
   events: EventLog
-  /** Of the current run, without the gate. */
+  /** Returns the API of the current run, bypassing the gate. */
   node(): NodeApi
-  /** For work that the node starts on behalf of a user. */
+  /** The gated API, for work that the node starts on behalf of a user. */
   gated: NodeApi
-  /** Builds all features again, with the current settings. @param between - runs while they are stopped */
+  /** Rebuilds all features with the current settings. @param between - runs while the features are stopped */
   restart(between?: () => Promise<void>): Promise<void>
-  /** Stops the node, from outside of any request. */
+  /** Starts stopping the node without waiting for it, so that the stop runs outside any request. */
   stopSoon(): void
   startNode(options: ParsedOptions): Promise<RunningNode>
 }
 
 export interface RunContext {
-  /** Takes what must be closed after the features have stopped. */
+  /** Collects the resources to close after the features have stopped. */
   closing: AsyncDisposableStack
   signal: AbortSignal
   notify: Notify
@@ -57,10 +57,10 @@ export interface RunContext {
 export interface NodeContext extends HostContext, LongLivedContext, Omit<RunContext, 'listenedOn'> {
   self: PeerKey
   dataFolder: string
-  /** Path of a file in the data folder. */
+  /** Returns the path of a file in the data folder. */
   inData(name: StateName): string
-  /** Told to people in `status`, once. */
-  warn(message: string, reason?: Reason, isOver?: () => boolean): void
-  /** A file of ours was damaged, and is now at `path`. */
+  /** Adds a warning to `status`. Identical messages are listed once. */
+  warn(message: string, reason?: Reason, isResolved?: () => boolean): void
+  /** Reports that a state file was damaged and has been moved to `path`. */
   onCorrupt(path: string, error: unknown): void
 }

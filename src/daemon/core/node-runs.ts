@@ -1,5 +1,5 @@
 /**
- * Starts, restarts and stops the parts of a node, one operation at a time.
+ * Starts, restarts and stops a node's components, one operation at a time.
  */
 
 import { shortenDiskTimeouts } from '../../adapters/os/disk-gate.ts'
@@ -8,12 +8,12 @@ import { NodeError, stoppingError } from '../../node/api/errors.ts'
 import { TaskLanes } from '../../node/timing/task-lanes.ts'
 import { type Feature, startFeatures } from './feature.ts'
 
-/** @param closing - takes what must be closed after the features have stopped */
+/** @param closing - collects the resources to close after the features have stopped */
 export type BuildParts<Parts> = (closing: AsyncDisposableStack, signal: AbortSignal) => Promise<Parts>
 
 export class NodeRuns<Parts extends { features: readonly Feature[] }> {
   readonly #build: BuildParts<Parts>
-  readonly #turns = new TaskLanes<'all'>(1)
+  readonly #queue = new TaskLanes<'all'>(1)
   #parts: Parts | undefined
   #started: AsyncDisposableStack | undefined
   #failure: NodeError | undefined
@@ -26,12 +26,12 @@ export class NodeRuns<Parts extends { features: readonly Feature[] }> {
     return this.#parts !== undefined
   }
 
-  /** Set when a restart has left the node stopped. */
+  /** The error of a failed restart that left the node stopped. */
   get failure(): NodeError | undefined {
     return this.#failure
   }
 
-  /** Of the last run that has started. */
+  /** The components of the most recently started run. */
   get parts(): Parts {
     if (this.#parts === undefined) throw new Error('the node has not started')
     return this.#parts
@@ -48,11 +48,11 @@ export class NodeRuns<Parts extends { features: readonly Feature[] }> {
   }
 
   /**
-   * @param between - runs while the node is stopped. The node starts again even if it fails.
-   * @throws what `between` throws, or `failure`
+   * @param between - runs while the node is stopped. The node starts again even if `between` fails.
+   * @throws the error from `between`, or `failure`
    */
   async restart(between: (() => Promise<void>) | undefined): Promise<void> {
-    await this.#turns.run('all', async () => {
+    await this.#queue.run('all', async () => {
       if (this.#started === undefined) throw this.#failure ?? stoppingError()
       const errors: unknown[] = []
       try {
@@ -71,35 +71,39 @@ export class NodeRuns<Parts extends { features: readonly Feature[] }> {
     })
   }
 
-  /** Resolves when no restart is under way; undefined when none is. */
+  /** Returns a promise that resolves when restarting has finished, or undefined if no restart is in progress. */
   restarting(): Promise<void> | undefined {
-    return this.#turns.isBusy('all') && this.hasStarted ? this.#turns.idle() : undefined
+    return this.#queue.isBusy('all') && this.hasStarted ? this.#queue.idle() : undefined
   }
 
   async stop(): Promise<void> {
-    await this.#turns.run('all', () => this.#stop())
+    await this.#queue.run('all', () => this.#stop())
   }
 
   async #stop(): Promise<void> {
     const started = this.#started
     this.#started = undefined
-    using _hurry = shortenDiskTimeouts()
+    using _shortTimeouts = shortenDiskTimeouts()
     await started?.disposeAsync()
   }
 }
 
-/** The first failure behind `thrown`; a NodeError if the disk has caused it. */
+/** Returns the first failure behind `thrown`, wrapped in a NodeError if it is a disk failure. */
 function asFailure(thrown: unknown): unknown {
   const cause = firstFailure(thrown)
   if (cause instanceof NodeError || !isDiskFailure(cause)) return cause
   return new NodeError({ code: 'disk', message: problemOf(cause).message }, { cause })
 }
 
-/** Keeps the code and reason of `cause`. @param earlier - what had failed while the node was stopped */
+/**
+ * Creates the error for a failed restart, preserving the code and reason of `cause`.
+ *
+ * @param earlier - the errors that occurred while the node was stopped
+ */
 function failedRestart(cause: unknown, earlier: readonly unknown[]): NodeError {
   const causes = [...earlier, cause].map(error => problemOf(error).message).join('; ')
   const message = `the node could not restart and has stopped: ${causes}`
-  // SQLite does not always say that the disk is full.
+  // SQLite does not always report a full disk as such.
   const reason = reasonOf(cause) ?? reasonOf(earlier.find(isDiskFailure))
   const code = reason === undefined ? 'stopping' : 'disk'
   const fault = cause instanceof NodeError ? cause.fault : ({ code } as const)

@@ -1,5 +1,5 @@
 /**
- * The options of a node, and what its starter gets back.
+ * A node's options, and the handles returned to the caller that starts it.
  */
 
 import { hostname } from 'node:os'
@@ -17,36 +17,41 @@ import type { SettingKey, Settings } from './settings.ts'
 
 export type Log = Pick<pino.Logger, 'debug' | 'info' | 'warn' | 'error'>
 
-/** Settings that the options name or group differently. Every other setting is an option of the same name. */
+/** The settings that are options of the same name, i.e. all except those that the options rename or group. */
 export type PlainSettings = Omit<
   Settings,
   'share' | 'pledge' | 'pledgeFor' | 'api' | `api${string}` | `${string}Rate` | 'logLevel'
 >
 
 export interface GroupedOptions {
-  /** Paths to share from the start, besides those shared in earlier runs. */
+  /** Paths to share at startup, in addition to those shared in earlier runs. */
   shares: string[]
   /** Limits in bytes/s; null is unlimited. */
   rates: Partial<TransferRates>
-  /** Space for replicas of peers on the LAN, of `peers`, and with `forAll` of everyone. */
+  /** The space pledged for replicas from LAN peers, from `peers` and, with `forAll`, from any peer. */
   pledge?: (StorageQuota & { peers: string[] }) | undefined
 }
 
-/** Options that are no settings: only a program sets them. */
+/** Options that are not settings and can only be set programmatically. */
 export interface ProgramOptions {
-  /** Folder for the identity and databases; created if needed. One node uses it at a time. */
+  /** The folder for the identity and databases; created if needed. Only one node can use it at a time. */
   data: string
-  /** The user's data folder, when `data` is a throwaway one. It is never sent either. */
+  /** The user's real data folder, if `data` is temporary. Like `data`, it is never included in a send. */
   mainData?: string | undefined
-  /** `shares` comes from a config file: a share that such a file listed earlier, and no longer lists, is withdrawn. */
+  /**
+   * Whether `shares` comes from a config file. If so, a share that a config file previously listed but no longer lists is
+   * withdrawn.
+   */
   sharesFromFile?: boolean
-  /** The user's home folder. A path in `shares` that contains it is skipped with a warning. Empty: no such check. */
+  /**
+   * The user's home folder. A path in `shares` that contains it is skipped with a warning. An empty string disables the check.
+   */
   protectedHome?: string | undefined
-  /** The node ends with the command that started it, and serves nothing but sends. */
+  /** Whether the node exits with the command that started it, and serves only sends. */
   temporary?: boolean
-  /** The flag, variable or config line of each setting that has one. Without it, every option that is given counts as fixed. */
+  /** The flag, variable or config line that sets each setting. If omitted, every given option counts as fixed. */
   fixedBy?: Partial<Record<SettingKey, string>> | undefined
-  /** Replaces the transport of `/memory/` addresses. Test networks emulate their links with it. */
+  /** Replaces the transport for `/memory/` addresses. Test networks use it to emulate links. */
   memoryTransport?: ReturnType<typeof memory>
   clock?: PartialClock
   random?: Random
@@ -56,19 +61,19 @@ export interface ProgramOptions {
 /** Parsed options, as the features of a node read them. */
 export interface ParsedOptions extends ProgramOptions, Partial<PlainSettings>, Partial<GroupedOptions> {
   downloads: string
-  /** A throwaway node that exists for one Internet code. */
+  /** Whether this is a temporary node that exists for a single Internet code. */
   isInternetSender?: boolean
 }
 
-/** A node that runs, until `stop` or its own `leave`. */
+/** A running node. It runs until `stop` or `node.leave` is called. */
 export interface RunningNode extends AsyncDisposable {
   node: NodeApi
   peerId: string
-  /** Resolves when it has stopped, for whatever reason. */
+  /** Resolves when the node has stopped, for any reason. */
   closed: Promise<void>
-  /** Why it has stopped by itself: it could not start again after a restart or a change of network. */
+  /** Returns the error if the node stopped by itself, because it could not start again after a restart or a network switch. */
   failure(): NodeError | undefined
-  /** Says goodbye to nobody: others keep what they know until it expires. Safe to call twice. */
+  /** Stops the node without notifying peers, which keep its cached state until that expires. Safe to call twice. */
   stop(): Promise<void>
 }
 
@@ -78,34 +83,34 @@ export interface DaemonOptions extends ProgramOptions, PlainSettings, GroupedOpt
     host: string
     port: number
     explicit: boolean
-    /** PEM files, for TLS. */
+    /** The paths of the PEM files for TLS. */
     tls?: { cert: string; key: string } | undefined
-    /** `https://name` of a proxy in front of it. */
+    /** The origin of a reverse proxy in front of the API, e.g. `https://name`. */
     origin?: string | undefined
   }
   logLevel: string
-  /** Gets the log, a line of JSON at a time. Undefined: it goes to stderr. */
+  /** The log destination, which receives one JSON line at a time. Defaults to stderr. */
   logTo?: { write(line: string): void }
-  /** For the routes that switch the start at login. */
+  /** The implementation of the routes that turn start at login on and off. */
   login?: LoginApi
 }
 
 export interface RunningDaemon {
   ready: { peerId: string; nickname: string; addresses: string[]; api: string; data: string }
   node: NodeApi
-  /** With the saved settings. */
+  /** The effective options, including the saved settings. */
   options: ParsedOptions
   closed: Promise<void>
   failure: RunningNode['failure']
-  /** Changes what can change while it runs. */
+  /** Applies the options that can change while the node runs. */
   adjust(options: Pick<DaemonOptions, 'rates' | 'logLevel'> & Partial<DaemonOptions>): void
   /** Applies a changed `shares` option. Problems are logged as warnings. */
   setShares(paths: readonly string[]): Promise<void>
-  /** Says goodbye, then stops. Safe to call twice. */
+  /** Notifies peers that the node is leaving, then stops. Safe to call twice. */
   stop(): Promise<void>
 }
 
-/** For a temporary node: overrides every setting that would publish something. */
+/** Option overrides for a temporary node, which disable every setting that would publish data. */
 export const TEMPORARY = {
   temporary: true,
   shares: [],
@@ -114,7 +119,7 @@ export const TEMPORARY = {
   aggregate: false
 } satisfies Partial<DaemonOptions>
 
-/** Where a second node listens. @param taken - addresses of the node that is running already */
+/** Returns the listen addresses for a second node. @param taken - the addresses of the node that is already running */
 export function secondNodeListen(
   listen: string[] | undefined,
   taken: readonly string[]
@@ -128,7 +133,7 @@ export function secondNodeListen(
 
 const DEFAULT_API = { host: '127.0.0.1', port: 4800 }
 
-/** @throws NodeError `bad-input` for a setting that needs another one */
+/** @throws NodeError `bad-input` if a setting requires another that is missing */
 export function optionsOf(settings: Settings): Omit<DaemonOptions, 'data' | 'downloads'> & PlainSettings {
   const { share, pledge, pledgeFor, api, apiCert: cert, apiKey: key, apiOrigin: origin, ...rest } = settings
   const { uploadRate: upload, peerUploadRate: peerUpload, downloadRate: download, ...plain } = rest
@@ -139,7 +144,7 @@ export function optionsOf(settings: Settings): Omit<DaemonOptions, 'data' | 'dow
     throw badInput('join', 'give either --join or --join-file')
   if (plain.rendezvous.length > MAX_RENDEZVOUS_NODES)
     throw badInput('rendezvous', `--rendezvous takes at most ${MAX_RENDEZVOUS_NODES} nodes`)
-  const peers = pledgeFor.filter(who => who !== 'all' && who !== 'lan')
+  const peers = pledgeFor.filter(audience => audience !== 'all' && audience !== 'lan')
   return {
     ...plain,
     shares: share,
@@ -154,7 +159,7 @@ export function optionsOf(settings: Settings): Omit<DaemonOptions, 'data' | 'dow
   }
 }
 
-/** The inverse of `optionsOf`. Options that are no settings come along unchanged. */
+/** The inverse of `optionsOf`. Options that are not settings pass through unchanged. */
 export function settingsOf({
   shares,
   rates,
@@ -181,7 +186,7 @@ function missing(given: string, needed: string): Error {
   return badInput(given, `--${given} needs --${needed}, too`)
 }
 
-/** The given nickname, or the host's name; never longer than a peer may send. */
+/** Returns the given nickname or the host name, truncated to the protocol's length limit. */
 export function nicknameOf(name: string | undefined): string {
   const text = name ?? hostname().split('.')[0] ?? 'node'
   let nickname = text

@@ -17,7 +17,7 @@ export interface RestrictedFeature extends Feature {
   listings: RestrictedListings
 }
 
-/** Finds what other nodes share with this one. */
+/** Creates the feature that discovers the restricted shares that other nodes share with this node. */
 export function createRestricted(
   context: NodeContext,
   { host, protocols, access }: Network,
@@ -40,7 +40,7 @@ export function createRestricted(
     clock: context.clock,
     client: streams,
     cids,
-    isHidden: offer => access.isHidden(offer),
+    isHidden: entry => access.isHidden(entry),
     onError: err => log.debug({ err }, 'restricted shares')
   })
   return { streams, listings, api: {}, services: { protocols: [cids, streams] } }

@@ -1,5 +1,5 @@
 /**
- * Settings that `config set` and the page save in the data folder. A flag, a variable or a config file overrides them.
+ * Settings that `config set` and the web interface save in the data folder. A flag, a variable or a config file overrides them.
  */
 
 import { homedir } from 'node:os'
@@ -21,15 +21,18 @@ import { type NamedSetting, SETTING_ROWS, type Settings } from './settings.ts'
 const FILE = 'settings.json'
 const TEXTS = z.record(z.string(), z.union([z.string(), z.array(z.string())]))
 const ROWS = SETTING_ROWS.filter(({ savedAs }) => savedAs !== undefined)
-/** Resharing may have been off, and damage must not publish anything. */
+/**
+ * The settings used after the file was damaged. Resharing may have been off, and corruption must not cause anything to be
+ * published.
+ */
 const AFTER_DAMAGE = { reshare: 'off', 'port-mapping': 'off' }
-const NOTHING = /^(none|off|unlimited|0)?$/i
+const UNSET_VALUE = /^(none|off|unlimited|0)?$/i
 
 function settingsFileIn(data: string, options: StateFileOptions): JsonFile<z.infer<typeof TEXTS>> {
   return new JsonFile(inData(data, FILE), { schema: TEXTS, empty: {} }, options)
 }
 
-/** Reads the name in the settings of a stopped node, after saving `fallback` if there is none. */
+/** Returns the saved name of a stopped node, first saving `fallback` if no name is saved. */
 export async function savedNameIn(data: string, fallback?: string): Promise<string | undefined> {
   let isDamaged = false
   const file = settingsFileIn(data, {
@@ -47,7 +50,7 @@ export async function savedNameIn(data: string, fallback?: string): Promise<stri
 }
 
 export class SavedSettings {
-  /** What the starter of the node has set. It changes with the config file. */
+  /** The options passed by the caller that started the node. Updated when the config file changes. */
   given: ParsedOptions
   readonly #file: JsonFile<z.infer<typeof TEXTS>>
   readonly #warnings: string[] = []
@@ -73,11 +76,14 @@ export class SavedSettings {
     return this.#warnings
   }
 
-  /** The options that a node starts with now. */
+  /** Returns the options that the node would start with now, including the saved settings. */
   options(): ParsedOptions {
     const { given } = this
     const saved: Partial<Settings> = Object.fromEntries(
-      ROWS.filter(row => this.isInEffect(row)).map(row => [row.key, parsed(row, this.#texts[row.name] ?? '')])
+      ROWS.filter(row => this.isInEffect(row)).map(row => [
+        row.key,
+        parseSetting(row, this.#texts[row.name] ?? '')
+      ])
     )
     const { uploadRate, peerUploadRate, downloadRate, pledge, downloads = given.downloads, ...plain } = saved
     const rates = {
@@ -90,14 +96,14 @@ export class SavedSettings {
     return { ...given, ...plain, downloads, rates, ...pledged, ...unpublished }
   }
 
-  /** Whether a saved value decides a setting. */
+  /** Whether a setting has a saved value that is not overridden. */
   isInEffect(row: NamedSetting): boolean {
     return row.savedAs !== undefined && row.name in this.#texts && this.#fixedBy(row) === undefined
   }
 
   /** @param running - the options of the running node */
   list(running = this.options()): SettingView[] {
-    const [next, now] = [this.options(), running].map(options =>
+    const [next, current] = [this.options(), running].map(options =>
       settingsOf({ ...options, name: nicknameOf(options.name) })
     )
     return ROWS.map(row => ({
@@ -108,7 +114,7 @@ export class SavedSettings {
       fixedBy: this.#fixedBy(row) ?? null,
       isSaved: row.name in this.#texts,
       needsRestart:
-        row.savedAs !== 'rate' && !isDeepStrictEqual(textOf(next?.[row.key]), textOf(now?.[row.key]))
+        row.savedAs !== 'rate' && !isDeepStrictEqual(textOf(next?.[row.key]), textOf(current?.[row.key]))
     }))
   }
 
@@ -116,7 +122,7 @@ export class SavedSettings {
   async set(name: string, value: SettingValue): Promise<string> {
     const row = rowNamed(name)
     const fixedBy = this.#fixedBy(row)
-    const text = value === null ? undefined : await this.#checked(row, value)
+    const text = value === null ? undefined : await this.#validate(row, value)
     if (fixedBy !== undefined && text !== undefined)
       throw conflict(
         `${row.name} is set by ${fixedBy}; to save a value, start the node without that override`
@@ -130,7 +136,7 @@ export class SavedSettings {
     return row.name
   }
 
-  /** A restore may have saved a name. */
+  /** Rereads the file, because a restore may have saved a name. */
   async reload(): Promise<void> {
     this.#texts = { ...(await this.#file.load()) }
   }
@@ -138,7 +144,7 @@ export class SavedSettings {
   async #load(): Promise<void> {
     this.#texts = { ...(await this.#file.load()) }
     try {
-      for (const row of ROWS) if (row.name in this.#texts) parsed(row, this.#texts[row.name] ?? '')
+      for (const row of ROWS) if (row.name in this.#texts) parseSetting(row, this.#texts[row.name] ?? '')
     } catch (error) {
       this.#file.setAside(error)
     }
@@ -147,13 +153,13 @@ export class SavedSettings {
     await this.#file.save(this.#texts)
   }
 
-  /** Undefined for "none". */
-  async #checked(row: NamedSetting, value: string | string[]): Promise<string | string[] | undefined> {
+  /** Validates and normalises a value. Returns undefined if the value means "none". */
+  async #validate(row: NamedSetting, value: string | string[]): Promise<string | string[] | undefined> {
     const texts = [value].flat().map(text => text.trim())
     const [first = ''] = texts
     if (row.savedAs === 'list') {
-      const items = texts.flatMap(text => text.split(/[\s,]+/)).filter(text => !NOTHING.test(text))
-      const values = parsed(row, items) as string[]
+      const items = texts.flatMap(text => text.split(/[\s,]+/)).filter(text => !UNSET_VALUE.test(text))
+      const values = parseSetting(row, items) as string[]
       if (row.key === 'bootstrap') checkAddresses(row.key, values)
       else if (values.length > MAX_RENDEZVOUS_NODES)
         throw badInput(row.name, `${row.name} takes at most ${MAX_RENDEZVOUS_NODES} nodes`)
@@ -161,14 +167,14 @@ export class SavedSettings {
     }
     if (texts.length > 1)
       throw badInput(row.name, `${row.name} takes one value; if the value contains spaces, put it in quotes`)
-    if (first === '' || (['rate', 'size'].includes(row.savedAs ?? '') && NOTHING.test(first)))
+    if (first === '' || (['rate', 'size'].includes(row.savedAs ?? '') && UNSET_VALUE.test(first)))
       return undefined
-    if (row.savedAs === 'path') return await this.#checkedFolder(row.name, first)
-    const result = parsed(row, first)
+    if (row.savedAs === 'path') return await this.#validateFolder(row.name, first)
+    const result = parseSetting(row, first)
     return row.savedAs === 'switch' ? String(textOf(result)) : first
   }
 
-  async #checkedFolder(field: string, text: string): Promise<string> {
+  async #validateFolder(field: string, text: string): Promise<string> {
     const typed = text.replace(/^~(?=$|[/\\])/, homedir)
     if (!isAbsolute(typed))
       throw badValue(field, text, 'an absolute path', '~/Downloads/p2pnode', 'relative-path')
@@ -206,7 +212,7 @@ function rowNamed(typed: string): NamedSetting {
   throw badInput('name', `${typed} cannot be saved as a setting; ${advice}`)
 }
 
-function parsed({ name, parse, isList }: NamedSetting, text: string | string[]): unknown {
+function parseSetting({ name, parse, isList }: NamedSetting, text: string | string[]): unknown {
   return isList ? [text].flat().map(each => parse(name, each)) : parse(name, String(text))
 }
 

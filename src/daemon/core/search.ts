@@ -1,5 +1,5 @@
 /**
- * Searching: the stages, the word index, and the provider records of the DHT.
+ * Wires search: the stages, the word index, and the DHT provider records.
  */
 
 import { JsonRowStore } from '../../adapters/files/index.ts'
@@ -27,12 +27,12 @@ export interface SearchFeature extends Feature {
   rows: ListedRows
   answerBudget: ResponseCpuBudget
   library: LibraryStreams
-  /** Asks peers for blocks. */
+  /** Requests blocks from peers. */
   client: FileClient
   providers: ProviderProbe
   index: WordIndex
   finder: ProviderFinder
-  /** Undefined without a DHT. */
+  /** The DHT provider records; undefined without a DHT. */
   records: ProviderRecords | undefined
 }
 
@@ -41,7 +41,7 @@ export function createSearch(
   network: Network,
   { store, sync: catalog, library: own, kept }: CatalogParts,
   { listings: restricted }: RestrictedFeature,
-  offers: ContentSources
+  contentSources: ContentSources
 ): SearchFeature {
   const { self, nickname, options, events, clock, random, log } = context
   const { host, dialer, policy, links, guard, strike } = network
@@ -59,7 +59,8 @@ export function createSearch(
     isInUse: connection => guard.isInUse(connection),
     protocols: network.protocols
   })
-  // Strangers ask the index, neighbours ask for searches: together they take no more of a core than either may alone.
+  // Index queries from any peer and searches from neighbours share one CPU budget, so together they use no more than either may
+  // alone.
   const answerBudget = new ResponseCpuBudget(clock.now())
   const index = new WordIndex({
     self,
@@ -77,7 +78,10 @@ export function createSearch(
   })
   network.view.onRole(role => index.setRole(role))
   const { dht: kademlia } = host.services
-  /** Others are believed about addresses as much as in the index: a stranger cannot send us to a machine of our LAN. */
+  /**
+   * Looks up a peer's addresses. DHT results are filtered like those from the index, so an untrusted peer cannot make this node
+   * dial a machine on its LAN.
+   */
   const locate = async (peer: string, signal: AbortSignal): Promise<void> => {
     if ((await indexExchange.recall(peer)) || kademlia === undefined) return
     const found = await locateInDht(kademlia, peer, signal)
@@ -123,7 +127,7 @@ export function createSearch(
     isBlocked: id => network.access.isBlocked(id),
     answerBudget,
     restricted,
-    sent: text => offers.all(offer => offer.answer?.(text))[0],
+    sent: text => contentSources.all(source => source.answer?.(text))[0],
     clock,
     random,
     emit: event => events.emit(event),
@@ -135,8 +139,9 @@ export function createSearch(
     dht &&
     new ProviderRecords({
       routing: dht,
-      shared: () => offers.all(offer => offer.openRoots?.()).filter(cid => !network.access.isBlocked(cid)),
-      // Without dialling, too, what an earlier run has left is given up.
+      shared: () =>
+        contentSources.all(source => source.openRoots?.()).filter(cid => !network.access.isBlocked(cid)),
+      // With dialling disabled, no records are published, but those left by an earlier run are still withdrawn.
       isNeeded: () => dial && index.needsProviderRecords,
       clock,
       onError: err => log.warn({ err }, 'provider record')

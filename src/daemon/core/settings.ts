@@ -1,6 +1,6 @@
 /**
- * Every setting of a node. Flags, variables, config files, `config show`, the options of the library and the command line of
- * a service all derive from this table.
+ * The table of all node settings. Flags, variables, config files, `config show`, the library's options and a service's command
+ * line all derive from it.
  */
 
 import { isRendezvousNode } from '../../base/rendezvous-nodes.ts'
@@ -27,28 +27,28 @@ import { MAX_NICKNAME_BYTES } from '../../wire/limits.ts'
 const LOG_LEVELS = ['info', 'silent', 'fatal', 'error', 'warn', 'debug', 'trace'] as const
 
 export interface SettingRow<Item = unknown> {
-  /** Empty for a setting that the help omits. */
+  /** The help text; empty for a hidden setting. */
   help: string
-  /** Placeholder of the flag's value. A setting without one is on until `--no-NAME` turns it off. */
+  /** The placeholder for the flag's value. A setting without one is a switch that is on unless `--no-NAME` is given. */
   argument?: string
-  /** Parses one value. @param field - where the text came from, for errors */
+  /** Parses one value. @param field - the source of the text, for error messages */
   parse(field: string, text: string): Item
   /** The inverse of `parse`; `String` by default. */
   format?(value: Item): string
   default: unknown
-  /** The default as the help and the reference state it. Omitted for "none" and for a `--no-` flag. */
+  /** The default as shown in the help and the reference. Omitted for "none" and for a `--no-` flag. */
   defaultText?: string
-  /** The flag may be repeated, and a variable separates its values with commas. */
+  /** Whether the setting is a list: the flag may be repeated, and a variable separates its values with commas. */
   isList?: true
-  /** The text is made an absolute path before it is parsed. */
+  /** Whether the value is resolved to an absolute path before it is parsed. */
   isPath?: true
-  /** It is never shown, nor put on the command line of another process. */
+  /** Whether the value is secret, and so is never shown or put on another process's command line. */
   isSecret?: true
-  /** A change in the config file applies without a restart. */
+  /** Whether a change in the config file applies without a restart. */
   isLive?: true
-  /** `config set` and the page can save it, as this kind of field. */
+  /** The field type with which `config set` and the web interface save the setting. Undefined if it cannot be saved. */
   savedAs?: SettingView['kind']
-  /** What the setting does when it is on, where `help` describes its `--no-` flag. */
+  /** Describes the setting when it is on, for a switch whose `help` describes the `--no-` flag. */
   onHelp?: string
 }
 
@@ -150,13 +150,13 @@ export const SETTINGS = {
     isList: true,
     default: undefined
   },
-  // For tests and lessons, which cannot wait a day for a replica to move.
+  // Shortens the replica timers for tests and lessons, which cannot wait a day for a replica to move.
   replicaTimes: { argument: '<times>', help: '', parse: parseTimes, format: timesText, default: undefined },
-  // For test networks of a given shape. By default a node chooses 12 neighbours, and accepts more.
+  // Lets test networks have a given topology. By default a node chooses 12 neighbours, and accepts more.
   maxNeighbours: COUNT,
   // Below this number of known peers, a network uses no word index; 512 by default.
   smallNetwork: COUNT,
-  // For tests, in which small libraries stand in for those that do not fit the cache; 100,000 by default.
+  // The cache capacity, in entries; 100,000 by default. Tests lower it so that small libraries overflow the cache.
   cachedEntries: COUNT,
   downloads: {
     ...PATH,
@@ -236,14 +236,14 @@ type Parsed<Row extends SettingRow> = Row extends { isList: true }
   : ReturnType<Row['parse']>
 type Unset = { [Key in SettingKey]: undefined extends Table[Key]['default'] ? Key : never }[SettingKey]
 
-/** A setting whose default is undefined is optional. */
+/** The parsed values of all settings. A setting whose default is undefined is optional. */
 export type Settings = {
   [Key in Exclude<SettingKey, Unset>]: Parsed<Table[Key]> | Extract<Table[Key]['default'], null>
 } & { [Key in Unset]?: Parsed<Table[Key]> | undefined }
 
 export interface NamedSetting extends SettingRow {
   key: SettingKey
-  /** As in its flag and in a config file: `upload-rate`. */
+  /** The name used in the flag and in a config file, e.g. `upload-rate`. */
   name: string
 }
 
@@ -255,13 +255,13 @@ export const SETTING_ROWS: readonly NamedSetting[] = Object.entries<SettingRow>(
   })
 )
 
-/** @param read - the parsed value of a setting, or undefined for its default */
+/** @param read - returns a setting's parsed value, or undefined to use its default */
 export function settingsFrom(read: (row: NamedSetting) => unknown): Settings {
   const entries = SETTING_ROWS.map(row => [row.key, read(row) ?? structuredClone(row.default)])
   return Object.fromEntries(entries.filter(([, value]) => value !== undefined))
 }
 
-/** As `--api` takes it. */
+/** Formats a host and port as `--api` accepts them. */
 export function hostPort({ host, port }: { host: string; port: number }): string {
   return `${host.includes(':') ? `[${host}]` : host}:${port}`
 }
@@ -283,9 +283,9 @@ function parseRendezvous(field: string, text: string): string {
   )
 }
 
-function parsePledgeAudience(field: string, who: string): string {
-  if (who === 'all' || who === 'lan' || PEER_ID.test(who)) return who
-  throw badValue(field, who, '"lan", "all" or a PeerId', 'all')
+function parsePledgeAudience(field: string, audience: string): string {
+  if (audience === 'all' || audience === 'lan' || PEER_ID.test(audience)) return audience
+  throw badValue(field, audience, '"lan", "all" or a PeerId', 'all')
 }
 
 function parseTrusted(field: string, subnet: string): string {
@@ -299,7 +299,7 @@ function parseProxy(field: string, text: string): string {
   throw badValue(field, text, 'an IP address or a subnet', '127.0.0.1')
 }
 
-/** Otherwise an unset shell variable would start the node in the open network. */
+/** Rejects an empty link, because an unset shell variable would otherwise start the node in the open network. */
 function parseJoin(field: string, link: string): string {
   if (link.trim() === '')
     throw badValue(field, link, 'an invitation link', 'the output of p2pnode group invite')
