@@ -28,7 +28,7 @@ const RESERVED = /^(?:-|(?:con|prn|aux|nul|com[0-9¹²³]|lpt[0-9¹²³]|conin\$
  * extension preserved, and cannot disguise its type. Valid names are only normalised to NFC.
  * https://learn.microsoft.com/windows/win32/fileio/naming-a-file
  *
- * @param maxBytes - a lower limit, for callers that append a suffix
+ * @param maxBytes - a smaller maximum length, for callers that append a suffix
  */
 export function safeName(name: string, maxBytes = MAX_NAME_BYTES): string {
   const clean = name.normalize('NFC').replace(FORBIDDEN, '_').replace(REDUNDANT_JOINERS, '_')
