@@ -1,5 +1,5 @@
 /**
- * The accounts of this node, for its administrator.
+ * Lets an administrator manage this node's accounts.
  */
 
 import { useSignal } from '@preact/signals'
@@ -16,7 +16,7 @@ export function Accounts() {
   const users = listed.value
   const [name, setName] = useState('')
   const [notice, setNotice] = useState('')
-  const [trouble, attempt] = useAttempt()
+  const [problem, attempt] = useAttempt()
   const refresh = async (): Promise<void> => {
     const set = newestSetter()
     set(listed, (await callApi('GET /users')).users)
@@ -90,9 +90,9 @@ export function Accounts() {
         )}
         <button type="submit">{isKnown ? w.accounts.setPassword : w.accounts.add}</button>
         {notice !== '' && <p role="status">{notice}</p>}
-        {trouble !== '' && (
+        {problem !== '' && (
           <p class="trouble" role="alert">
-            {trouble}
+            {problem}
           </p>
         )}
       </form>

@@ -1,5 +1,5 @@
 /**
- * The frame around the four places.
+ * The application layout: the header, notices and player around the current view.
  */
 
 import { useEffect, useRef, useState } from 'preact/hooks'
@@ -103,7 +103,7 @@ function ArrivalNotice() {
   return null
 }
 
-/** A doubtful search text is not in the address, so the address alone does not end its results. */
+/** Clears the search results. A query that resembles a secret is not in the URL, so navigating alone would not clear them. */
 function leaveResults({ ctrlKey, metaKey }: MouseEvent): void {
   if (showsResults.value && !ctrlKey && !metaKey) clearSearch()
 }
@@ -185,29 +185,29 @@ function NetworkLink({ group }: { group: Group | undefined }) {
   )
 }
 
-/** What matters in every place. */
+/** Shows the notices that appear above every view. */
 function Notices() {
   const w = words.value
-  const [read, setRead] = useState<readonly string[]>([])
+  const [dismissed, setDismissed] = useState<readonly string[]>([])
   const internet = status.value?.group?.isRemoved ? undefined : status.value?.group?.internet
-  const faulty = (reason: string) =>
+  const sharesWithError = (reason: string) =>
     shares.value.filter(({ errors }) => errors.some(error => error.reason === reason))
   const isNeeded = ({ message, reason }: Problem): boolean => {
     if (reason === 'not-in-backup')
-      return faulty(reason).length > 0 || shares.value.some(({ moreErrors }) => moreErrors > 0)
-    // Home asks where a group folder went.
+      return sharesWithError(reason).length > 0 || shares.value.some(({ moreErrors }) => moreErrors > 0)
+    // The home view has its own prompt for a missing group folder.
     if (reason === 'path-missing') {
-      const missing = faulty(reason)
+      const missing = sharesWithError(reason)
       return (
         !missing.some(({ path }) => message.startsWith(path)) ||
         missing.some(({ path }) => !groupSubfolders.value.has(path))
       )
     }
-    // Each followed folder shows its own problem, and the question below asks for consent.
+    // Each followed folder shows its own problem, and the prompt below asks for Internet consent.
     return reason !== 'follow-needs-attention' && reason !== 'files-withheld' && reason !== 'internet-consent'
   }
   const warnings =
-    status.value?.warningDetails.filter(each => isNeeded(each) && !read.includes(each.message)) ?? []
+    status.value?.warningDetails.filter(each => isNeeded(each) && !dismissed.includes(each.message)) ?? []
   return (
     <div class={connectionState.value === 'gone' ? 'notices gone' : 'notices'} role="alert">
       {connectionState.value === 'gone' && (
@@ -222,10 +222,10 @@ function Notices() {
       {warnings.map(warning => (
         <p key={warning.message} class={warning.message.startsWith('/') ? 'from-path' : ''}>
           {explainMessage(warning)}{' '}
-          {warning.reason === 'path-missing' && faulty(warning.reason).length > 0 && (
+          {warning.reason === 'path-missing' && sharesWithError(warning.reason).length > 0 && (
             <a href={pathTo('myShares')}>{w.myShares}</a>
           )}{' '}
-          <button type="button" class="link" onClick={() => setRead([...read, warning.message])}>
+          <button type="button" class="link" onClick={() => setDismissed([...dismissed, warning.message])}>
             {w.close}
           </button>
         </p>

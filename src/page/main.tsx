@@ -1,5 +1,5 @@
 /**
- * Starts the page.
+ * The entry point of the web UI.
  */
 import { render } from 'preact'
 import { BASE, openSession } from './api/client.ts'
@@ -9,11 +9,14 @@ import { checkFirstRun } from './home/first-run.ts'
 import { ignoreDoubleClicks } from './ui/double-click.ts'
 import './style/page.css'
 
-// Another program may have left one on this port, and it would answer for us. Those of a proxy's other sites stay.
+// Unregister service workers that another program left on this port, because they would intercept this page's requests. Workers
+// of other sites behind the same proxy are left alone.
 void navigator.serviceWorker
   ?.getRegistrations()
   .then(all =>
-    Promise.all(all.filter(({ scope }) => scope.startsWith(BASE.href)).map(one => one.unregister()))
+    Promise.all(
+      all.filter(({ scope }) => scope.startsWith(BASE.href)).map(registration => registration.unregister())
+    )
   )
 
 async function start(): Promise<void> {
@@ -23,7 +26,7 @@ async function start(): Promise<void> {
 }
 
 addEventListener('hashchange', () => {
-  // `p2pnode open` once more, in the same tab.
+  // `p2pnode open` was run again and reused this tab, so reload to use the new login code.
   if (/^#[\w-]{22}$/.test(location.hash)) location.reload()
 })
 

@@ -1,5 +1,5 @@
 /**
- * What this node is called and how others reach it; language and colours of this browser.
+ * The settings dialog: this node's name and reachability, and this browser's language and colours.
  */
 
 import { Accounts } from './accounts.tsx'
@@ -13,7 +13,7 @@ import { LANGUAGES, language, setLanguage, words } from './words/words.ts'
 
 export function Settings({ onClose }: { onClose(): void }) {
   const w = words.value
-  const [trouble, attempt] = useAttempt()
+  const [problem, attempt] = useAttempt()
   const { value } = status
   if (value === undefined) return null
   const { by, test } = value.reach
@@ -43,9 +43,9 @@ export function Settings({ onClose }: { onClose(): void }) {
       <label>
         {w.languageLabel}
         <select value={language.value} onChange={({ currentTarget }) => setLanguage(currentTarget.value)}>
-          {Object.entries(LANGUAGES).map(([name, its]) => (
+          {Object.entries(LANGUAGES).map(([name, texts]) => (
             <option key={name} value={name} lang={name}>
-              {its.language}
+              {texts.language}
             </option>
           ))}
         </select>
@@ -76,9 +76,9 @@ export function Settings({ onClose }: { onClose(): void }) {
           </p>
         ))}
       </details>
-      {trouble !== '' && (
+      {problem !== '' && (
         <p class="trouble" role="alert">
-          {w.stillLoggedIn} {trouble}
+          {w.stillLoggedIn} {problem}
         </p>
       )}
       <p class="acts">

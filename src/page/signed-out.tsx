@@ -1,5 +1,5 @@
 /**
- * What somebody sees who has only the address.
+ * The view for a visitor who is not logged in.
  */
 
 import { useState } from 'preact/hooks'
@@ -34,15 +34,15 @@ export function SignedOut() {
 
 function LogIn() {
   const w = words.value
-  const [trouble, setTrouble] = useState<Explanation>('')
+  const [problem, setProblem] = useState<Explanation>('')
   const submit = async (event: SubmitEvent): Promise<void> => {
     event.preventDefault()
-    const given = new FormData(event.target as HTMLFormElement)
+    const form = new FormData(event.target as HTMLFormElement)
     try {
-      await logIn({ user: String(given.get('user')), password: String(given.get('password')) })
+      await logIn({ user: String(form.get('user')), password: String(form.get('password')) })
       location.reload()
     } catch (error) {
-      setTrouble(error instanceof ApiError && error.code === 'not-authorised' ? w.wrongLogin : explain(error))
+      setProblem(error instanceof ApiError && error.code === 'not-authorised' ? w.wrongLogin : explain(error))
     }
   }
   return (
@@ -59,9 +59,9 @@ function LogIn() {
       <button type="submit" class="main">
         {w.logIn}
       </button>
-      {trouble !== '' && (
+      {problem !== '' && (
         <p class="trouble" role="alert">
-          {trouble}
+          {problem}
         </p>
       )}
     </form>

@@ -7,15 +7,15 @@ import type { Thumbnail, ThumbnailSize } from '../../wire/thumbnail-message.ts'
 import type { PictureFile, ThumbnailCache, ThumbnailDecoder } from './ports.ts'
 import type { ThumbnailQueue } from './thumbnail-queue.ts'
 
-/** Files that are tried for one folder. */
+/** The maximum number of candidate cover files tried per folder. */
 const MAX_COVERS = 4
 
-/** What one requester may see. */
+/** The files and folders visible to one requester. */
 export interface RequesterView {
   requester: string
-  /** `id` is what `open` takes. An absent folder has no children. */
+  /** Lists a folder; a missing folder has no children. Each child's `id` can be passed to `open`. */
   childrenOf(path: string): Promise<Array<Child & { id: string | null | undefined }>>
-  /** Undefined if the requester may not read it, or it is not on this node. */
+  /** Opens a file. Undefined if the requester may not read the file, or it is not stored on this node. */
   open(id: string): Promise<PictureFile | undefined>
 }
 
@@ -33,7 +33,7 @@ export class ThumbnailMaker {
     this.#ports = ports
   }
 
-  /** Undefined if this node has no decoder. */
+  /** Makes the thumbnail of a file or folder. Undefined if none is cached and this node has no decoder. */
   async make(
     view: RequesterView,
     subject: { id: string } | { folder: string },
@@ -42,12 +42,12 @@ export class ThumbnailMaker {
   ): Promise<Thumbnail | undefined> {
     const made =
       'id' in subject
-        ? { jpeg: await this.#ofFile(view, subject.id, size, signal) }
-        : await this.#ofFolder(view, subject.folder, size, signal)
+        ? { jpeg: await this.#fileThumbnail(view, subject.id, size, signal) }
+        : await this.#folderThumbnail(view, subject.folder, size, signal)
     return made.jpeg !== undefined || this.#ports.decoder.isAvailable ? made : undefined
   }
 
-  async #ofFolder(
+  async #folderThumbnail(
     view: RequesterView,
     path: string,
     size: ThumbnailSize,
@@ -59,14 +59,14 @@ export class ThumbnailMaker {
     const kind = folderKind(path, children)
     let tried = 0
     for await (const { id } of coversOf(path, children, childrenOf)) {
-      const jpeg = id ? await this.#ofFile(view, id, size, signal) : undefined
+      const jpeg = id ? await this.#fileThumbnail(view, id, size, signal) : undefined
       if (jpeg !== undefined) return { jpeg, kind }
       if (++tried === MAX_COVERS) break
     }
     return { kind }
   }
 
-  async #ofFile(
+  async #fileThumbnail(
     view: RequesterView,
     id: string,
     size: ThumbnailSize,

@@ -1,5 +1,6 @@
 /**
- * Thumbnails for this node's users and for peers: checks what each may see, and asks the provider for files that are not here.
+ * Serves thumbnails to this node's users and to peers. Checks access, and requests thumbnails of remote files from their
+ * provider.
  */
 import { jpegSize } from '../../base/exif.ts'
 import { PeerBuckets } from '../../base/peer-buckets.ts'
@@ -22,13 +23,13 @@ import type { Uploads } from '../upload/uploads.ts'
 import type { PictureFile } from './ports.ts'
 import type { RequesterView, ThumbnailMaker } from './thumbnail-maker.ts'
 
-/** Open requests of one peer, and of all peers. This node's users may have as many again. */
-const MAX_OPEN_OF_PEER = 4
+/** Limits on concurrent requests, per peer and for all peers. This node's users have a separate limit of `MAX_OPEN`. */
+const MAX_OPEN_PER_PEER = 4
 const MAX_OPEN = 64
 const REQUEST_RATE = { perSecond: 50, burst: 200 }
 const MAX_REQUESTERS = 512
 const BUSY_DELAY_MS = 500
-/** Children of a downloaded folder among which its cover is chosen. */
+/** The maximum number of children of a downloaded folder that are considered for its cover. */
 const MAX_CHILDREN = 200
 
 export interface ThumbnailPorts {
@@ -49,8 +50,8 @@ export interface ThumbnailPorts {
 export class Thumbnails {
   readonly #ports: ThumbnailPorts
   readonly #rates = new PeerBuckets(REQUEST_RATE, MAX_REQUESTERS)
-  readonly #answering = new Set<{ peer: PeerKey }>()
-  #openLocally = 0
+  readonly #peerRequests = new Set<{ peer: PeerKey }>()
+  #localRequestCount = 0
 
   constructor(ports: ThumbnailPorts) {
     this.#ports = ports
@@ -58,38 +59,41 @@ export class Thumbnails {
 
   /** @throws NodeError `bad-input`, `not-found`, `unreachable`, `bad-content` or `busy` */
   async thumbnail(query: ThumbnailQuery, options: AskOptions): Promise<ThumbnailResult> {
-    if (this.#openLocally >= MAX_OPEN)
+    if (this.#localRequestCount >= MAX_OPEN)
       throw new NodeError({
         code: 'busy',
         message: `at most ${MAX_OPEN} thumbnails can be requested at once`
       })
-    this.#openLocally++
+    this.#localRequestCount++
     try {
       return (await this.#find(query, options)) ?? { isUnsupported: true }
     } finally {
-      this.#openLocally--
+      this.#localRequestCount--
     }
   }
 
-  /** A peer's request. It is checked like a request for the file, and counts towards the upload limits. */
+  /**
+   * Responds to a peer's thumbnail request. Access is checked as for the file itself, and the response counts towards the upload
+   * limits.
+   */
   async answer(
     peer: PeerKey,
     request: ThumbnailRequest,
-    { send, signal }: { send(answer: LibraryMessage): Promise<void>; signal: AbortSignal }
+    { send, signal }: { send(response: LibraryMessage): Promise<void>; signal: AbortSignal }
   ): Promise<void> {
     const { maker, library, uploads, clock } = this.#ports
     const now = clock.steadyNow()
     const isBusy =
-      this.#answering.size >= MAX_OPEN ||
-      [...this.#answering].filter(each => each.peer === peer).length >= MAX_OPEN_OF_PEER ||
+      this.#peerRequests.size >= MAX_OPEN ||
+      [...this.#peerRequests].filter(each => each.peer === peer).length >= MAX_OPEN_PER_PEER ||
       !this.#rates.of(peer, now).take(1, now)
     if (isBusy) {
-      // The wait is on this side, so that it also slows a peer that ignores `retryMs`.
+      // Delaying the response also slows down a peer that ignores `retryMs`.
       await sleep(clock, BUSY_DELAY_MS, { signal })
       return await send({ type: 'busy', retryMs: 0 })
     }
     const open = { peer }
-    this.#answering.add(open)
+    this.#peerRequests.add(open)
     try {
       const { cid, folder = '', size, publicOnly } = request
       const view: RequesterView = {
@@ -104,7 +108,7 @@ export class Thumbnails {
       if (waitMs > 0) await sleep(clock, waitMs, { signal })
       await send({ type: 'thumbnail', ...made })
     } finally {
-      this.#answering.delete(open)
+      this.#peerRequests.delete(open)
     }
   }
 
@@ -112,15 +116,15 @@ export class Thumbnails {
     const { self, maker, listings, peerFolders, isConnected, isBlocked } = this.#ports
     const { target, size = 'small' } = query
     const { signal, publicOnly } = options
-    const place = listings.placeOf(query.place)
-    const isDownloaded = parseDownloaded(place) !== undefined
-    const peer = isDownloaded || place === 'shares' ? self : place
-    const view = this.#localView(isDownloaded ? place : peer, options)
+    const location = listings.placeOf(query.place)
+    const isDownloaded = parseDownloaded(location) !== undefined
+    const peer = isDownloaded || location === 'shares' ? self : location
+    const view = this.#localView(isDownloaded ? location : peer, options)
     let subject: Pick<ThumbnailRequest, 'cid' | 'folder'>
     if (target === undefined) {
       const folder = isDownloaded ? (query.path ?? '') : cleanPath(query.path ?? '')
-      const isKept = peerFolders.offlineOwner(peer, { signal, offline: true }) !== undefined
-      if (peer === self || isKept) return await maker.make(view, { folder }, size, signal)
+      const hasKeptList = peerFolders.offlineOwner(peer, { signal, offline: true }) !== undefined
+      if (peer === self || hasKeptList) return await maker.make(view, { folder }, size, signal)
       // A list of search results must not make this node dial each provider.
       if (folder === '' || !isConnected(peer)) return {}
       subject = { folder }
@@ -132,22 +136,25 @@ export class Thumbnails {
       subject = { cid: id }
     }
     const received = await peerFolders.thumbnail(peer, { ...subject, size, publicOnly }, signal)
-    if (received?.jpeg !== undefined && !fits(received.jpeg, THUMBNAIL_LIMITS[size]))
+    if (received?.jpeg !== undefined && !isWithinLimits(received.jpeg, THUMBNAIL_LIMITS[size]))
       throw badContent('the peer sent an invalid thumbnail')
     return received
   }
 
-  /** The folders of this node, of a download or of a kept list, with those of their files that are here. */
-  #localView(place: string, { signal, publicOnly }: AskOptions): RequesterView {
+  /** Returns a view of this node's shares, a download or a kept list. Only files that exist locally can be opened. */
+  #localView(location: string, { signal, publicOnly }: AskOptions): RequesterView {
     const { self, listings, peerFolders, downloaded, holdings } = this.#ports
     return {
       requester: self,
       childrenOf: async path => {
-        if (parseDownloaded(place) !== undefined) {
-          const { items } = await listings.list({ place, path, limit: MAX_CHILDREN }, { signal, publicOnly })
+        if (parseDownloaded(location) !== undefined) {
+          const { items } = await listings.list(
+            { place: location, path, limit: MAX_CHILDREN },
+            { signal, publicOnly }
+          )
           return items.map(item => ({ ...item, id: item.target }))
         }
-        for await (const page of peerFolders.pages(place, path, 'children', {
+        for await (const page of peerFolders.pages(location, path, 'children', {
           signal,
           publicOnly,
           offline: true
@@ -161,7 +168,7 @@ export class Thumbnails {
           const content = await downloaded.open(file, publicOnly === true)
           // An edited file has no cid.
           const held = isCid(content.cid) ? await this.#openHeld(content.cid, undefined) : undefined
-          return held ?? inBlocks(content)
+          return held ?? toPictureFile(content)
         }
         // An account may read every share of this node, but nothing that it sends or has received privately.
         return publicOnly && !holdings.isShared(id) ? undefined : await this.#openHeld(id, self)
@@ -169,11 +176,11 @@ export class Thumbnails {
     }
   }
 
-  /** @param asker - undefined for public content only */
-  async #openHeld(cid: string, asker: PeerKey | undefined): Promise<PictureFile | undefined> {
+  /** @param requester - undefined to open public content only */
+  async #openHeld(cid: string, requester: PeerKey | undefined): Promise<PictureFile | undefined> {
     const { holdings, isBlocked, mimeOf } = this.#ports
     if (isBlocked(cid)) return undefined
-    const file = await (asker === undefined ? holdings.findPublic(cid) : holdings.find(cid, asker))
+    const file = await (requester === undefined ? holdings.findPublic(cid) : holdings.find(cid, requester))
     // A folder has no blocks.
     if (!file?.blocks) return undefined
     return {
@@ -186,7 +193,7 @@ export class Thumbnails {
   }
 }
 
-function inBlocks(content: Content): PictureFile {
+function toPictureFile(content: Content): PictureFile {
   const read = async (block: number): Promise<Uint8Array> =>
     Buffer.concat(
       await Array.fromAsync(content.read({ start: block * BLOCK_BYTES, end: (block + 1) * BLOCK_BYTES }))
@@ -194,7 +201,7 @@ function inBlocks(content: Content): PictureFile {
   return { ...content, isPublic: false, read }
 }
 
-/** A cid, or the target of a downloaded file. @throws NodeError `bad-input` */
+/** Returns the cid in `target`, or `target` itself if it refers to a downloaded file. @throws NodeError `bad-input` */
 function idOf(target: string): string {
   const { kind, text } = checkedTarget(target)
   if (kind === 'download') return text
@@ -202,7 +209,7 @@ function idOf(target: string): string {
   throw badInput('target', 'target must be a cid, a p2p: link, or the target of a file in a listing')
 }
 
-/** The list of all shares is no folder. */
+/** Returns the direct children of `path`. The root, which lists all shares, is not treated as a folder and has none. */
 function childrenIn(path: string, { items }: FolderPage): Awaited<ReturnType<RequesterView['childrenOf']>> {
   const depth = path.split('/').length + 1
   return items.flatMap(item =>
@@ -210,8 +217,8 @@ function childrenIn(path: string, { items }: FolderPage): Awaited<ReturnType<Req
   )
 }
 
-/** A few bytes can describe a picture that takes gigabytes to draw. */
-function fits(jpeg: Uint8Array, { pixels, bytes }: { pixels: number; bytes: number }): boolean {
+/** Whether the JPEG is within the limits. Dimensions are checked too, because a few bytes can decode to gigabytes. */
+function isWithinLimits(jpeg: Uint8Array, { pixels, bytes }: { pixels: number; bytes: number }): boolean {
   const size = jpegSize(jpeg)
   return size !== undefined && Math.max(size.width, size.height) <= pixels && jpeg.length <= bytes
 }

@@ -1,12 +1,12 @@
 /**
- * Holds callers for a moment, and releases them together.
+ * Blocks callers briefly, then releases them as one batch.
  */
 import type { Clock } from '../../base/ports.ts'
 import { KEEP_ALIVE } from './timers.ts'
 
 export interface BatchBarrierLimits {
   size: number
-  /** From the first caller to the release. */
+  /** The maximum time from the first `join` to the release of the batch. */
   waitMs: number
 }
 

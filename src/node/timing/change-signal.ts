@@ -5,7 +5,7 @@ export class ChangeSignal {
   readonly #waiting = new Set<() => void>()
   #count = 0
 
-  /** Number of changes so far. Read it before the state, and pass it to `after`. */
+  /** The number of changes so far. Read the count before reading the state, and pass it to `after`. */
   get count(): number {
     return this.#count
   }

@@ -1,5 +1,5 @@
 /**
- * A task that runs once for many reasons to run it: the first reason starts the clock, the others join in.
+ * A delayed task that coalesces triggers: the first trigger starts a timer, and later ones share the same run.
  */
 import type { Clock, Timers } from '../../base/ports.ts'
 
@@ -17,7 +17,7 @@ export class DelayedTask {
     this.#onError = onError
   }
 
-  /** Runs the task within `delayMs`, sooner if that was planned already. A run that has begun does not count. */
+  /** Schedules the task to run within `delayMs`, unless an earlier run is already scheduled. A run in progress does not count. */
   within(delayMs: number): void {
     const dueAt = this.#timers.uptime() + delayMs
     if (dueAt >= this.#dueAt) return
@@ -26,7 +26,7 @@ export class DelayedTask {
     this.#cancelTimer = this.#timers.after(delayMs, () => this.#run())
   }
 
-  /** Forgets what was planned, and waits for a run that has begun. */
+  /** Cancels the scheduled run, and waits for any run in progress. */
   async cancel(): Promise<void> {
     this.#cancelTimer?.()
     this.#dueAt = Infinity
@@ -35,7 +35,7 @@ export class DelayedTask {
 
   #run(): void {
     this.#dueAt = Infinity
-    // Runs follow one another, so that the task need not be ready to meet itself.
+    // Runs are serialised, so the task need not be re-entrant.
     this.#running = (this.#running ?? Promise.resolve()).then(this.#task).catch(this.#onError)
   }
 }

@@ -1,12 +1,11 @@
 /**
- * Work on many things, some at a time.
+ * Iteration with limited concurrency.
  */
 
 /**
- * Calls `work` for every item, `count` at a time. After one that throws none begins any more, and those under way are
- * waited for.
+ * Calls `work` for every item, `count` at a time. After a call throws, no new calls start, and running calls are awaited.
  *
- * @throws what the first one threw
+ * @throws the first error that `work` threw
  */
 export async function forEachLimit<T>(
   items: readonly T[],

@@ -1,13 +1,13 @@
 /**
- * Long work that is made in steps: others get a turn now and then.
+ * Runs long computations in time slices, yielding to the event loop between them.
  */
 import { setImmediate as yieldToOthers } from 'node:timers/promises'
 import { workTime } from './work-time.ts'
 
-/** Work without a turn for others, ms. */
+/** How long work may run before it yields to the event loop, in ms. */
 const SLICE_MS = 8
 
-/** What `steps` returns, once they are all taken. */
+/** Runs `steps` to completion and resolves with its return value. */
 export async function runInSlices<T>(steps: Iterator<void, T>): Promise<T> {
   for (let slice = workTime(); ; ) {
     const { done, value } = steps.next()
@@ -20,7 +20,7 @@ export async function runInSlices<T>(steps: Iterator<void, T>): Promise<T> {
 
 const BATCH_ITEMS = 256
 
-/** Works through a list in slices. The first batch runs at once. */
+/** Processes a list in batches across time slices. The first batch runs synchronously. */
 export function inBatches<Item>(items: readonly Item[], work: (batch: Item[]) => void): Promise<void> {
   function* batches(): Generator<void, void> {
     for (let at = 0; at < items.length; at += BATCH_ITEMS) {

@@ -1,15 +1,15 @@
 /**
- * A clock for patience with others. It stands still while this node itself did not run: a long pause for garbage, or a busy
- * machine, would otherwise pass for the silence of everybody who was asked.
+ * A clock for peer timeouts that excludes the time during which this process was stalled. Otherwise a long GC pause or a busy
+ * machine would make every queried peer appear unresponsive.
  */
 import type { Clock } from '../../base/ports.ts'
 
-/** A timer that is late by no more is a busy moment, ms. */
+/** Timer lateness up to this value is normal and does not count as a stall, in ms. */
 const USUAL_LATENESS_MS = 100
 
 export class StallAwareClock {
   readonly #clock: Pick<Clock, 'now'>
-  #lostMs = 0
+  #stalledMs = 0
   #dueAt = Number.POSITIVE_INFINITY
 
   constructor(clock: Pick<Clock, 'now'>) {
@@ -17,18 +17,18 @@ export class StallAwareClock {
   }
 
   now(): number {
-    return this.#clock.now() - this.#lostMs
+    return this.#clock.now() - this.#stalledMs
   }
 
-  /** Call it when a timer ends, and when it begins: it is to end `ms` from now. */
+  /** Expects the next timer tick in `ms`. Call it when the timer starts and each time it fires. */
   expect(ms: number): void {
     const now = this.#clock.now()
     const lateMs = now - this.#dueAt
-    if (lateMs > USUAL_LATENESS_MS) this.#lostMs += lateMs
+    if (lateMs > USUAL_LATENESS_MS) this.#stalledMs += lateMs
     this.#dueAt = now + ms
   }
 
-  /** Nothing is expected any more. */
+  /** Stops expecting a timer tick. */
   rest(): void {
     this.#dueAt = Number.POSITIVE_INFINITY
   }

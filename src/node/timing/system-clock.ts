@@ -1,9 +1,9 @@
 /**
- * The system's time. Services never import it: they are given a `Clock`.
+ * The system clock. Services never import it; they receive a `Clock` instead.
  */
 import type { Clock, PartialClock, TimerOptions, Timers } from '../../base/ports.ts'
 
-/** A supplied clock that gains less than this on real time has only been rounded. */
+/** The smallest gain of a supplied clock over real time that counts as a jump. Smaller gains are rounding errors. */
 const MIN_JUMP_MS = 20
 
 const systemTimers: Timers = {
@@ -22,7 +22,7 @@ const systemTimers: Timers = {
 
 export const systemClock: Clock = completeClock({ now: () => Date.now(), timers: systemTimers })
 
-/** A clock without timers gets the system's, and its date also serves as its steady time. */
+/** Fills in a partial clock. A clock without timers gets the system timers, and its `now` also serves as `steadyNow`. */
 export function completeClock(given: PartialClock): Clock {
   const { timers } = given
   const now = (): number => given.now()
@@ -30,7 +30,9 @@ export function completeClock(given: PartialClock): Clock {
   return { now, steadyNow: () => Math.floor(performance.timeOrigin + timers.uptime()), timers }
 }
 
-/** The clock of a node. A supplied clock sets the date and can make time pass faster, but only an `exclusive` one can stop it. */
+/**
+ * Returns the clock for a node. A supplied clock sets the date and can speed up time, but only an `exclusive` one can stop time.
+ */
 export function nodeClock(given: PartialClock | undefined): Clock {
   if (given === undefined) return systemClock
   if (given.exclusive === true) return completeClock(given)
@@ -40,7 +42,7 @@ export function nodeClock(given: PartialClock | undefined): Clock {
   return completeClock({ now, timers: { ...(timers ? withFallback(timers) : systemTimers), uptime } })
 }
 
-/** The real uptime, plus every amount by which `supplied` has jumped ahead. */
+/** Returns a function that reports the real uptime plus every amount by which `supplied` has jumped ahead. */
 function realTimeWithJumps(supplied: () => number): () => number {
   let lowestLead = supplied() - performance.now()
   let jumpedMs = 0
@@ -54,7 +56,7 @@ function realTimeWithJumps(supplied: () => number): () => number {
   }
 }
 
-/** Runs each task on `timers`, or on the system's if those are late. */
+/** Runs each task on `timers`, falling back to the system timers if `timers` is late. */
 function withFallback(timers: Timers): Omit<Timers, 'uptime'> {
   return {
     after(ms: number, task: () => void, options?: TimerOptions): () => void {

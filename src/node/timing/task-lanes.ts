@@ -16,7 +16,7 @@ export class TaskLanes<Key = string> {
     this.#width = width
   }
 
-  /** Tasks that run or wait. */
+  /** The number of running and waiting tasks. */
   get size(): number {
     return this.#tasks.size
   }
@@ -26,7 +26,7 @@ export class TaskLanes<Key = string> {
   }
 
   async run<T>(key: Key, task: () => Promise<T>): Promise<T> {
-    const result = this.#inTurn(key, task)
+    const result = this.#runInLane(key, task)
     this.#tasks.add(result)
     try {
       return await result
@@ -35,12 +35,12 @@ export class TaskLanes<Key = string> {
     }
   }
 
-  /** Resolves when no task runs or waits. Never rejects. */
+  /** Resolves when no task is running or waiting. Never rejects. */
   async idle(): Promise<void> {
     while (this.#tasks.size > 0) await Promise.allSettled(this.#tasks)
   }
 
-  async #inTurn<T>(key: Key, task: () => Promise<T>): Promise<T> {
+  async #runInLane<T>(key: Key, task: () => Promise<T>): Promise<T> {
     const lane = this.#lanes.get(key) ?? { running: 0, waiting: [] }
     this.#lanes.set(key, lane)
     if (lane.running < this.#width) lane.running++

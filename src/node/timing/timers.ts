@@ -1,9 +1,9 @@
 /**
- * Waiting on a clock's timers.
+ * Timer helpers built on a `Clock`.
  */
 import type { Clock, TimerOptions } from '../../base/ports.ts'
 
-/** For a timer that somebody waits for. */
+/** Options for an awaited timer, which must keep the process alive. */
 export const KEEP_ALIVE: TimerOptions = { keepAlive: true }
 
 /** Lets `using` cancel a timer. */
@@ -11,7 +11,10 @@ export function disposableTimer(cancel: () => void): Disposable {
   return { [Symbol.dispose]: cancel }
 }
 
-/** Keeps the process alive by default. @throws an `AbortError` caused by the reason of `signal`, as Node's timers do */
+/**
+ * Resolves after `ms`. Keeps the process alive by default. @throws an `AbortError` caused by the reason of `signal`, as Node's
+ * timers do
+ */
 export async function sleep(
   clock: Clock,
   ms: number,

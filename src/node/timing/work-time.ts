@@ -1,4 +1,4 @@
-/** Real time in ms, only for measuring how long work holds the CPU. Everything else asks the `Clock`. */
+/** Returns real time in ms, only for measuring how long work holds the CPU. All other code uses the `Clock`. */
 export function workTime(): number {
   return performance.now()
 }

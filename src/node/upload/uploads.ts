@@ -1,5 +1,5 @@
 /**
- * Uploads: who may be sent blocks now, how quickly, and what was sent to whom.
+ * Manages uploads: admits peers to upload slots, applies rate limits, and records the bytes sent to each peer.
  */
 
 import { PeerRates } from '../../base/peer-buckets.ts'
@@ -10,54 +10,56 @@ import { CrowdBacklog, FirstCopies, RateMeter, type SlotDecision, UploadSlots } 
 import { BLOCK_BYTES } from '../../wire/limits.ts'
 import type { Upload } from '../api/api.ts'
 
-/** An upload that stopped half way leaves the list after this time, ms. */
+/** The idle time after which an unfinished upload is removed from the list, in ms. */
 const UPLOAD_IDLE_MS = 60_000
-/** Bytes that go out after so long a pause are told, ms. */
-const PAUSE_MS = 2_000
-/** Lines of the list, one for each peer and file, finished ones too; the one that rested longest goes. */
+/** Sending bytes after being idle for longer than this triggers `onBegan`, in ms. */
+const IDLE_GAP_MS = 2_000
+/**
+ * The maximum number of upload records, one per peer and file, including finished uploads. The least recently active is evicted.
+ */
 const MAX_UPLOADS = 1_024
-/** Peers whose rate limits are remembered; as above. */
+/** The maximum number of peers whose rate limit state is retained. */
 const MAX_LIMITED_PEERS = 1_024
-/** Downloads of one peer that are remembered: four folders, each with its running files. */
+/** The maximum number of downloads tracked per peer: enough for four folders and their active files. */
 const MAX_FETCHED_ROOTS = 128
-/** Requests of one peer, and small files asked for with one: each has to be looked for. */
+/** The request rate limit per peer. Each small file in a batched request counts, because each needs a lookup. */
 const REQUEST_RATE = { perSecond: 4_000, burst: 8_000 }
 
-/** What goes out at once where there is a limit, bytes: parts of a second's worth, so that the line flows. */
+/** Under a rate limit, data is sent in chunks of a fraction of one second's allowance, so that it flows steadily. */
 const PARTS_PER_S = 8
 const MIN_PART_BYTES = 1024
 const MAX_PART_BYTES = 64 * 1024
 
-/** What goes out without a pause after a rest, in seconds of the rate. */
+/** The burst allowed after an idle period, in seconds at the configured rate. */
 const BURST_S = 0.5
 
 export interface UploadOptions {
   clock: Clock
-  /** Peers that are sent blocks at once. */
+  /** The number of peers that are served blocks concurrently. */
   slots?: number
-  /** Bytes/s to all peers together, and to each; unlimited when absent. */
+  /** The rate limits in bytes/s, in total and per peer. Unlimited if absent. */
   bytesPerSecond?: number | undefined
   peerBytesPerSecond?: number | undefined
-  /** Whether a peer says that it has a file itself. */
+  /** Whether the peer has announced that it provides the file itself. */
   offers?: ((peer: PeerKey, root: string) => boolean) | undefined
   folderOf?: ((peer: PeerKey, root: string) => Pick<Upload, 'folder' | 'restricted'>) | undefined
-  /** Something goes out again, after a pause. */
+  /** Called when sending starts after an idle period. */
   onBegan?: ((upload: Pick<Upload, 'peerId' | 'cid' | 'name'>) => void) | undefined
 }
 
-interface Line {
+interface UploadRecord {
   peerId: PeerKey
   cid: string
   name: string
-  /** Of the file. */
+  /** The file size, in bytes. */
   size: number | undefined
   bytes: number
   meter: RateMeter
   movedAt: number
-  /** `movedAt` as a date, ms since the epoch. */
+  /** The wall-clock equivalent of `movedAt`, in ms since the epoch. */
   sentAt: number
   hasArrived: boolean
-  /** Looked up when it is first listed. */
+  /** The result of `folderOf`, looked up when the upload is first listed. */
   place?: Pick<Upload, 'folder' | 'restricted'> | undefined
 }
 
@@ -72,7 +74,7 @@ interface PeerLimits {
   bytes: TokenBucket | undefined
 }
 
-/** `end` must be called once the blocks are sent, or will not be. */
+/** The admission decision for a block request. `end` must be called once the blocks are sent or abandoned. */
 export type UploadPermit =
   | { kind: 'go'; end(isSent: boolean): void }
   | { kind: 'taken' }
@@ -82,10 +84,10 @@ export class Uploads {
   #options: UploadOptions
   readonly #clock: Clock
   readonly #slots: UploadSlots
-  #all: TokenBucket | undefined
+  #totalBucket: TokenBucket | undefined
   #limits: PeerRates<PeerLimits>
-  readonly #lines = new Map<string, Line>()
-  /** What those in the queue asked for last. */
+  readonly #records = new Map<string, UploadRecord>()
+  /** The file that each queued peer requested last. */
   readonly #waiting = new Map<PeerKey, UploadedFile>()
   readonly #streams = new Map<PeerKey, number>()
   readonly #firstCopies = new FirstCopies()
@@ -99,25 +101,28 @@ export class Uploads {
     this.#clock = options.clock
     this.#slots = new UploadSlots(options.slots)
     this.#backlog = new CrowdBacklog(options.clock.steadyNow())
-    this.#all = byteBucket(options.bytesPerSecond, options.clock.steadyNow())
+    this.#totalBucket = byteBucket(options.bytesPerSecond, options.clock.steadyNow())
     this.#limits = peerLimits(options.peerBytesPerSecond)
   }
 
-  /** Also for uploads that are running. */
+  /** Changes the rate limits, including for running uploads. */
   setRates(bytesPerSecond: number | undefined, peerBytesPerSecond: number | undefined): void {
     this.#options = { ...this.#options, bytesPerSecond, peerBytesPerSecond }
-    this.#all = byteBucket(bytesPerSecond, this.#clock.steadyNow())
+    this.#totalBucket = byteBucket(bytesPerSecond, this.#clock.steadyNow())
     this.#limits = peerLimits(peerBytesPerSecond)
   }
 
-  /** A stream of the peer began or ended; its slot goes with the last one. Streams are bounded by the host. */
+  /**
+   * Counts a new stream of the peer. The peer's slot is released when its last stream closes. The host limits the number of
+   * streams.
+   */
   opened(peer: PeerKey): void {
     this.#streams.set(peer, (this.#streams.get(peer) ?? 0) + 1)
   }
 
   closed(peer: PeerKey): void {
-    const left = (this.#streams.get(peer) ?? 1) - 1
-    if (left > 0) this.#streams.set(peer, left)
+    const remaining = (this.#streams.get(peer) ?? 1) - 1
+    if (remaining > 0) this.#streams.set(peer, remaining)
     else {
       this.#streams.delete(peer)
       this.#slots.leave(peer)
@@ -127,79 +132,82 @@ export class Uploads {
     }
   }
 
-  /** May the peer be sent blocks of `file`? */
+  /** Requests an upload slot for the peer. If none is free, records that the peer is waiting for the file. */
   ask(peer: PeerKey, { root, name }: UploadedFile): SlotDecision {
-    const answer = this.#slots.ask(peer, this.#clock.steadyNow())
-    if (answer.kind === 'go') this.#waiting.delete(peer)
+    const decision = this.#slots.ask(peer, this.#clock.steadyNow())
+    if (decision.kind === 'go') this.#waiting.delete(peer)
     else this.#waiting.set(peer, { root, name })
-    return answer
+    return decision
   }
 
-  /** Admits a request that begins with `block`. @param isInCrowd - the peer has other sources */
+  /** Decides whether to admit a request that begins with `block`. @param isInCrowd - whether the peer has other sources */
   begin(peer: PeerKey, file: UploadedFile, block: number, isInCrowd: boolean): UploadPermit {
     const now = this.#clock.steadyNow()
-    const takesTurns = isInCrowd && (file.size ?? 0) > BLOCK_BYTES
-    if (takesTurns && !this.#backlog.admits(peer, file.root, now)) return { kind: 'busy', position: 1 }
+    const usesBacklog = isInCrowd && (file.size ?? 0) > BLOCK_BYTES
+    if (usesBacklog && !this.#backlog.admits(peer, file.root, now)) return { kind: 'busy', position: 1 }
     const slot = this.ask(peer, file)
     if (slot.kind === 'busy') return slot
-    const endCopy = this.#firstCopies.claim(peer, `${file.root} ${block}`, isInCrowd)
-    if (endCopy === undefined) return { kind: 'taken' }
-    const endTurn = takesTurns ? this.#backlog.add(peer, file.root, now) : undefined
+    const releaseClaim = this.#firstCopies.claim(peer, `${file.root} ${block}`, isInCrowd)
+    if (releaseClaim === undefined) return { kind: 'taken' }
+    const leaveBacklog = usesBacklog ? this.#backlog.add(peer, file.root, now) : undefined
     return {
       kind: 'go',
       end: isSent => {
-        endCopy(isSent)
-        endTurn?.()
+        releaseClaim(isSent)
+        leaveBacklog?.()
       }
     }
   }
 
-  /** A stream of the peer has got blocks to send, or has sent the last of them: a slot that rests is given away. */
+  /** Records that a stream of the peer has started or finished sending blocks. An idle slot may be reassigned. */
   work(peer: PeerKey, change: 'begins' | 'ends'): void {
     this.#slots.work(peer, change, this.#clock.steadyNow())
   }
 
-  /** Milliseconds to wait before the next request of the peer, for `files`, is looked at. Takes its cost when that is 0. */
+  /**
+   * Returns the delay in ms before the peer's next request, for `files` files, may be handled. If it is 0, the request is charged
+   * to the rate limit.
+   */
   requestWaitMs(peer: PeerKey, files = 1): number {
     const now = this.#clock.steadyNow()
     const { requests } = this.#limits.of(peer, now)
     return requests.take(files, now) ? 0 : requests.waitMs(files, now)
   }
 
-  /** Bytes/s that one peer can get at most. */
+  /** The maximum upload rate to one peer, in bytes/s. */
   get maxRate(): number {
     const { bytesPerSecond = Number.POSITIVE_INFINITY, peerBytesPerSecond = Number.POSITIVE_INFINITY } =
       this.#options
     return Math.min(bytesPerSecond, peerBytesPerSecond)
   }
 
-  /** Bytes that go to a peer at once; undefined where nothing is limited. */
+  /** The chunk size for rate-limited sending, in bytes. Undefined if there is no rate limit. */
   get partBytes(): number | undefined {
     const least = this.maxRate
     if (least === Number.POSITIVE_INFINITY) return undefined
     return Math.min(MAX_PART_BYTES, Math.max(MIN_PART_BYTES, Math.floor(least / PARTS_PER_S)))
   }
 
-  /** Milliseconds to wait before `bytes` go to the peer, which are counted now. */
+  /** Charges `bytes` to the rate limits, and returns the delay in ms before they may be sent to the peer. */
   sendWaitMs(peer: PeerKey, bytes: number): number {
     const now = this.#clock.steadyNow()
     const own = this.#limits.of(peer, now).bytes
-    return Math.max(own?.reserve(bytes, now) ?? 0, this.#all?.reserve(bytes, now) ?? 0)
+    return Math.max(own?.reserve(bytes, now) ?? 0, this.#totalBucket?.reserve(bytes, now) ?? 0)
   }
 
-  /** Something is on its way to the peer: its slot does not rest. */
+  /** Marks the peer's slot as active, because data is in flight to the peer. */
   touch(peer: PeerKey): void {
     this.#slots.touch(peer, this.#clock.steadyNow())
   }
 
-  /** Bytes of a block went out. */
+  /** Records that `bytes` of a block were sent to the peer. */
   sent(peer: PeerKey, file: UploadedFile, bytes: number): void {
     const now = this.#clock.steadyNow()
     this.#slots.touch(peer, now)
     this.#backlog.onSent(peer, file.root, bytes, now)
     const key = `${peer} ${file.root}`
-    const known = this.#lines.get(key)
-    const line = known ?? {
+    const known = this.#records.get(key)
+    const record = known ?? {
       peerId: peer,
       cid: file.root,
       name: file.name,
@@ -210,28 +218,28 @@ export class Uploads {
       sentAt: 0,
       hasArrived: false
     }
-    line.bytes += bytes
-    line.movedAt = now
-    line.sentAt = this.#clock.now()
-    line.meter.add(bytes, now)
-    setMostRecent(this.#lines, key, line, MAX_UPLOADS)
-    if (now - this.#sentAt > PAUSE_MS)
+    record.bytes += bytes
+    record.movedAt = now
+    record.sentAt = this.#clock.now()
+    record.meter.add(bytes, now)
+    setMostRecent(this.#records, key, record, MAX_UPLOADS)
+    if (now - this.#sentAt > IDLE_GAP_MS)
       this.#options.onBegan?.({ peerId: peer, cid: file.root, name: file.name })
     this.#sentAt = now
   }
 
-  /** What was sent, what moved last at the end, then who waits for it. */
+  /** Lists active and finished uploads, least recently active first, followed by the queued ones. */
   list(): Upload[] {
     const now = this.#clock.steadyNow()
     const sent: Upload[] = []
-    for (const [key, line] of this.#lines) {
-      const { peerId, cid, name, bytes, meter, movedAt, sentAt } = line
-      const state = this.#stateOf(line)
-      if (state === 'sending' && now - movedAt > UPLOAD_IDLE_MS) this.#lines.delete(key)
+    for (const [key, record] of this.#records) {
+      const { peerId, cid, name, bytes, meter, movedAt, sentAt } = record
+      const state = this.#stateOf(record)
+      if (state === 'sending' && now - movedAt > UPLOAD_IDLE_MS) this.#records.delete(key)
       else {
         const rate = Math.round(meter.rate(now))
-        line.place ??= this.#options.folderOf?.(peerId, cid)
-        sent.push({ peerId, cid, name, bytes, rate, state, position: null, sentAt, ...line.place })
+        record.place ??= this.#options.folderOf?.(peerId, cid)
+        sent.push({ peerId, cid, name, bytes, rate, state, position: null, sentAt, ...record.place })
       }
     }
     const queue = this.#slots.queue(now)
@@ -255,13 +263,13 @@ export class Uploads {
     return [...sent.filter(({ peerId, cid }) => !isWaiting.has(`${peerId} ${cid}`)), ...waiting]
   }
 
-  #stateOf(line: Line): Upload['state'] {
-    line.hasArrived ||= this.#options.offers?.(line.peerId, line.cid) === true
-    if (line.hasArrived) return 'arrived'
-    return line.size !== undefined && line.bytes >= line.size ? 'sent' : 'sending'
+  #stateOf(record: UploadRecord): Upload['state'] {
+    record.hasArrived ||= this.#options.offers?.(record.peerId, record.cid) === true
+    if (record.hasArrived) return 'arrived'
+    return record.size !== undefined && record.bytes >= record.size ? 'sent' : 'sending'
   }
 
-  /** The peer is named as a downloader of `root` for as long as it has a stream. */
+  /** Records the peer as a downloader of `root` for as long as the peer has an open stream. */
   onFetching(peer: PeerKey, root: string): void {
     if (!this.#streams.has(peer)) return
     const roots = this.#fetching.get(peer) ?? new Map<string, true>()
@@ -269,21 +277,24 @@ export class Uploads {
     setMostRecent(roots, root, true, MAX_FETCHED_ROOTS)
   }
 
-  /** Peers that download a file or folder, newest first; then those that were recently sent blocks of it. */
+  /**
+   * Returns the peers that are downloading a file or folder, newest first, followed by peers that were recently sent blocks of
+   * it.
+   */
   fetchersOf(root: string): PeerKey[] {
     return [
       ...[...this.#fetching].flatMap(([peer, roots]) => (roots.has(root) ? peer : [])).reverse(),
-      ...[...this.#lines.values()].filter(({ cid }) => cid === root).map(({ peerId }) => peerId)
+      ...[...this.#records.values()].filter(({ cid }) => cid === root).map(({ peerId }) => peerId)
     ]
   }
 }
 
 function peerLimits(bytesPerSecond: number | undefined): PeerRates<PeerLimits> {
-  const ofPeer = (now: number): PeerLimits => ({
+  const createLimits = (now: number): PeerLimits => ({
     requests: new TokenBucket(REQUEST_RATE, now),
     bytes: byteBucket(bytesPerSecond, now)
   })
-  return new PeerRates(ofPeer, MAX_LIMITED_PEERS)
+  return new PeerRates(createLimits, MAX_LIMITED_PEERS)
 }
 
 function byteBucket(perSecond: number | undefined, now: number): TokenBucket | undefined {

@@ -1,5 +1,5 @@
 /**
- * Checks what somebody asks the network, and puts what came back into the words of the API.
+ * Validates aggregate requests, and converts their outcomes to API answers.
  */
 import { AGGREGATE_FUNCTIONS, type AggregateOutcome, resultOf } from '../../aggregate/index.ts'
 import { type Decimal, formatDecimal } from '../../base/decimal.ts'
@@ -9,7 +9,7 @@ import type { AggregateAnswer, AggregateOperation, AggregateRequest } from '../a
 import { badInput } from '../api/errors.ts'
 import { checkName, DEFAULT_VALUE_NAME } from './values.ts'
 
-/** Time for an answer when nothing else is asked for. 64 links of 100 ms take as long. */
+/** The default timeout of an aggregate query, in ms: enough for 64 hops of 100 ms each. */
 export const DEFAULT_QUESTION_MS = 10_000
 
 export interface CheckedAggregate {
@@ -19,18 +19,18 @@ export interface CheckedAggregate {
   timeoutMs: number
 }
 
-/** What the network said about one name. */
+/** The outcome of an aggregate query for one value name. */
 export interface NameOutcome {
   outcome: AggregateOutcome
-  /** Place of the name in the question. */
+  /** The position of the name in the query. */
   index: number
-  /** When it was all there, ms. */
+  /** The time at which the query finished, in ms. */
   at: number
-  /** How long it took, ms. */
+  /** The duration of the query, in ms. */
   elapsedMs: number
 }
 
-/** @throws NodeError `bad-input` that names the field, the value and one that would do */
+/** @throws NodeError `bad-input` that names the field, the invalid value and a valid example */
 export function checkAggregate(request: AggregateRequest): CheckedAggregate {
   const { op, audit = false, timeoutMs = DEFAULT_QUESTION_MS } = request
   if (!AGGREGATE_FUNCTIONS.includes(op)) {
@@ -51,18 +51,18 @@ export function checkAggregate(request: AggregateRequest): CheckedAggregate {
 }
 
 export function aggregateAnswer(
-  asked: CheckedAggregate,
-  answered: NameOutcome,
+  request: CheckedAggregate,
+  nameOutcome: NameOutcome,
   now: number
 ): AggregateAnswer {
-  const { op, name } = asked
-  const { outcome, index, at, elapsedMs } = answered
+  const { op, name } = request
+  const { outcome, index, at, elapsedMs } = nameOutcome
   const { failed, moreFailed } = outcome
   const { value, exact } = resultOf(op, outcome.figures[index] as ValueSummary)
   const answer: AggregateAnswer = {
     op,
     name,
-    value: text(value),
+    value: formatOrNull(value),
     exact,
     nodes: outcome.nodes,
     trusted: outcome.trusted,
@@ -73,17 +73,17 @@ export function aggregateAnswer(
     elapsedMs: Math.round(elapsedMs),
     ageMs: Math.max(0, Math.round(now - at))
   }
-  if (asked.audit) {
+  if (request.audit) {
     answer.contributions = outcome.contributions
       .map(({ peer, figures }) => {
-        const figure = figures[index] as ValueSummary
-        return { peerId: peer, values: figure.values, value: text(resultOf(op, figure).value) }
+        const summary = figures[index] as ValueSummary
+        return { peerId: peer, values: summary.values, value: formatOrNull(resultOf(op, summary).value) }
       })
       .sort((a, b) => (a.peerId < b.peerId ? -1 : 1))
   }
   return answer
 }
 
-function text(value: Decimal | null): string | null {
+function formatOrNull(value: Decimal | null): string | null {
   return value === null ? null : formatDecimal(value)
 }

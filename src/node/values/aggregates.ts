@@ -1,5 +1,5 @@
 /**
- * Questions of this node to the whole network, and answers to those of others: drives the engine with real time.
+ * Runs this node's network-wide aggregate queries and responds to those of peers, by driving the echo engine in real time.
  */
 
 import { type AggregateDrop, type EchoAction, EchoEngine, summarize } from '../../aggregate/index.ts'
@@ -25,32 +25,32 @@ import {
 } from './aggregate-answer.ts'
 import type { AggregateLinks, AggregateNeighbours, StatementSeal } from './ports.ts'
 
-/** Questions of ours at the same time. */
+/** The maximum number of concurrent queries started by this node. */
 export const MAX_RUNNING_QUESTIONS = 64
-/** For so long a complete answer is given again to the same question, ms. */
+/** How long a complete answer may be reused for an identical query, in ms. */
 export const REMEMBER_ANSWER_MS = 10_000
-/** Names whose answers are remembered. */
-const MAX_REMEMBERED = 256
-/** How often deadlines are looked at while something waits for one, ms. */
+/** The maximum number of value names whose answers are cached. */
+const MAX_CACHED_ANSWERS = 256
+/** The interval between deadline checks while a deadline is pending, in ms. */
 const TICK_MS = 25
 
 export interface AggregatesOptions {
   self: PeerKey
   neighbours: AggregateNeighbours
-  /** Undefined: this node takes no part. */
+  /** Undefined if this node does not take part in aggregate queries. */
   links: AggregateLinks | undefined
   seal: StatementSeal
-  /** What this node holds under a name; facts about itself included. */
+  /** Returns the summary of this node's values under `name`, which may be a built-in name. */
   figure(name: string): ValueSummary
   clock: Clock
   random: Random
 }
 
-/** A question that is out, or about to go: for each name, who waits for it. */
-interface Running {
+/** A query that is in flight or about to be sent, with a pending result for each value name. */
+interface PendingQuery {
   readonly timeoutMs: number
   readonly askedAt: number
-  /** How often this node's values had changed by then. */
+  /** The number of times this node's values had changed when the query was created. */
   readonly changes: number
   readonly names: Map<string, PromiseWithResolvers<NameOutcome>>
 }
@@ -59,11 +59,11 @@ export class Aggregates {
   readonly #options: AggregatesOptions
   readonly #engine: EchoEngine<PeerKey>
   readonly #counts = new Counters()
-  /** By the id of the question. */
-  readonly #running = new Map<string, Running>()
-  /** Questions that go out when all who ask at the same moment have done so. */
-  #gathering: Running[] = []
-  readonly #remembered = new Map<string, NameOutcome>()
+  /** The queries in flight, by query id. */
+  readonly #running = new Map<string, PendingQuery>()
+  /** Queries that are sent in the next microtask, so that simultaneous requests are batched. */
+  #batched: PendingQuery[] = []
+  readonly #cache = new Map<string, NameOutcome>()
   #changes = 0
   #rttMs: (peer: PeerKey) => number | null = () => null
   #stopTicking: (() => void) | undefined
@@ -72,7 +72,7 @@ export class Aggregates {
   constructor(options: AggregatesOptions) {
     this.#options = options
     const { self, seal, random, clock } = options
-    const facts = {
+    const engineOptions = {
       self,
       keyOf: (peer: PeerKey) => peer,
       rttMs: (peer: PeerKey) => this.#rttMs(peer),
@@ -80,7 +80,7 @@ export class Aggregates {
       sign: (bytes: Uint8Array) => seal.sign(bytes),
       random
     }
-    this.#engine = new EchoEngine(facts, clock.now())
+    this.#engine = new EchoEngine(engineOptions, clock.now())
   }
 
   async start(_signal?: AbortSignal): Promise<void> {
@@ -98,39 +98,39 @@ export class Aggregates {
     })
   }
 
-  /** Ends what this node has asked; those who wait for it get an error. */
+  /** Rejects all pending queries of this node and stops the timer. */
   async stop(): Promise<void> {
     const stopping = new Error('the node is stopping')
     this.#ended.abort(stopping)
-    for (const { names } of [...this.#running.values(), ...this.#gathering]) {
+    for (const { names } of [...this.#running.values(), ...this.#batched]) {
       for (const { reject } of names.values()) reject(stopping)
     }
     this.#running.clear()
-    this.#gathering = []
+    this.#batched = []
     this.#stopTicking?.()
     this.#stopTicking = undefined
   }
 
-  /** Messages sent and received, and what was dropped, by reason. */
+  /** Returns counts of the messages sent and received, and of dropped messages by reason. */
   stats(): Record<string, number> {
     const drops: Partial<Record<AggregateDrop, number>> = this.#engine.drops.toJSON()
     return { ...this.#counts.toJSON(), ...drops }
   }
 
-  /** What this node holds has changed: an answer that it has remembered is wrong by now. */
+  /** Invalidates cached answers. Call it when this node's values have changed. */
   forget(): void {
     this.#changes++
-    this.#remembered.clear()
+    this.#cache.clear()
   }
 
   /**
-   * Asks every node that can be reached. Concurrent identical requests share one question. When no further question
-   * may be sent, a complete answer of the last REMEMBER_ANSWER_MS is reused.
+   * Queries every reachable node. Concurrent identical requests share one query. If no further query may be sent, a complete
+   * answer from the last REMEMBER_ANSWER_MS is reused.
    *
-   * @throws NodeError `bad-input`, or `conflict` when this node takes no part or has asked too much
+   * @throws NodeError `bad-input`, or `conflict` if this node does not take part or has sent too many queries
    */
   async aggregate(request: AggregateRequest, { signal }: { signal: AbortSignal }): Promise<AggregateAnswer> {
-    const asked = checkAggregate(request)
+    const checked = checkAggregate(request)
     signal.throwIfAborted()
     this.#ended.signal.throwIfAborted()
     if (this.#options.links === undefined) {
@@ -138,26 +138,26 @@ export class Aggregates {
         'this node does not take part in aggregate queries, because it was started with --aggregate off'
       throw conflict(message)
     }
-    const earlier = this.#refusal() === undefined ? undefined : this.#recall(asked.name)
-    const answered = earlier ?? (await abortable(this.#ask(asked), signal))
-    return aggregateAnswer(asked, answered, this.#now())
+    const earlier = this.#refusal() === undefined ? undefined : this.#cachedOutcome(checked.name)
+    const nameOutcome = earlier ?? (await abortable(this.#query(checked), signal))
+    return aggregateAnswer(checked, nameOutcome, this.#now())
   }
 
-  #recall(name: string): NameOutcome | undefined {
-    const answered = this.#remembered.get(name)
-    if (answered === undefined) return undefined
-    const age = this.#now() - answered.at
+  #cachedOutcome(name: string): NameOutcome | undefined {
+    const nameOutcome = this.#cache.get(name)
+    if (nameOutcome === undefined) return undefined
+    const age = this.#now() - nameOutcome.at
     if (age >= 0 && age < REMEMBER_ANSWER_MS) {
       this.#counts.add('answered-from-memory')
-      return answered
+      return nameOutcome
     }
-    this.#remembered.delete(name)
+    this.#cache.delete(name)
     return undefined
   }
 
-  /** Joins a question that is out already, or one that is about to go. */
-  #ask({ name, timeoutMs }: CheckedAggregate): Promise<NameOutcome> {
-    const all = [...this.#running.values(), ...this.#gathering]
+  /** Joins a matching query that is in flight or about to be sent, or else adds the name to the next batch. */
+  #query({ name, timeoutMs }: CheckedAggregate): Promise<NameOutcome> {
+    const all = [...this.#running.values(), ...this.#batched]
     const same = all.find(
       running =>
         running.timeoutMs === timeoutMs && running.changes === this.#changes && running.names.has(name)
@@ -165,28 +165,33 @@ export class Aggregates {
     const known = same?.names.get(name)
     if (known !== undefined) return known.promise
     const waiting = Promise.withResolvers<NameOutcome>()
-    // Everybody who waits for it may be gone when it fails.
+    // Avoids an unhandled rejection, because every caller may have aborted by the time the query fails.
     waiting.promise.catch(() => undefined)
-    this.#gather(timeoutMs).names.set(name, waiting)
+    this.#batchFor(timeoutMs).names.set(name, waiting)
     return waiting.promise
   }
 
-  #gather(timeoutMs: number): Running {
-    const open = this.#gathering.find(
+  #batchFor(timeoutMs: number): PendingQuery {
+    const open = this.#batched.find(
       running =>
         running.timeoutMs === timeoutMs &&
         running.changes === this.#changes &&
         running.names.size < MAX_QUESTION_NAMES
     )
     if (open !== undefined) return open
-    const running: Running = { timeoutMs, askedAt: this.#now(), changes: this.#changes, names: new Map() }
-    if (this.#gathering.length === 0) queueMicrotask(() => this.#flush())
-    this.#gathering.push(running)
+    const running: PendingQuery = {
+      timeoutMs,
+      askedAt: this.#now(),
+      changes: this.#changes,
+      names: new Map()
+    }
+    if (this.#batched.length === 0) queueMicrotask(() => this.#flush())
+    this.#batched.push(running)
     return running
   }
 
   #flush(): void {
-    for (const running of this.#gathering.splice(0)) {
+    for (const running of this.#batched.splice(0)) {
       const refusal = this.#refusal()
       if (refusal === undefined) this.#begin(running)
       else for (const { reject } of running.names.values()) reject(refusal)
@@ -204,7 +209,7 @@ export class Aggregates {
     return conflict(message)
   }
 
-  #begin(running: Running): void {
+  #begin(running: PendingQuery): void {
     const { id, actions } = this.#engine.ask(
       { names: [...running.names.keys()], timeMs: running.timeoutMs },
       this.#now()
@@ -214,7 +219,7 @@ export class Aggregates {
     this.#perform(actions)
   }
 
-  /** Carries out what the engine decided. */
+  /** Executes the engine's actions. */
   #perform(actions: readonly EchoAction<PeerKey>[]): void {
     for (const action of actions) {
       if (action.kind === 'send') this.#send(action.to, action.message)
@@ -222,7 +227,7 @@ export class Aggregates {
       else if (action.kind === 'check') void this.#check(action)
       else this.#onAnswered(action)
     }
-    this.#keepTicking()
+    this.#updateTimer()
   }
 
   #send(to: PeerKey, message: AggregateMessage): void {
@@ -232,9 +237,9 @@ export class Aggregates {
 
   async #check({ id, from, contributions }: Extract<EchoAction<PeerKey>, { kind: 'check' }>): Promise<void> {
     const { seal } = this.#options
-    const isRight = ({ peer, statement, signature }: Contribution): Promise<boolean> =>
+    const isValid = ({ peer, statement, signature }: Contribution): Promise<boolean> =>
       seal.verify(peer, bytesToSign(id, statement), signature)
-    const verdicts = await Promise.all(contributions.map(isRight))
+    const verdicts = await Promise.all(contributions.map(isValid))
     if (this.#ended.signal.aborted) return
     this.#perform(this.#engine.onChecked(id, from, verdicts.every(Boolean)))
   }
@@ -248,14 +253,14 @@ export class Aggregates {
     const isCurrent = running.changes === this.#changes
     let index = 0
     for (const [name, { resolve }] of running.names) {
-      const answered = { outcome, index: index++, at, elapsedMs: at - running.askedAt }
-      if (isComplete && isCurrent) setMostRecent(this.#remembered, name, answered, MAX_REMEMBERED)
-      resolve(answered)
+      const nameOutcome = { outcome, index: index++, at, elapsedMs: at - running.askedAt }
+      if (isComplete && isCurrent) setMostRecent(this.#cache, name, nameOutcome, MAX_CACHED_ANSWERS)
+      resolve(nameOutcome)
     }
   }
 
-  /** One timer, and only while something waits for the time. */
-  #keepTicking(): void {
+  /** Runs a single timer, and only while the engine has a pending deadline. */
+  #updateTimer(): void {
     if (this.#engine.nextDeadline === undefined || this.#ended.signal.aborted) {
       this.#stopTicking?.()
       this.#stopTicking = undefined
@@ -273,17 +278,17 @@ export class Aggregates {
   }
 }
 
-/** What every node has by itself, as one value under a name of its own; undefined for all other names. */
+/** Returns the summary of a built-in value, of which every node has exactly one. Undefined if `name` is not built in. */
 export function builtInSummary(
   name: string,
   totals: () => { files: number; bytes: number }
 ): ValueSummary | undefined {
-  if (name === 'nodes') return whole(1)
-  if (name === 'files') return whole(totals().files)
-  if (name === 'bytes') return whole(totals().bytes)
+  if (name === 'nodes') return integerSummary(1)
+  if (name === 'files') return integerSummary(totals().files)
+  if (name === 'bytes') return integerSummary(totals().bytes)
   return undefined
 }
 
-function whole(number: number): ValueSummary {
+function integerSummary(number: number): ValueSummary {
   return summarize([{ unscaled: BigInt(number), scale: 0 }])
 }

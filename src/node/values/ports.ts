@@ -1,12 +1,12 @@
 /**
- * What values and their sums need from the disk and the network.
+ * The network and signing ports that aggregate queries need.
  */
 import type { AggregateStrike } from '../../aggregate/index.ts'
 import type { PeerKey } from '../../base/ports.ts'
 import type { NeighbourView } from '../../search/index.ts'
 import type { AggregateMessage } from '../../wire/aggregate-message.ts'
 
-/** Whom this node asks, and who asks it. */
+/** The neighbours with which this node exchanges aggregate queries. */
 export interface AggregateNeighbours {
   neighbours(): NeighbourView[]
   strike(peer: PeerKey, reason: AggregateStrike): void
@@ -14,16 +14,16 @@ export interface AggregateNeighbours {
   onLeave(handler: (peer: PeerKey) => void): void
 }
 
-/** Messages to and from them. */
+/** Sends and receives aggregate messages over links to neighbours. */
 export interface AggregateLinks {
-  /** False: the link is gone or has no room. */
+  /** Returns false if the peer is not a neighbour, or the link is closed or its queue is full. */
   send(peer: PeerKey, message: AggregateMessage): boolean
   onMessage(handler: (peer: PeerKey, message: AggregateMessage) => void): void
-  /** What the peer was sent and has not answered, it will not answer. */
+  /** Registers a handler for broken links. The peer will not respond to any outstanding message. */
   onBroken(handler: (peer: PeerKey) => void): void
 }
 
-/** Signatures of statements. */
+/** Signs and verifies statements. */
 export interface StatementSeal {
   sign(bytes: Uint8Array): Uint8Array
   /** Never rejects. */

@@ -1,5 +1,5 @@
 /**
- * The numbers that this node holds, each under a name, across restarts.
+ * Stores this node's named numeric values across restarts.
  */
 
 import { summarize } from '../../aggregate/index.ts'
@@ -17,28 +17,28 @@ import { MAX_NODE_VALUES, MAX_VALUE_NAME_BYTES } from '../../wire/limits.ts'
 import type { NamedValue } from '../api/api.ts'
 import { badInput, notFound } from '../api/errors.ts'
 
-/** The name of values that are given none. */
+/** The name used for values that are added without one. */
 export const DEFAULT_VALUE_NAME = 'value'
-/** Names of what every node has by itself. */
+/** The names of the values that every node provides automatically. */
 export const BUILT_IN_NAMES = ['nodes', 'files', 'bytes'] as const
 
 export interface ValuesOptions {
   store: StoredList<NamedValue>
-  /** Values were added or removed. */
+  /** Called after values were added or removed. */
   onChanged?: () => void
 }
 
-interface Held {
+interface StoredValue {
   name: string
   value: Decimal
 }
 
 export class Values {
   readonly #options: ValuesOptions
-  #held: readonly Held[] = []
-  /** Figures that were asked for since the values changed last. */
-  readonly #figures = new Map<string, ValueSummary>()
-  #last: Promise<unknown> = Promise.resolve()
+  #values: readonly StoredValue[] = []
+  /** The summaries requested since the values last changed, by name. */
+  readonly #summaries = new Map<string, ValueSummary>()
+  #lastChange: Promise<unknown> = Promise.resolve()
 
   constructor(options: ValuesOptions) {
     this.#options = options
@@ -47,18 +47,18 @@ export class Values {
   /** @throws NodeError `disk` */
   async start(_signal?: AbortSignal): Promise<void> {
     const saved = await this.#options.store.load()
-    this.#held = saved.map(({ name, value }) => ({ name, value: parseDecimal(value) }))
+    this.#values = saved.map(({ name, value }) => ({ name, value: parseDecimal(value) }))
   }
 
-  /** Resolves when what was changed is saved. */
+  /** Resolves when all pending changes are saved. */
   async stop(): Promise<void> {
-    await this.#last
+    await this.#lastChange
   }
 
-  /** All of them, or those under one name, in the order in which they were added. */
+  /** Lists all values, or the values under one name, in insertion order. */
   list(name?: string): NamedValue[] {
     const wanted = name === undefined ? undefined : checkName(name)
-    return this.#held.filter(held => wanted === undefined || held.name === wanted).map(told)
+    return this.#values.filter(held => wanted === undefined || held.name === wanted).map(toNamedValue)
   }
 
   /** Adds all of `texts` or none, durably. @throws NodeError `bad-input`, `disk` */
@@ -74,68 +74,68 @@ export class Values {
       }
       return [...held, ...added]
     })
-    return added.map(told)
+    return added.map(toNamedValue)
   }
 
   /**
-   * Removes each of `texts` once, or all values under the name; gives what was removed.
+   * Removes one occurrence of each of `texts`, or all values under the name. Returns the removed values.
    *
-   * @throws NodeError `bad-input`, `disk`, or `not-found` when one of them is not there: then none is removed
+   * @throws NodeError `bad-input`, `disk`, or `not-found` if a value does not exist, in which case none is removed
    */
   async remove(name: string | undefined, texts: readonly string[] | 'all'): Promise<NamedValue[]> {
     const checked = checkOwnName(name)
     const wanted = texts === 'all' ? undefined : checkValues(texts)
-    let removed: Held[] = []
+    let removed: StoredValue[] = []
     await this.#change(held => {
       removed = wanted === undefined ? held.filter(one => one.name === checked) : []
       for (const value of wanted ?? []) removed.push(find(held, checked, value, removed))
-      const gone = new Set(removed)
-      return held.filter(one => !gone.has(one))
+      const removedSet = new Set(removed)
+      return held.filter(one => !removedSet.has(one))
     })
-    return removed.map(told)
+    return removed.map(toNamedValue)
   }
 
-  /** What is known of the values under a name. */
+  /** Returns the summary of the values under a name. */
   figure(name: string): ValueSummary {
-    const known = this.#figures.get(name)
+    const known = this.#summaries.get(name)
     if (known !== undefined) return known
-    const figure = summarize(this.#held.filter(held => held.name === name).map(({ value }) => value))
-    // Only names that are in use, so that questions for others fill nothing.
-    if (figure.values > 0) this.#figures.set(name, figure)
-    return figure
+    const summary = summarize(this.#values.filter(held => held.name === name).map(({ value }) => value))
+    // Cache only names that are in use, so that queries for unknown names cannot grow the cache.
+    if (summary.values > 0) this.#summaries.set(name, summary)
+    return summary
   }
 
-  /** One change after the other; what cannot be saved does not count. */
-  async #change(next: (held: readonly Held[]) => readonly Held[]): Promise<void> {
+  /** Applies changes one at a time. A change that cannot be saved is discarded. */
+  async #change(next: (held: readonly StoredValue[]) => readonly StoredValue[]): Promise<void> {
     const change = async (): Promise<void> => {
-      const held = next(this.#held)
-      await this.#options.store.save(held.map(told))
-      this.#held = held
-      this.#figures.clear()
+      const held = next(this.#values)
+      await this.#options.store.save(held.map(toNamedValue))
+      this.#values = held
+      this.#summaries.clear()
       this.#options.onChanged?.()
     }
-    const changed = this.#last.then(change)
-    this.#last = changed.catch(() => undefined)
+    const changed = this.#lastChange.then(change)
+    this.#lastChange = changed.catch(() => undefined)
     await changed
   }
 }
 
-/** A name as a question may have it. @throws NodeError `bad-input` */
+/** Validates a value name for use in a query, and returns it in NFC. @throws NodeError `bad-input` */
 export function checkName(name: string): string {
   const composed = typeof name === 'string' ? name.normalize('NFC') : ''
-  const isGood =
+  const isValid =
     composed.isWellFormed() &&
     composed.length > 0 &&
     Buffer.byteLength(composed) <= MAX_VALUE_NAME_BYTES &&
     !/\p{C}|^\s|\s$/u.test(composed)
-  if (isGood) return composed
-  const message = `a value name must be 1 to ${MAX_VALUE_NAME_BYTES} bytes without control characters or leading or trailing spaces, such as: temperature; got ${shown(name)}`
+  if (isValid) return composed
+  const message = `a value name must be 1 to ${MAX_VALUE_NAME_BYTES} bytes without control characters or leading or trailing spaces, such as: temperature; got ${quoted(name)}`
   throw badInput('name', message)
 }
 
 function checkOwnName(name: string | undefined): string {
   const checked = checkName(name ?? DEFAULT_VALUE_NAME)
-  if (!BUILT_IN_NAMES.some(fact => fact === checked)) return checked
+  if (!BUILT_IN_NAMES.some(builtIn => builtIn === checked)) return checked
   const message = `${checked} is reserved for a built-in value; choose another name, such as: my-${checked}`
   throw badInput('name', message)
 }
@@ -151,28 +151,33 @@ function checkValues(texts: readonly string[]): Decimal[] {
       const why = isTooLong ? `has more than ${MAX_VALUE_DIGITS} digits` : 'is not a number'
       throw badInput(
         'values',
-        `${shown(text)} ${why}; for example: -3.5`,
+        `${quoted(text)} ${why}; for example: -3.5`,
         isTooLong ? cause : 'invalid-number'
       )
     }
   })
 }
 
-function find(held: readonly Held[], name: string, value: Decimal, found: readonly Held[]): Held {
+function find(
+  held: readonly StoredValue[],
+  name: string,
+  value: Decimal,
+  found: readonly StoredValue[]
+): StoredValue {
   const one = held.find(
     candidate =>
       candidate.name === name && compareDecimals(candidate.value, value) === 0 && !found.includes(candidate)
   )
   if (one !== undefined) return one
-  const message = `there is no value ${shown(formatDecimal(value))} stored under the name ${name}`
+  const message = `there is no value ${quoted(formatDecimal(value))} stored under the name ${name}`
   throw notFound(message)
 }
 
-/** In an error. Ten thousand digits help nobody. */
-function shown(text: string): string {
+/** Quotes `text` for an error message, truncated to 40 characters. */
+function quoted(text: string): string {
   return JSON.stringify(`${text}`.length > 40 ? `${`${text}`.slice(0, 40)}…` : `${text}`)
 }
 
-function told({ name, value }: Held): NamedValue {
+function toNamedValue({ name, value }: StoredValue): NamedValue {
   return { name, value: formatDecimal(value) }
 }

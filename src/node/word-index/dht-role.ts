@@ -1,14 +1,14 @@
 /**
- * Whether this node keeps records for others.
+ * Decides whether this node stores records for other peers.
  *
- * A server must be reachable by those who ask it: it has a confirmed public address, or it lives where nobody has one,
- * that is on a LAN. Pure.
+ * A server must be reachable by the peers that query it: either it has a confirmed public address, or no known peer has one, as
+ * on a LAN. Pure.
  */
 export type DhtRole = 'client' | 'server'
 
-/** How often to decide, ms. */
+/** The interval between role decisions, in ms. */
 export const ROLE_INTERVAL_MS = 60_000
-/** How long the facts must hold before the role changes, ms: each change moves records. */
+/** How long the conditions must be stable before the role changes, in ms, because each change moves records. */
 const HYSTERESIS_MS = 10 * 60_000
 
 export class DhtRoleRule {
@@ -17,15 +17,16 @@ export class DhtRoleRule {
   #wantedSince = 0
   #startedAt: number | undefined
 
-  /** The role from now on. The first answer follows the facts at once. */
-  decide(facts: { hasPublicAddress: boolean; knowsPublicPeer: boolean }, now: number): DhtRole {
-    const wanted = facts.hasPublicAddress || !facts.knowsPublicPeer ? 'server' : 'client'
+  /** Returns the current role. The first call applies the conditions immediately. */
+  decide(conditions: { hasPublicAddress: boolean; knowsPublicPeer: boolean }, now: number): DhtRole {
+    const wanted = conditions.hasPublicAddress || !conditions.knowsPublicPeer ? 'server' : 'client'
     if (wanted !== this.#wanted) {
       this.#wanted = wanted
       this.#wantedSince = now
     }
     this.#startedAt ??= now
-    // Who has just started knows nobody yet, and may find out that it is behind a router.
+    // A node that has just started knows no peers yet and may discover that it is behind NAT, so it becomes a client without
+    // delay.
     const waitMs = wanted === 'client' && now - this.#startedAt < HYSTERESIS_MS ? 0 : HYSTERESIS_MS
     if (this.#role === undefined || now - this.#wantedSince >= waitMs) this.#role = wanted
     return this.#role

@@ -1,5 +1,5 @@
 /**
- * The publishing side of the word index: carries out what the publisher decides.
+ * The publishing side of the word index, which executes the publisher's commands.
  */
 
 import { Counters } from '../../base/counters.ts'
@@ -20,12 +20,15 @@ import { timeLimit } from '../timing/time-limit.ts'
 import { type IndexQuery, IndexRun, type IndexRunOptions } from './index-run.ts'
 import type { IndexLinks } from './ports.ts'
 
-/** For one holder to take records, ms; it may have to be dialled. */
+/** The timeout of a store or withdraw request, in ms. It includes dialling the holder. */
 const STORE_TIMEOUT_MS = 5_000
-/** Requests and walks under way: holders are spread over the whole network, so that nearly each is a connection of its own. */
+/**
+ * Limits on concurrent requests and walks. Holders are spread across the network, so nearly every request needs its own
+ * connection.
+ */
 const MAX_REQUESTS = 16
 const MAX_WALKS = 8
-/** Requests that may wait for their turn before nothing more is begun. */
+/** The number of queued requests at which no new publishing work is started. */
 const MAX_WAITING = 64
 
 type Command<Kind> = Extract<PublishCommand<PeerKey, WordKey, Entry>, { kind: Kind }>
@@ -35,17 +38,17 @@ export interface IndexPublishingOptions {
   publisher: IndexPublisher<PeerKey, WordKey, Entry>
   links: IndexLinks
   clock: Clock
-  /** A walk toward a key, without its `asking` and what follows from it. */
+  /** Returns the base options for a walk towards `key`. */
   walkOptions(key: WordKey): ConstructorParameters<typeof IndexWalk<PeerKey, WordKey>>[0]
   runOptions(): Omit<IndexRunOptions, 'asking' | 'onDone' | 'text'>
   signal(): AbortSignal
-  /** A server that somebody names is worth asking. */
+  /** Whether a server suggested by a peer is worth querying. */
   isUsable(peer: PeerKey): boolean
 }
 
-interface Waiting {
+interface QueuedRequest {
   to: PeerKey
-  /** Records that it counts as, for the holder. */
+  /** The number of records that the request counts as against the holder's rate limit. */
   cost: number
   send: () => Promise<void>
 }
@@ -56,8 +59,8 @@ export class IndexPublishing {
   >()
   readonly #options: IndexPublishingOptions
   readonly #walks = new Set<IndexRun>()
-  readonly #waiting: Waiting[] = []
-  /** What may be sent to each holder. */
+  readonly #waiting: QueuedRequest[] = []
+  /** The send rate limit of each holder. */
   readonly #rates = new PeerBuckets(SENT_STORE_RATE, MAX_RATED_PEERS)
   #requests = 0
 
@@ -69,19 +72,22 @@ export class IndexPublishing {
     return this.#walks.size > 0
   }
 
-  /** Sends what waited for its holder, and says again what is due unless too much of it waits. Call it once a second. */
-  publish(facts: PublishConditions): void {
-    this.#goOn()
+  /**
+   * Sends queued requests, then publishes the records that are due, unless too many requests or walks are pending. Call it once a
+   * second.
+   */
+  publish(conditions: PublishConditions): void {
+    this.#sendQueued()
     if (this.#waiting.length >= MAX_WAITING || this.#walks.size >= MAX_WALKS) return
-    this.#perform(this.#options.publisher.tick(this.#now(), facts))
+    this.#perform(this.#options.publisher.tick(this.#now(), conditions))
   }
 
-  /** Gives walks under way their time. */
+  /** Advances the running walks. */
   tick(): void {
     for (const walk of this.#walks) walk.tick()
   }
 
-  /** Finds the servers nearest to a key; resolves with those that answered, nearest first. */
+  /** Finds the servers nearest to a key, and calls `onDone` with the ones that responded, nearest first. */
   locate(key: WordKey, onDone: (nearest: PeerKey[]) => void): void {
     const walk = new IndexWalk({
       ...this.#options.walkOptions(key),
@@ -89,7 +95,7 @@ export class IndexPublishing {
     })
     const run = new IndexRun({
       ...this.#options.runOptions(),
-      asking: asAsking(walk, key),
+      asking: toIndexQuery(walk, key),
       text: '',
       onDone: () => {
         this.#walks.delete(run)
@@ -100,7 +106,7 @@ export class IndexPublishing {
     run.tick()
   }
 
-  /** Takes everything back from holders that are connected; the others forget by themselves. */
+  /** Withdraws all records from connected holders. On other holders the records expire. */
   async goodbye(signal: AbortSignal): Promise<void> {
     const { publisher, links } = this.#options
     const holders = [...publisher.takers(this.#now())].filter(peer => links.isConnected(peer))
@@ -117,14 +123,14 @@ export class IndexPublishing {
         this.#waiting.push({ to, cost: Math.max(1, items.length), send })
       }
     }
-    this.#goOn()
+    this.#sendQueued()
   }
 
-  /** Sends what its holders will take now. */
-  #goOn(): void {
+  /** Sends the queued requests that the concurrency limit and the holders' rate limits allow. */
+  #sendQueued(): void {
     const now = this.#now()
     for (let i = 0; i < this.#waiting.length && this.#requests < MAX_REQUESTS; ) {
-      const { to, cost, send } = this.#waiting[i] as Waiting
+      const { to, cost, send } = this.#waiting[i] as QueuedRequest
       if (!this.#rates.of(to, now).take(cost, now)) {
         i++
         continue
@@ -133,7 +139,7 @@ export class IndexPublishing {
       this.#requests++
       void send().finally(() => {
         this.#requests--
-        this.#goOn()
+        this.#sendQueued()
       })
     }
   }
@@ -172,7 +178,7 @@ export class IndexPublishing {
       const closer = message.closer.map(({ peer }) => peer).filter(peer => isUsable(peer))
       publisher.onStored(key, to, { verdicts: message.verdicts, closer }, this.#now())
     } catch {
-      // Gone, or a server no more: another one is looked for the next time.
+      // The holder is offline or no longer a server. A replacement is looked up next time.
       this.counts.add('store-failed')
       publisher.onFailed(key, to, this.#now())
     }
@@ -194,13 +200,13 @@ export class IndexPublishing {
   }
 }
 
-function asAsking(walk: IndexWalk<PeerKey, WordKey>, key: WordKey): IndexQuery {
+function toIndexQuery(walk: IndexWalk<PeerKey, WordKey>, key: WordKey): IndexQuery {
   return {
     get isDone() {
       return walk.isDone
     },
-    next: now => walk.next(now).map(ask => ({ ...ask, key })),
-    onAnswer: (peer, _key, answer) => walk.onAnswer(peer, answer),
+    next: now => walk.next(now).map(request => ({ ...request, key })),
+    onAnswer: (peer, _key, response) => walk.onAnswer(peer, response),
     onFailed: peer => walk.onFailed(peer)
   }
 }

@@ -1,5 +1,5 @@
 /**
- * The serving side of the word index: requests of others, answered by the holder's rules.
+ * The serving side of the word index, which responds to peers' requests using an `IndexHolder`.
  */
 import { Counters } from '../../base/counters.ts'
 import type { Clock, PeerKey } from '../../base/ports.ts'
@@ -41,13 +41,13 @@ export interface IndexResponderOptions {
   table: ServerTable<PeerKey, WordKey>
   links: IndexLinks
   clock: Clock
-  /** For all answers of this node, of whatever protocol. */
+  /** The CPU budget shared by this node's responses in all protocols. */
   answerBudget: ResponseCpuBudget
-  /** A peer asks so much more than it may that it is no carelessness. */
+  /** Called when a peer exceeds its rate limit by too much for it to be accidental. */
   onFlood?: ((peer: PeerKey) => void) | undefined
-  /** This network is large enough for providers to publish their words. */
+  /** Whether the network is large enough for providers to publish their words. */
   isPublished(): boolean
-  /** Own entries that fit: who is asked for a word answers for itself, too. */
+  /** Returns this node's own matching entries, which a server includes in its responses. */
   ownEntries(query: ParsedQuery, limit: number): FoundEntries
 }
 
@@ -67,11 +67,11 @@ export class IndexResponder implements IndexServer {
         matches
       }),
       onFlood: options.onFlood,
-      rankOf: (key, most) => this.#rankOf(key, most)
+      rankOf: (key, max) => this.#rankOf(key, max)
     })
   }
 
-  /** @throws WireError for what is no request */
+  /** @throws WireError if the message is not a request */
   answer(from: PeerKey, request: IndexMessage): IndexMessage {
     switch (request.type) {
       case 'find':
@@ -87,18 +87,18 @@ export class IndexResponder implements IndexServer {
     }
   }
 
-  /** What this node keeps itself of what a query looks for. */
+  /** Returns the records stored on this node under `key` that match `query`. */
   find(key: WordKey, query: ParsedQuery): IndexHit[] {
-    return this.#holder.found(key, query, MAX_FOUND).map(hit => this.#told(hit))
+    return this.#holder.found(key, query, MAX_FOUND).map(hit => this.#toIndexHit(hit))
   }
 
-  /** Records whose time is over go. */
+  /** Removes expired records. */
   expire(): void {
     this.#holder.expire(this.#now())
     for (const peer of this.#nicknames.keys()) if (!this.#holder.hasOf(peer)) this.#nicknames.delete(peer)
   }
 
-  /** Forgets everything: this node is a server no more. */
+  /** Removes all records. Called when this node stops being a server. */
   clear(): void {
     this.#holder.clear()
     this.#nicknames.clear()
@@ -122,12 +122,12 @@ export class IndexResponder implements IndexServer {
     }
     return answerBudget.charge(
       from,
-      () => this.#found(from, request),
+      () => this.#buildFindResponse(from, request),
       () => this.#now()
     )
   }
 
-  #found(from: PeerKey, { key, text }: Request<'find'>): IndexMessage {
+  #buildFindResponse(from: PeerKey, { key, text }: Request<'find'>): IndexMessage {
     const { self, nickname, links } = this.#options
     const now = this.#now()
     const query = text === '' ? undefined : this.#parse(text)
@@ -135,10 +135,10 @@ export class IndexResponder implements IndexServer {
     if (found === 'over-rate') return OVER_RATE
     this.counts.add('finds')
     const own = query === undefined ? [] : this.#options.ownEntries(query, MAX_FOUND).offers
-    const ours = own.map(({ entry }) => ({ entry, providers: [{ peer: self, nickname }] }))
-    const hits = [...ours, ...found.hits.map(hit => this.#told(hit))]
-    const closer = this.#closer(key, from)
-    // A released node would take an empty answer as proof, and skip its flood.
+    const ownHits = own.map(({ entry }) => ({ entry, providers: [{ peer: self, nickname }] }))
+    const hits = [...ownHits, ...found.hits.map(hit => this.#toIndexHit(hit))]
+    const closer = this.#closerServers(key, from)
+    // A legacy node would treat an empty response as proof that nothing matches, and skip its flood.
     const full = found.full || (query !== undefined && !this.#options.isPublished())
     return packFound({ hits, full, closer }, peer => links.contactOf(peer, from))
   }
@@ -165,7 +165,7 @@ export class IndexResponder implements IndexServer {
     return {
       type: 'stored',
       verdicts,
-      closer: this.#closer(key, from)
+      closer: this.#closerServers(key, from)
     }
   }
 
@@ -178,30 +178,30 @@ export class IndexResponder implements IndexServer {
     return { type: 'taken', records }
   }
 
-  #told({ item, providers }: { item: Entry; providers: PeerKey[] }): IndexHit {
+  #toIndexHit({ item, providers }: { item: Entry; providers: PeerKey[] }): IndexHit {
     return {
       entry: item,
       providers: providers.map(peer => ({ peer, nickname: this.#nicknames.get(peer) ?? '' }))
     }
   }
 
-  /** Servers near a key that the asker can be sent to. */
-  #closer(key: WordKey, asker: PeerKey): AddressedPeer[] {
+  /** Returns the servers nearest to `key` that have addresses which the requester may be given. */
+  #closerServers(key: WordKey, requester: PeerKey): AddressedPeer[] {
     const { table, links } = this.#options
     return table
       .nearest(key, 2 * MAX_CLOSER)
-      .filter(peer => peer !== asker)
-      .map(peer => links.contactOf(peer, asker))
+      .filter(peer => peer !== requester)
+      .map(peer => links.contactOf(peer, requester))
       .filter(({ addresses }) => addresses.length > 0)
       .slice(0, MAX_CLOSER)
   }
 
-  /** Known servers nearer to a key than this node; at most `most`. */
-  #rankOf(key: WordKey, most: number): number {
+  /** Counts the known servers that are nearer to `key` than this node, up to `max`. */
+  #rankOf(key: WordKey, max: number): number {
     const { self, space, table } = this.#options
     let rank = 0
     for (const other of table.peers()) {
-      if (rank >= most) return rank
+      if (rank >= max) return rank
       if (space.compare(key, other, self) < 0) rank++
     }
     return rank

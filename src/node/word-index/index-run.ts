@@ -1,5 +1,5 @@
 /**
- * Carries out a walk or a lookup in the word index: sends what it wants to ask, hands back what comes.
+ * Drives a walk or a lookup in the word index: sends its requests and feeds the responses back to it.
  */
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import {
@@ -13,33 +13,33 @@ import type { AddressedPeer, IndexHit, IndexMessage } from '../../wire/index-mes
 import { timeLimit } from '../timing/time-limit.ts'
 import type { IndexLinks } from './ports.ts'
 
-/** A request may outlive the patience of its walk: a late answer is an answer. ms. */
+/** The request timeout, in ms. It may exceed the walk's own timeout, because a late response is still useful. */
 const REQUEST_TIMEOUT_MS = 5_000
-/** Providers of one answer whose addresses are kept: more than a person fetches from. */
+/** The maximum number of providers per response whose addresses are stored. A user downloads from fewer than this. */
 const MAX_INTRODUCED = 64
 
-/** What is driven: an RemoteLookup, or an IndexWalk with its key. */
+/** The state machine that an `IndexRun` drives: a `RemoteLookup`, or an `IndexWalk` bound to its key. */
 export interface IndexQuery {
   readonly isDone: boolean
   next(now: number): LookupRequest<PeerKey, WordKey>[]
-  onAnswer(peer: PeerKey, key: WordKey, answer: LookupResponse<PeerKey>): void
+  onAnswer(peer: PeerKey, key: WordKey, response: LookupResponse<PeerKey>): void
   onFailed(peer: PeerKey, key: WordKey): void
 }
 
 export interface IndexRunOptions {
   clock: Clock
   asking: IndexQuery
-  /** Text of the query; empty: only servers are looked for. */
+  /** The query text. Empty to look up servers only. */
   text: string
   self: PeerKey
   links: IndexLinks
   table: ServerTable<PeerKey, WordKey>
   now(): number
   signal: AbortSignal
-  /** Peers that are not spoken to at present. */
+  /** Whether the peer is currently blocked. */
   isBlocked?: ((peer: PeerKey) => boolean) | undefined
   onSent?: ((bytes: number) => void) | undefined
-  /** Says how many of the hits fit and can be relied on. */
+  /** Receives the hits of a response, and returns how many of them match and can be trusted. */
   onHits?: ((from: PeerKey, hits: IndexHit[], bytes: number) => number) | undefined
   onDone(): void
 }
@@ -52,20 +52,20 @@ export class IndexRun {
     this.#options = options
   }
 
-  /** Call it at first, and now and then: patience ends without an event. */
+  /** Sends the requests that are due. Call it once to start and then periodically, because timeouts raise no event. */
   tick(): void {
     if (this.#hasEnded || this.#options.signal.aborted) return
     const { asking, now, onDone } = this.#options
-    for (const { peer, key } of asking.next(now())) void this.#ask(peer, key)
+    for (const { peer, key } of asking.next(now())) void this.#request(peer, key)
     if (!asking.isDone || this.#hasEnded) return
     this.#hasEnded = true
     onDone()
   }
 
   /** Never rejects. */
-  async #ask(peer: PeerKey, key: WordKey): Promise<void> {
+  async #request(peer: PeerKey, key: WordKey): Promise<void> {
     const { asking, links, table, text, signal, onSent, now } = this.#options
-    const askedAt = now()
+    const sentAt = now()
     try {
       using limit = timeLimit(this.#options.clock, REQUEST_TIMEOUT_MS, signal)
       const { message, bytes } = await links.request(
@@ -77,15 +77,15 @@ export class IndexRun {
       if (signal.aborted) return
       this.#onReply(peer, key, message, bytes)
     } catch {
-      // Gone, silent or not understood: one server less, and the walk goes on without it.
-      if (!signal.aborted || now() - askedAt >= COLD_TIMEOUT_MS) table.onFailed(peer)
+      // The server is offline, timed out or sent an invalid response. The walk continues without it.
+      if (!signal.aborted || now() - sentAt >= COLD_TIMEOUT_MS) table.onFailed(peer)
       if (signal.aborted) return
       asking.onFailed(peer, key)
     }
     this.tick()
   }
 
-  /** An address that cannot be kept is no reason to lose the hits. */
+  /** Stores the providers' addresses. Failures are ignored, so that the hits are not lost. */
   async #introduce(providers: readonly AddressedPeer[], from: PeerKey): Promise<void> {
     const { self, links } = this.#options
     const others = providers.filter(({ peer }) => peer !== self).slice(0, MAX_INTRODUCED)
@@ -100,11 +100,11 @@ export class IndexRun {
     }
     table.add(peer, { isProven: true })
     const found = onHits?.(peer, message.hits, bytes) ?? 0
-    asking.onAnswer(peer, key, { found, full: message.full, closer: this.#usable(message, peer) })
+    asking.onAnswer(peer, key, { found, full: message.full, closer: this.#usableServers(message, peer) })
   }
 
-  /** Servers that the answer names and that can be asked. */
-  #usable({ closer }: Extract<IndexMessage, { type: 'found' }>, from: PeerKey): PeerKey[] {
+  /** Records the closer servers listed in a response, and returns the ones that can be queried. */
+  #usableServers({ closer }: Extract<IndexMessage, { type: 'found' }>, from: PeerKey): PeerKey[] {
     const { self, links, table, isBlocked } = this.#options
     return closer.flatMap(contact => {
       if (contact.peer === self || isBlocked?.(contact.peer) === true) return []

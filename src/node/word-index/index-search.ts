@@ -1,5 +1,5 @@
 /**
- * How the searches of this node use the word index.
+ * Looks up this node's searches in the word index.
  */
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import { type EntryStore, type ParsedQuery, parseQuery } from '../../catalog/index.ts'
@@ -19,24 +19,24 @@ import { timeLimit } from '../timing/time-limit.ts'
 import type { IndexPublishingOptions } from './index-publishing.ts'
 import { IndexRun, type IndexRunOptions } from './index-run.ts'
 
-/** Time of one server for an answer outside of a lookup, ms. */
-const ASK_MS = 5_000
+/** The timeout of a direct request to one server, outside a lookup, in ms. */
+const REQUEST_TIMEOUT_MS = 5_000
 
 export interface IndexSearchOptions extends Pick<IndexPublishingOptions, 'links' | 'walkOptions' | 'signal'> {
   store: Pick<EntryStore, 'search'>
   clock: Clock
   isNeeded(): boolean
-  /** Servers that can be asked, nearest to the key first. */
+  /** Returns the servers that can be queried, nearest to the key first. */
   nearest(key: WordKey): PeerKey[]
-  /** Records of others that this node keeps under a key. */
+  /** Returns the matching records that this node stores for other peers under `key`. */
   held(key: WordKey, query: ParsedQuery): IndexHit[]
   runOptions(signal: AbortSignal): Omit<IndexRunOptions, 'asking' | 'onDone' | 'text'>
 }
 
 export class IndexSearch implements SearchIndex {
   readonly #options: IndexSearchOptions
-  /** Of the last query: counting its words costs the most of it. */
-  #lastAsked: { query: ParsedQuery; words: string[]; text: string } | undefined
+  /** The lookup words and wire text of the last query, cached because counting word frequencies is expensive. */
+  #lastPrepared: { query: ParsedQuery; words: string[]; text: string } | undefined
 
   constructor(options: IndexSearchOptions) {
     this.#options = options
@@ -53,13 +53,13 @@ export class IndexSearch implements SearchIndex {
   }
 
   known(query: ParsedQuery): IndexHit[] {
-    const [word] = this.#asked(query).words
+    const [word] = this.#prepare(query).words
     return word === undefined ? [] : this.#options.held(wordKey([word]), query)
   }
 
   lookUp(query: ParsedQuery, handlers: LookupHandlers, signal: AbortSignal): IndexRun {
     const { nearest, walkOptions, runOptions, signal: stopping } = this.#options
-    const { words, text } = this.#asked(query)
+    const { words, text } = this.#prepare(query)
     const keys = lookupKeys(words, wordKey)
     const { space, timeoutMs, groupOf } = walkOptions(keys[0] as WordKey)
     const known = [...new Set(keys.flatMap(nearest))].filter(peer => !handlers.isLiar(peer))
@@ -84,7 +84,7 @@ export class IndexSearch implements SearchIndex {
     })
   }
 
-  /** Asks one server, whatever is near to it. Rejects when there is no answer in time, or none of what it keeps. */
+  /** Queries one server directly, regardless of its distance from the key. Rejects if the server times out or declines. */
   async ask(
     peer: PeerKey,
     query: ParsedQuery,
@@ -92,24 +92,28 @@ export class IndexSearch implements SearchIndex {
   ): Promise<{ hits: IndexHit[]; bytes: number }> {
     const { links, signal } = this.#options
     const [word = ''] = query.wireWords
-    using limit = timeLimit(this.#options.clock, ASK_MS, options.signal, signal())
+    using limit = timeLimit(this.#options.clock, REQUEST_TIMEOUT_MS, options.signal, signal())
     const request = { type: 'find' as const, key: wordKey([word]), text: query.text }
     const { message, bytes } = await links.request(peer, request, { ...options, signal: limit.signal })
     if (message.type !== 'found') throw new Error(`${peer} declined`)
     return { hits: message.hits, bytes }
   }
 
-  #asked(query: ParsedQuery): { words: string[]; text: string } {
-    if (this.#lastAsked?.query !== query) {
+  #prepare(query: ParsedQuery): { words: string[]; text: string } {
+    if (this.#lastPrepared?.query !== query) {
       const { store, clock } = this.#options
       const frequency = wordFrequency(store, clock)
-      this.#lastAsked = { query, words: lookupWords(query, frequency), text: wireQueryText(query, frequency) }
+      this.#lastPrepared = {
+        query,
+        words: lookupWords(query, frequency),
+        text: wireQueryText(query, frequency)
+      }
     }
-    return this.#lastAsked
+    return this.#lastPrepared
   }
 }
 
-/** How many of the known entries have a word: up to a number from which on it is just frequent. */
+/** Returns a function that counts the known entries containing a word, up to `MAX_COUNTED_FREQUENCY`. */
 export function wordFrequency(store: Pick<EntryStore, 'search'>, clock: Clock): WordFrequency {
   return word => store.search(parseQuery(word, clock.now()), { limit: MAX_COUNTED_FREQUENCY }).offers.length
 }

@@ -1,48 +1,56 @@
 /**
- * What the word index and the records of providers need from the network.
+ * The network ports of the word index and the provider records.
  */
 import type { PeerKey } from '../../base/ports.ts'
 import type { AddressedPeer, IndexMessage } from '../../wire/index-message.ts'
 
 export interface IndexReply {
   message: IndexMessage
-  /** Of the frame it came in. */
+  /** The size of the frame that carried the message. */
   bytes: number
 }
 
-/** Requests to servers of the index, and those of others to this one. */
+/** Sends requests to index servers, and receives peers' requests to this node. */
 export interface IndexLinks {
-  /** Takes requests of others, or no more of them; peers see by the protocols that we speak whether we do. */
+  /** Starts serving requests, or stops if `server` is undefined. Peers can tell which from this node's advertised protocols. */
   serve(server: IndexServer | undefined): Promise<void>
   /**
-   * Sends one request, dialling when it must. Rejects when no answer came: also when the peer may not be dialled.
+   * Sends one request, dialling if necessary. Rejects if no response arrives, including when the peer may not be dialled.
    *
-   * @param onSent - told how many bytes the request took, when there was a connection to send it over
+   * @param onSent - called with the size of the request in bytes, if there was a connection to send it over
    */
   request(
     peer: PeerKey,
     message: IndexMessage,
     options: { signal: AbortSignal; onSent?: ((bytes: number) => void) | undefined }
   ): Promise<IndexReply>
-  /** Asking costs no dialling. */
+  /** Whether the peer is connected, so that a request needs no dial. */
   isConnected(peer: PeerKey): boolean
-  /** It is connected, or there is an address that may be dialled. */
+  /** Whether the peer is connected or has a dialable address. */
   canReach(peer: PeerKey): boolean
-  /** Null: not measured. */
+  /** Returns the round-trip time to the peer, or null if it has not been measured. */
   rttMs(peer: PeerKey): number | null
-  /** What is the same for peers that one owner of addresses can have many of; undefined: on a LAN, or not known. */
+  /**
+   * Returns the peer's subnet, which groups peers that one operator could control. Undefined if its address is unknown or not
+   * public.
+   */
   groupOf(peer: PeerKey): string | undefined
-  /** Where a peer can be reached, as far as `asker` may be told. */
-  contactOf(peer: PeerKey, asker: PeerKey): AddressedPeer
-  /** Where this node can be reached, as far as `asker` may be told. */
-  ownAddresses(asker: PeerKey): string[]
-  /** `from` named a server, or itself, and addresses; who is not on our LAN cannot name any there. */
+  /** Returns the peer with the addresses that may be disclosed to `requester`. */
+  contactOf(peer: PeerKey, requester: PeerKey): AddressedPeer
+  /** Returns this node's addresses that may be disclosed to `requester`. */
+  ownAddresses(requester: PeerKey): string[]
+  /**
+   * Records the addresses that `from` reported for a server or for itself. LAN addresses are accepted only from peers on this
+   * LAN.
+   */
   remember(contact: AddressedPeer, from: PeerKey): void
-  /** `from` named a provider: whoever wants a file of it finds it by these addresses. */
+  /** Stores the addresses that `from` reported for a provider, so that downloads can reach that provider. */
   introduce(contact: AddressedPeer, from: PeerKey): Promise<void>
-  /** Peers of earlier runs that were servers. */
+  /** Returns the peers that were servers in earlier runs. */
   remembered(): Promise<PeerKey[]>
-  /** A connected peer said whether it is a server: each time that it connects, and when that changes. */
+  /**
+   * Registers a handler for whether a connected peer is a server. It is called each time the peer connects or changes its role.
+   */
   onServer(handler: (peer: PeerKey, isServer: boolean) => void): void
 }
 
@@ -50,15 +58,18 @@ export interface IndexServer {
   answer(from: PeerKey, request: IndexMessage): IndexMessage
 }
 
-/** Provider records of a DHT, which repeats them by itself. */
+/** The provider records of a DHT, which republishes them automatically. */
 export interface ContentRouting {
-  /** It knows somebody who keeps records. */
+  /** Whether at least one DHT server is known. */
   readonly isReady: boolean
   provide(cid: string, signal: AbortSignal): Promise<void>
-  /** Repeats the record no more. Others keep it until it is over. Asks nobody. */
+  /** Stops republishing the record. No request is sent, so peers retain the record until it expires. */
   withdraw(cid: string): Promise<void>
-  /** Records that are repeated, also those of earlier runs. Cids with their hashes: the codec may be another. */
+  /**
+   * Yields the cids of the records being republished, including those from earlier runs. Only the hash is preserved; the codec
+   * may differ.
+   */
   own(signal: AbortSignal): AsyncIterable<string>
-  /** Peers with a record, whether they still have the cid or not. */
+  /** Yields the peers that have published a record for the cid, whether or not they still have the content. */
   find(cid: string, signal: AbortSignal): AsyncIterable<PeerKey>
 }

@@ -1,6 +1,6 @@
 /**
- * What this node has written down in the DHT: "ask me for this cid". Only whole shares, which people pass on as links; any other
- * cid is found by a search.
+ * Publishes this node's provider records in the DHT. Only the root cids of shares are published, because users pass those around
+ * as links; any other cid is found by a search.
  */
 
 import { backoffMs } from '../../base/backoff.ts'
@@ -10,23 +10,23 @@ import { parseCid } from '../../content/index.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import type { ContentRouting } from './ports.ts'
 
-/** One record at a time, and pauses, ms: a record asks some twenty peers. */
-const PAUSE_MS = 1_000
-/** When nobody takes records, pauses grow up to this, ms. */
-const MAX_PAUSE_MS = 300 * PAUSE_MS
+/** The interval between records, in ms. Records are published one at a time, because each contacts about twenty peers. */
+const TICK_MS = 1_000
+/** The maximum backoff while publishing fails, in ms. */
+const MAX_BACKOFF_MS = 300 * TICK_MS
 const PROVIDE_TIMEOUT_MS = 30_000
 const MAX_RECORDS = 500
 /**
- * A share gets its record when it has stayed the same for this time, ms: while something in it changes it has a new cid every few
- * seconds, and peers would keep them all for two days.
+ * How long a share's cid must be stable before it is published, in ms. A changing share gets a new cid every few seconds, and
+ * peers would store each one for two days.
  */
 const SETTLE_MS = 10_000
 
 export interface ProviderRecordsInit {
   routing: ContentRouting
-  /** Cids of the shares that all may see. */
+  /** Returns the cids of the public shares. */
   shared(): readonly string[]
-  /** Records are of use: the catalogues of a small network know who has what anyway. */
+  /** Whether provider records are needed. In a small network, the catalogs already list every provider. */
   isNeeded(): boolean
   clock: Clock
   onError(error: unknown): void
@@ -35,12 +35,15 @@ export interface ProviderRecordsInit {
 export class ProviderRecords {
   readonly counts = new Counters<'provided' | 'withdrawn' | 'failed'>()
   readonly #init: ProviderRecordsInit
-  /** By cid: when its turn is, ms, and whether the DHT was told of it. Those of an earlier run are told again: addresses change. */
+  /**
+   * For each cid, when it is due (ms) and whether it was sent to the DHT. Records from an earlier run are sent again, because
+   * addresses change.
+   */
   readonly #records = new Map<string, { dueAt: number; isTold: boolean }>()
   #hasLeftovers = false
   #failures = 0
   /** Ticks to skip after a failure. */
-  #pausesLeft = 0
+  #ticksToSkip = 0
   #stopping = new AbortController()
   #running: Promise<void> | undefined
   #stopTicks: (() => void) | undefined
@@ -50,7 +53,7 @@ export class ProviderRecords {
   }
 
   start(): void {
-    this.#stopTicks = this.#init.clock.timers.every(PAUSE_MS, () => this.#tick())
+    this.#stopTicks = this.#init.clock.timers.every(TICK_MS, () => this.#tick())
   }
 
   async stop(): Promise<void> {
@@ -59,7 +62,7 @@ export class ProviderRecords {
     await this.#running
   }
 
-  /** It is known which shares of an earlier run are gone: so are their records, with the next tick. */
+  /** Withdraws stale records of earlier runs on the next tick. Call it once it is known which shares still exist. */
   reconciled(): void {
     this.#hasLeftovers = true
   }
@@ -76,18 +79,18 @@ export class ProviderRecords {
 
   async #work(): Promise<void> {
     const { routing, isNeeded, clock } = this.#init
-    await this.#follow(this.#init.shared().slice(0, MAX_RECORDS))
+    await this.#syncRecords(this.#init.shared().slice(0, MAX_RECORDS))
     if (this.#hasLeftovers) await this.#withdrawLeftovers()
     if (!routing.isReady || !isNeeded()) return
-    if (this.#pausesLeft > 0) {
-      this.#pausesLeft--
+    if (this.#ticksToSkip > 0) {
+      this.#ticksToSkip--
       return
     }
     const [next] = [...this.#records].sort(([, a], [, b]) => a.dueAt - b.dueAt)
     if (next !== undefined && next[1].dueAt <= clock.now()) await this.#provide(next[0])
   }
 
-  async #follow(shared: readonly string[]): Promise<void> {
+  async #syncRecords(shared: readonly string[]): Promise<void> {
     const dueAt = this.#init.clock.now() + SETTLE_MS
     for (const cid of shared) if (!this.#records.has(cid)) this.#records.set(cid, { dueAt, isTold: false })
     const isShared = new Set(shared)
@@ -110,7 +113,7 @@ export class ProviderRecords {
 
   async #provide(cid: string): Promise<void> {
     const { routing, clock, onError } = this.#init
-    // Also after a failure: it may have reached some.
+    // The record counts as sent even after a failure, because it may have reached some peers.
     this.#records.set(cid, { dueAt: Number.POSITIVE_INFINITY, isTold: true })
     using limit = timeLimit(clock, PROVIDE_TIMEOUT_MS, this.#stopping.signal)
     try {
@@ -118,8 +121,8 @@ export class ProviderRecords {
     } catch (error) {
       if (this.#stopping.signal.aborted) return
       this.#records.set(cid, { dueAt: clock.now(), isTold: true })
-      // The next tick ends the first of these pauses.
-      this.#pausesLeft = backoffMs(++this.#failures, PAUSE_MS, MAX_PAUSE_MS) / PAUSE_MS - 1
+      // Subtract one, because the wait for the next tick is already part of the backoff.
+      this.#ticksToSkip = backoffMs(++this.#failures, TICK_MS, MAX_BACKOFF_MS) / TICK_MS - 1
       this.counts.add('failed')
       onError(error)
       return
@@ -134,7 +137,7 @@ export class ProviderRecords {
   }
 }
 
-/** A record says the hash of a cid alone: any cid with the hash will do. */
+/** Returns the hash of a cid. A record stores only the hash, so all cids with that hash are equivalent. */
 function hashOf(cid: string): string {
   return Buffer.from(parseCid(cid).digest).toString('base64')
 }

@@ -1,6 +1,6 @@
 /**
- * The word index at this node: which servers it knows, what it publishes, what it keeps for others, and how a search
- * asks. Drives the rules of search/word-index with real time.
+ * This node's part of the word index: the known servers, publishing, storing records for peers, and lookups. Drives the logic of
+ * search/word-index in real time.
  */
 
 import type { Clock, PeerKey, Random } from '../../base/ports.ts'
@@ -33,61 +33,61 @@ import type { IndexRunOptions } from './index-run.ts'
 import { IndexSearch } from './index-search.ts'
 import type { IndexLinks } from './ports.ts'
 
-/** How often it is looked what is due, and how often walks are given their time, ms. */
+/** The intervals of the main tick and of the tick that advances walks, in ms. */
 const TICK_MS = 1_000
 const WALK_TICK_MS = 50
-/** How often records that are over are looked for, ms. */
+/** The interval between scans for expired records, in ms. */
 const EXPIRE_MS = 60_000
-/** How often this node looks for its neighbours in the key space, and when at first, ms. */
+/** The interval between walks towards this node's own key, and the delay before the first one, in ms. */
 const SELF_WALK_MS = 10 * 60_000
 const FIRST_SELF_WALK_MS = 2_000
-/** The same while it knows hardly any server, ms. */
-const LOST_SELF_WALK_MS = 10_000
-/** How long pages may be on their way before a catalog counts as incomplete, ms. */
-const PULLING_MS = 30_000
-/** Servers that a walk begins with. */
+/** The self-walk interval while very few servers are known, in ms. */
+const SPARSE_SELF_WALK_MS = 10_000
+/** How long catalog pages may be in flight before the catalog counts as incomplete, in ms. */
+const PULL_GRACE_MS = 30_000
+/** The number of known servers with which a walk starts. */
 const KNOWN_SERVERS = MAX_WALK_CANDIDATES / 2
-/** For goodbye to reach holders that are connected, ms. */
-const GOODBYE_MS = 2_000
+/** The timeout for withdrawing records from connected holders when leaving, in ms. */
+const WITHDRAW_TIMEOUT_MS = 2_000
 
 export interface WordIndexOptions {
   self: PeerKey
   nickname: string
   links: IndexLinks
   store: Pick<EntryStore, 'search' | 'count'>
-  /** Links to neighbours: they tell how long peers stay. */
+  /** Neighbour join and leave events, used to measure peers' session lengths. */
   neighbours: {
     onJoin(handler: (peer: PeerKey) => void): void
     onLeave(handler: (peer: PeerKey) => void): void
   }
-  /** Whether every known provider is cached, and how many are known. */
+  /** Returns whether every known provider's catalog is cached, and the number of known providers. */
   catalog(): { complete: boolean; providers: number }
-  /** Peers that are not spoken to at present. */
+  /** Whether the peer is currently blocked. */
   isBlocked?(peer: PeerKey): boolean
-  /** A peer asks so much more than it may that it is no carelessness. */
+  /** Called when a peer exceeds its rate limit by too much for it to be accidental. */
   onFlood?(peer: PeerKey): void
-  /** Known peers below which a network needs no index; for networks of few nodes that shall have one. */
+  /** The number of known peers below which no index is used. Lower it to enable the index in a small network. */
   smallNetwork?: number | undefined
-  /** For all answers of this node; its own when there is none. */
+  /** The CPU budget shared by all of this node's responses. If omitted, the index uses its own. */
   answerBudget?: ResponseCpuBudget | undefined
   clock: Clock
   random: Random
 }
 
 export class WordIndex {
-  /** How searches use it. */
+  /** The interface through which searches use the index. */
   readonly search: IndexSearch
   readonly #options: WordIndexOptions
   readonly #space: XorSpace
   readonly #table: ServerTable<PeerKey, WordKey>
-  readonly #answers: IndexResponder
+  readonly #responder: IndexResponder
   readonly #publisher: IndexPublisher<PeerKey, WordKey, Entry>
   readonly #publishing: IndexPublishing
   readonly #sessions = new SessionMedian()
   readonly #joinedAt = new Map<PeerKey, number>()
   #role: 'client' | 'server' = 'client'
   #incompleteSince: number | undefined
-  /** The own entries that the publisher has, by `idOf`. They are read only while they are needed. */
+  /** This node's entries that were passed to the publisher, by `idOf`. They are read only while publishing is needed. */
   #entries = new Map<string, Entry>()
   #areEntriesStale = true
   #stopping = new AbortController()
@@ -102,7 +102,7 @@ export class WordIndex {
     this.#options = options
     this.#space = space
     this.#table = new ServerTable({ self, space, sharedBits: peer => space.sharedBits(peer) })
-    this.#answers = new IndexResponder({
+    this.#responder = new IndexResponder({
       self,
       nickname,
       space,
@@ -140,7 +140,8 @@ export class WordIndex {
       ...options,
       isNeeded: () => this.isNeeded,
       nearest: key => this.#nearest(key),
-      held: (key, query) => (this.#role === 'server' && this.isNeeded ? this.#answers.find(key, query) : []),
+      held: (key, query) =>
+        this.#role === 'server' && this.isNeeded ? this.#responder.find(key, query) : [],
       walkOptions: key => this.#walkOptions(key),
       runOptions: stopping => this.#runOptions(stopping),
       signal: () => this.#stopping.signal
@@ -169,26 +170,26 @@ export class WordIndex {
     await this.#options.links.serve(undefined)
   }
 
-  /** Takes back what was published. Nothing is published afterwards. */
+  /** Withdraws the published records. Nothing is published afterwards. */
   async leave(): Promise<void> {
     this.#stopTicking?.()
-    using limit = timeLimit(this.#options.clock, GOODBYE_MS)
+    using limit = timeLimit(this.#options.clock, WITHDRAW_TIMEOUT_MS)
     await this.#publishing.goodbye(limit.signal)
   }
 
-  /** Whether this node keeps records for others. */
+  /** Sets whether this node stores records for other peers. */
   async setRole(role: 'client' | 'server'): Promise<void> {
     if (role === this.#role || this.#stopping.signal.aborted) return
     this.#role = role
     if (role === 'server') {
-      await this.#options.links.serve(this.#answers)
+      await this.#options.links.serve(this.#responder)
       return
     }
     await this.#options.links.serve(undefined)
-    this.#answers.clear()
+    this.#responder.clear()
   }
 
-  /** Own entries came or went. */
+  /** Call it when this node's own entries were added or removed. */
   onEntriesChanged(): void {
     this.#areEntriesStale = true
   }
@@ -202,7 +203,7 @@ export class WordIndex {
       'published-pairs': pairs,
       'published-files': items,
       'full-words': full,
-      ...this.#answers.stats(),
+      ...this.#responder.stats(),
       ...this.#publishing.counts.toJSON()
     }
   }
@@ -218,17 +219,17 @@ export class WordIndex {
     })
     if (now >= this.#expireAt) {
       this.#expireAt = now + EXPIRE_MS
-      this.#answers.expire()
+      this.#responder.expire()
     }
     if (now >= this.#selfWalkAt && this.#table.size > 0) {
-      this.#selfWalkAt = now + (this.#table.size < HOLDERS_PER_KEY ? LOST_SELF_WALK_MS : SELF_WALK_MS)
+      this.#selfWalkAt = now + (this.#table.size < HOLDERS_PER_KEY ? SPARSE_SELF_WALK_MS : SELF_WALK_MS)
       this.#publishing.locate(this.#space.selfKey, () => {})
     }
-    this.#keepWalking()
+    this.#updateWalkTimer()
   }
 
-  /** A quicker clock, and only while somebody walks. */
-  #keepWalking(): void {
+  /** Runs the faster walk timer only while a walk is in progress. */
+  #updateWalkTimer(): void {
     if (!this.#publishing.isWalking || this.#stopping.signal.aborted) {
       this.#stopWalking?.()
       this.#stopWalking = undefined
@@ -236,31 +237,31 @@ export class WordIndex {
     }
     this.#stopWalking ??= this.#options.clock.timers.every(WALK_TICK_MS, () => {
       this.#publishing.tick()
-      this.#keepWalking()
+      this.#updateWalkTimer()
     })
   }
 
-  /** Providers or servers of the index, whichever are more. */
+  /** The number of known providers or of known index servers, whichever is larger. */
   get peersKnown(): number {
     return Math.max(this.#options.catalog().providers, this.#table.size)
   }
 
-  /** Not while every provider can be known and asked. */
+  /** Whether the index is needed. It is not while the network is small enough to know and query every provider. */
   get isNeeded(): boolean {
     return isIndexed(this.peersKnown, this.#options.smallNetwork)
   }
 
-  /** Whether shares are announced in the DHT: others may not have them in their caches. */
+  /** Whether shares should be announced in the DHT, because peers may not have them in their cached catalogs. */
   get needsProviderRecords(): boolean {
     const now = this.#now()
     if (this.#options.catalog().complete) this.#incompleteSince = undefined
     else this.#incompleteSince ??= now
-    // Pages come a moment after the head that tells of them.
-    const isIncomplete = now - (this.#incompleteSince ?? now) >= PULLING_MS
+    // Pages arrive shortly after the head that announces them.
+    const isIncomplete = now - (this.#incompleteSince ?? now) >= PULL_GRACE_MS
     return isIncomplete || this.isNeeded || this.peersKnown >= PROVIDER_RECORD_PEERS
   }
 
-  /** The newest entries: what a provider may have in the index. */
+  /** Reads this node's newest entries, up to the publishing limit, and passes the changes to the publisher. */
   #readEntries(): void {
     const { self, store } = this.#options
     const { offers } = matchingEntries(store, parseQuery('size:>=0', this.#now()), {

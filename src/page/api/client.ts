@@ -1,5 +1,5 @@
 /**
- * Asks the node. The token of this browser lies in its storage and goes with each request, never in an address.
+ * The client for the node's HTTP API. The session token is kept in local storage and sent in a request header, never in a URL.
  */
 
 import { computed, signal } from '@preact/signals'
@@ -16,38 +16,44 @@ import type {
 } from '../../node/api/operations.ts'
 import { tryLock } from './tabs.ts'
 
-/** The folder of the document: the root, or the sub-path of a proxy. */
+/** The base URL of the document: the root, or the sub-path of a proxy. */
 export const BASE = new URL('.', location.href)
 const TOKEN_KEY = keyFor('token')
 const ROLE_KEY = keyFor('role')
-/** Streams that stay open for as long as a transfer may last. */
-const LASTING: ReadonlySet<string> = new Set(['POST /sends', 'POST /drops', 'POST /receives'])
-/** All tabs share six connections to a host. One carries the events, and one stays free for requests. */
-const MAX_LASTING = 4
+/** The streams that stay open for the duration of a transfer. */
+const LONG_LIVED_STREAMS: ReadonlySet<string> = new Set(['POST /sends', 'POST /drops', 'POST /receives'])
+/**
+ * The limit on long-lived streams. All tabs share six connections per host; one carries the events, and one stays free for
+ * requests.
+ */
+const MAX_LONG_LIVED_STREAMS = 4
 /** How long other tabs have to report that they use a connection, ms. */
 const SLOT_CLAIM_MS = 300
-/** So long the page may be held up by what comes, ms. */
-const BUSY_MS = 10
-/** A stream says something every 15 s; after this silence its connection is dead, as after a sleep. */
-const SILENCE_MS = 40_000
+/** How long stream events may be processed before yielding to the browser, in ms. */
+const TIME_SLICE_MS = 10
+/**
+ * The node writes to every stream at least every 15 s. After this much silence the connection is dead, e.g. after the computer
+ * slept.
+ */
+const IDLE_TIMEOUT_MS = 40_000
 
-/** `closed`: this browser has no session that is good. */
+/** The session state. `closed` means that this browser has no valid session. */
 export const session = signal<'opening' | 'open' | 'closed'>('opening')
 
-/** What this browser may do. The node itself refuses the rest; the page does not offer it. */
+/** The role of this session. The page only hides forbidden actions; the node enforces the role. */
 export const role = signal(localStorage.getItem(ROLE_KEY) ?? 'admin')
 export const isAdmin = computed(() => role.value === 'admin')
-/** Sees the node, and changes nothing. */
+/** Whether the session has read-only access. */
 export const isViewer = computed(() => role.value === 'viewer')
 
-/** The browser runs where the node does, or came through a tunnel of its owner. */
+/** Whether the browser runs on the node's machine, or connects through its owner's tunnel. */
 export const isOwnMachine = /^(localhost|127\.0\.0\.1|\[::1\])$/.test(location.hostname)
 
-/** What the node refused, with its reason. The page adds the codes `offline` and `too-many-streams`. */
+/** An error response from the node. The page adds the codes `offline` and `too-many-streams`. */
 export class ApiError extends Error {
   override readonly name = 'ApiError'
   readonly code: string
-  /** The input that was refused. */
+  /** The name of the rejected input field. */
   readonly field: string | undefined
   readonly reason: Reason | undefined
 
@@ -69,17 +75,20 @@ interface Options {
 type Call<Name extends OperationName> = OperationInput<Name> & Options
 type AnyCall = UrlParts & Options & { body?: unknown }
 
-/** A name in the storage, locks and channels of the origin, which several nodes behind one proxy may share. */
+/**
+ * Returns a key for storage, locks or channels that is unique to this node, because several nodes behind one proxy may share an
+ * origin.
+ */
 export function keyFor(name: string): string {
   return `p2pnode-${name}${BASE.pathname === '/' ? '' : BASE.pathname}`
 }
 
-/** The URL of a path of the node, such as that of a ticket. */
+/** Returns the absolute URL of a path on the node, such as a ticket path. */
 export function resolve(path: string): string {
   return new URL(`.${path}`, BASE).href
 }
 
-/** Trades the code in the address for a session, if there is one, and clears the address. */
+/** Exchanges the login code in the URL fragment, if any, for a session, and removes the code from the URL. */
 export async function openSession(): Promise<void> {
   const [, code] = /^#([\w-]{22})$/.exec(location.hash) ?? []
   if (code !== undefined) {
@@ -87,22 +96,24 @@ export async function openSession(): Promise<void> {
     try {
       await logIn({ code })
     } catch (error) {
-      // An older session may still be good.
+      // An earlier session may still be valid.
       console.debug('the login code was not accepted', error)
     }
   }
   session.value = localStorage.getItem(TOKEN_KEY) === null ? 'closed' : 'open'
 }
 
-/** @throws ApiError when the node does not know them */
-export async function logIn(proof: { code: string } | { user: string; password: string }): Promise<void> {
-  const given = await callApi('POST /login', { body: proof })
-  localStorage.setItem(TOKEN_KEY, given.token)
-  localStorage.setItem(ROLE_KEY, given.role)
-  role.value = given.role
+/** @throws ApiError if the node rejects the credentials */
+export async function logIn(
+  credentials: { code: string } | { user: string; password: string }
+): Promise<void> {
+  const response = await callApi('POST /login', { body: credentials })
+  localStorage.setItem(TOKEN_KEY, response.token)
+  localStorage.setItem(ROLE_KEY, response.role)
+  role.value = response.role
 }
 
-/** @throws ApiError as the node says, or with the code `offline` */
+/** @throws ApiError with the node's error, or with the code `offline` */
 export async function callApi<Name extends OperationsWith<'output'>>(
   name: Name,
   ...[call]: Arguments<Call<Name>>
@@ -110,22 +121,22 @@ export async function callApi<Name extends OperationsWith<'output'>>(
   return await (await send(name, call)).json()
 }
 
-/** Bytes of an answer, for what is shown as text. @throws as `callApi` */
+/** Fetches the content of a file as bytes. @throws as `callApi` */
 export async function read(call: Call<'GET /content/:cid'>): Promise<ArrayBuffer> {
   return await (await send('GET /content/:cid', call)).arrayBuffer()
 }
 
-/** @throws as `callApi`, also in the middle */
+/** Yields the events of a streaming operation. @throws as `callApi`, including mid-stream */
 export async function* stream<Name extends OperationsWith<'events'>>(
   name: Name,
   ...[given]: Arguments<Call<Name>>
 ): AsyncGenerator<{ id?: number; data: EventOf<Name> }> {
   const call: AnyCall = given ?? {}
-  const quiet = new AbortController()
-  let timer = setTimeout(() => quiet.abort(), SILENCE_MS)
-  const signal = call.signal ? AbortSignal.any([call.signal, quiet.signal]) : quiet.signal
+  const idle = new AbortController()
+  let timer = setTimeout(() => idle.abort(), IDLE_TIMEOUT_MS)
+  const signal = call.signal ? AbortSignal.any([call.signal, idle.signal]) : idle.signal
   try {
-    if (LASTING.has(name)) await reserveConnection(signal)
+    if (LONG_LIVED_STREAMS.has(name)) await reserveConnection(signal)
     const headers = { accept: 'text/event-stream', ...call.headers }
     const response = await send(name, { ...call, headers, signal })
     call.onOpen?.()
@@ -133,15 +144,15 @@ export async function* stream<Name extends OperationsWith<'events'>>(
     const decoder = new TextDecoder()
     const reader = (response.body as ReadableStream<Uint8Array>).getReader()
     for (let begunAt = performance.now(); ; ) {
-      if (performance.now() - begunAt > BUSY_MS) {
-        // What is here already comes without a pause, in which the page could be drawn.
+      if (performance.now() - begunAt > TIME_SLICE_MS) {
+        // Buffered data is read without yielding, so yield explicitly to let the browser render.
         await new Promise(resume => setTimeout(resume))
         begunAt = performance.now()
       }
       const { value, done } = await reader.read().catch(error => asOffline(error, call.signal))
       if (done) return
       clearTimeout(timer)
-      timer = setTimeout(() => quiet.abort(), SILENCE_MS)
+      timer = setTimeout(() => idle.abort(), IDLE_TIMEOUT_MS)
       for (const { id, data } of events.add(decoder.decode(value, { stream: true }))) {
         const event = JSON.parse(data)
         if (event.type === 'error')
@@ -151,30 +162,30 @@ export async function* stream<Name extends OperationsWith<'events'>>(
     }
   } finally {
     clearTimeout(timer)
-    quiet.abort()
+    idle.abort()
   }
 }
 
-/** Holds a slot until `signal` aborts. */
+/** Holds one of the connection slots shared by all tabs until `signal` aborts. */
 async function reserveConnection(signal: AbortSignal): Promise<void> {
-  for (let slot = 0; slot < MAX_LASTING; slot++)
+  for (let slot = 0; slot < MAX_LONG_LIVED_STREAMS; slot++)
     if (await tryLock(`p2pnode-connection-${slot}`, SLOT_CLAIM_MS, signal)) return
   throw new ApiError('too-many-streams', '')
 }
 
-/** Browsers word a lost connection differently, and never in the language of the page. */
+/** Throws a network failure as an `offline` error. Browsers' own messages vary, and are not in the page's language. */
 function asOffline(error: unknown, signal: AbortSignal | undefined): never {
   if (signal?.aborted) throw error
   console.debug('the node did not respond', error)
   throw new ApiError('offline', '')
 }
 
-/** What goes with each request. */
+/** Returns the `Authorization` header value for API requests. */
 export function authorization(): string {
   return `Bearer ${localStorage.getItem(TOKEN_KEY)}`
 }
 
-/** An address that a picture or a player can load. Loading it neither keeps nor shares the file. */
+/** Returns a ticket URL that an image or media element can load. Loading it neither stores nor shares the file. */
 export async function ticket(target: string, signal?: AbortSignal): Promise<string> {
   const { path } = await callApi('POST /tickets', { body: { target }, signal })
   return resolve(`${path}&preview=true`)
@@ -182,7 +193,7 @@ export async function ticket(target: string, signal?: AbortSignal): Promise<stri
 
 /** Checks that the URL of a ticket can be loaded. @throws as `callApi` */
 export async function checkTicket(url: string): Promise<void> {
-  const signal = AbortSignal.timeout(SILENCE_MS)
+  const signal = AbortSignal.timeout(IDLE_TIMEOUT_MS)
   const { ok, status } = await fetch(url, {
     method: 'HEAD',
     credentials: 'omit',
@@ -192,7 +203,7 @@ export async function checkTicket(url: string): Promise<void> {
   if (!ok) throw status === 404 ? new ApiError('not-found', '') : refusal(status, '')
 }
 
-/** @throws as `callApi`; the session is then still valid, and this browser keeps it */
+/** @throws as `callApi`, in which case the session remains valid and this browser keeps it */
 export async function logout(): Promise<void> {
   try {
     await callApi('POST /logout')
@@ -203,12 +214,12 @@ export async function logout(): Promise<void> {
   session.value = 'closed'
 }
 
-/** For a response that is neither JSON nor a file. @throws as `callApi` */
+/** Sends a request and returns the raw response. Use it for responses that are neither JSON nor a file. @throws as `callApi` */
 export async function send(
   name: OperationName,
   { body, signal, headers, ...parts }: AnyCall = {}
 ): Promise<Response> {
-  // Every listing may be that of an offline member.
+  // Any listing may belong to an offline member, so always allow kept lists.
   if (name === 'GET /listing') parts.query = { ...parts.query, offline: true }
   const response = await fetch(resolve(`/api/v1${operationUrl(name, parts)}`), {
     method: splitOperation(name)[0],
@@ -228,7 +239,7 @@ export async function send(
   throw refusal(response.status, await response.text())
 }
 
-/** The error in the body of a response. A proxy sends its own errors as HTML. */
+/** Parses the error in a response body. A proxy sends its own errors as HTML, so those are classified by status. */
 export function refusal(status: number, body: string): ApiError {
   try {
     const { code = 'unexpected', message = `HTTP ${status}`, field, reason } = JSON.parse(body)

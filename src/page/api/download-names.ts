@@ -4,7 +4,10 @@
 import { folderTarget } from '../../base/hit-folders.ts'
 import type { Download } from '../../node/api/api.ts'
 
-/** Each cid and `PEER/PATH` whose whole content a download fetches. Of a selection, these are its files and not their folder. */
+/**
+ * Returns each cid and `PEER/PATH` whose complete content the download fetches. For a selection, these are the selected files,
+ * not their folder.
+ */
 export function namesOfDownload({ cid, place, names, filtered, skipped, unmatched }: Download): string[] {
   const target = place ? folderTarget(place.peerId, place.path) : ''
   if (skipped?.length) return []

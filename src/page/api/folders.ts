@@ -12,12 +12,12 @@ import { newestSetter } from './newest.ts'
 const REFRESH_MS = 500
 
 export const groupFolders = signal<readonly GroupFolder[]>([])
-/** Undefined until they have been read. */
+/** The recent arrivals. Undefined until they have been fetched. */
 export const arrivals = signal<readonly Arrival[] | undefined>(undefined)
 export const offerList = signal<OfferList>({ offers: [], alwaysAccepted: [] })
 
 export const isMember = computed(() => status.value?.group?.isRemoved === false)
-/** Those that are not part of a group folder. */
+/** The follows that are not part of a group folder. */
 export const ownFollows = computed(() => follows.value.filter(({ groupFolder }) => groupFolder === undefined))
 export const hasFolders = computed(
   () => isAdmin.value && (isMember.value || follows.value.length + groupFolders.value.length > 0)
@@ -39,7 +39,7 @@ export function needsDecision({ conflicts, state }: Follow): boolean {
   return conflicts.length > 0 || state === 'needs-confirmation'
 }
 
-/** How many folders wait for the user. */
+/** The number of folders that need a decision from the user. */
 export const decisions = computed(
   () =>
     follows.value.filter(needsDecision).length +

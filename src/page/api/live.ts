@@ -21,22 +21,22 @@ import { namesOfDownload } from './download-names.ts'
 import { newestSetter } from './newest.ts'
 import { tryLock, untilRetry } from './tabs.ts'
 
-/** Pauses before the next try while the node is gone, ms. */
-const FIRST_PAUSE_MS = 500
-const MAX_PAUSE_MS = 8_000
-/** News that come together are drawn together, ms. */
-const TOGETHER_MS = 100
-/** While something moves, what goes out is asked for so often, ms. */
-const MOVING_MS = 1_000
-/** Between two looks at who is there, ms. */
-const NETWORK_MS = 5_000
+/** The initial and maximum reconnect backoff while the node is unreachable, in ms. */
+const INITIAL_BACKOFF_MS = 500
+const MAX_BACKOFF_MS = 8_000
+/** Events that arrive within this time are rendered together, in ms. */
+const EVENT_BATCH_MS = 100
+/** The polling interval for the upload list while uploads are active, in ms. */
+const UPLOAD_POLL_MS = 1_000
+/** The minimum interval between refreshes of the status and the peer list, in ms. */
+const NETWORK_REFRESH_MS = 5_000
 /** How long another tab has to report that it reads the event stream, ms. */
 const CLAIM_MS = 100
-/** Names that are remembered for when their peers go offline. */
+/** The maximum number of nicknames remembered for peers that go offline. */
 const MAX_NAMES = 2_000
 
 export const connectionState = signal<'connecting' | 'there' | 'gone'>('connecting')
-/** This page has asked the node to stop, and has not reconnected since. */
+/** Whether this page has asked the node to stop, and has not reconnected since. */
 export const wasStopped = signal(false)
 export const status = signal<Status | undefined>(undefined)
 export const peers = signal<readonly Peer[]>([])
@@ -60,29 +60,32 @@ export const shares = signal<readonly Share[]>([])
 /** The map is changed in place, so that an event costs the same in a queue of any length. */
 const downloadIndex = signal({ byId: new Map<string, Download>() })
 export const downloads = computed<readonly Download[]>(() => [...downloadIndex.value.byId.values()])
-/** When this page saw a download finish, by each of its `namesOfDownload`. Clearing the list does not change it. */
+/**
+ * The time at which this page saw a download finish, keyed by each of its `namesOfDownload`. Clearing the download list does not
+ * affect it.
+ */
 export const finishedAt = new Map<string, number>()
 export const uploads = signal<readonly Upload[]>([])
-/** Empty for roles other than admin. */
+/** The followed folders. Empty for roles other than admin. */
 export const follows = signal<readonly Follow[]>([])
-/** Counts the occasions on which the list of copies may have changed. */
+/** Incremented whenever the list of replicas may have changed. */
 export const replicaChanges = signal(0)
-/** The same for the lists of sends and offers. */
+/** Incremented whenever the lists of sends and offers may have changed. */
 export const sendChanges = signal(0)
-/** The same for the members of the group. */
+/** Incremented whenever the group's members may have changed. */
 export const groupChanges = signal(0)
-/** The same for the group folders. */
+/** Incremented whenever the group folders may have changed. */
 export const folderChanges = signal(0)
-/** The same for the recent arrivals. */
+/** Incremented whenever the recent arrivals may have changed. */
 export const arrivalChanges = signal(0)
 /** Dispatches an event named by a PeerId when the files of that peer have changed. */
 export const catalogChanges = new EventTarget()
-/** What a saved search has found while this page was open. */
+/** The latest matches that saved searches have found while this page was open. */
 export const wantMatches = signal<readonly Extract<NodeEvent, { type: 'want:matched' }>[]>([])
 
-const MOVING = new Set(['queued', 'finding', 'downloading', 'verifying'])
-export const isTransferring = ({ state }: Pick<Download, 'state'>): boolean => MOVING.has(state)
-/** Transfers that go on now, in both directions. */
+const ACTIVE_STATES = new Set(['queued', 'finding', 'downloading', 'verifying'])
+export const isTransferring = ({ state }: Pick<Download, 'state'>): boolean => ACTIVE_STATES.has(state)
+/** The number of active downloads and uploads. */
 export const activeTransferCount = computed(
   () =>
     downloads.value.filter(isTransferring).length +
@@ -92,17 +95,17 @@ export const activeTransferCount = computed(
 /** Ids of removed downloads, whose last updates may arrive after the removal. */
 const removed = new Set<string>()
 const STREAM_LOCK = keyFor('stream')
-/** The tab that reads the stream forwards its events to the others. */
+/** The channel on which the tab that reads the stream forwards events to the other tabs. */
 const tabs = new BroadcastChannel(keyFor('events'))
 let lastId: number | undefined
 let queue: NodeEvent[] = []
-/** For each pending request, the events that were drawn since it was sent. */
+/** For each pending request, the events that were applied since it was sent. */
 const overtaking = new Set<NodeEvent[]>()
-let asking: ReturnType<typeof setTimeout> | undefined
+let uploadPollTimer: ReturnType<typeof setTimeout> | undefined
 let networkTimer: ReturnType<typeof setTimeout> | undefined
 let networkAt = 0
 
-/** By PeerId, least recently seen first. */
+/** The last known nickname of each peer, by PeerId, least recently seen first. */
 const lastNames = new Map<string, string>()
 effect(() => {
   for (const { peerId, nickname } of [...members.value.flatMap(member => member.devices), ...peers.value]) {
@@ -123,24 +126,24 @@ effect(() => {
   )
 })
 
-/** Follows the node while the page is visible, and reconnects when the node was gone. */
+/** Tracks the node's state while the page is visible, and reconnects when the connection is lost. */
 export async function follow(): Promise<void> {
   tabs.onmessage = ({ data }) => {
-    if (data !== 'opened') onNews(data.id, data.event)
+    if (data !== 'opened') onEvent(data.id, data.event)
     // Events may have been missed while no tab had a stream.
     else if (!document.hidden && session.value === 'open')
       refresh().catch(error => console.debug('the state could not be read after a handover', error))
   }
   let wasHidden = false
-  for (let pauseMs = FIRST_PAUSE_MS; session.value !== 'closed'; ) {
+  for (let backoffMs = INITIAL_BACKOFF_MS; session.value !== 'closed'; ) {
     while (document.hidden)
       await new Promise(resolve => document.addEventListener('visibilitychange', resolve, { once: true }))
-    const over = new AbortController()
-    const { signal } = over
-    let isLeft = false
+    const controller = new AbortController()
+    const { signal } = controller
+    let isHidden = false
     const leave = (): void => {
-      isLeft = true
-      over.abort()
+      isHidden = true
+      controller.abort()
     }
     // Browsers open only six connections to a host, for all tabs together.
     document.addEventListener('visibilitychange', () => document.hidden && leave(), { signal })
@@ -149,7 +152,7 @@ export async function follow(): Promise<void> {
       if (signal.aborted) return
       if (connectionState.value === 'gone') wasStopped.value = false
       connectionState.value = 'there'
-      pauseMs = FIRST_PAUSE_MS
+      backoffMs = INITIAL_BACKOFF_MS
     }
     // The state is read once the stream is open, so that no event falls between them.
     const lead = (held: AbortSignal): Promise<unknown> => {
@@ -161,19 +164,19 @@ export async function follow(): Promise<void> {
       await inOneTab(lead, read, signal)
     } catch (error) {
       if (error instanceof ApiError && error.code === 'not-authorised') return
-      if (!isLeft) console.debug('the event stream failed', error)
+      if (!isHidden) console.debug('the event stream failed', error)
     } finally {
-      over.abort()
+      controller.abort()
     }
-    wasHidden ||= isLeft
-    if (isLeft) continue
+    wasHidden ||= isHidden
+    if (isHidden) continue
     connectionState.value = 'gone'
-    await pause(pauseMs)
-    pauseMs = Math.min(MAX_PAUSE_MS, pauseMs * 2)
+    await pause(backoffMs)
+    backoffMs = Math.min(MAX_BACKOFF_MS, backoffMs * 2)
   }
 }
 
-/** Runs `lead` once no other tab does; a tab that has to wait runs `meanwhile`. */
+/** Runs `lead` once no other tab is running it. A tab that has to wait runs `meanwhile`. */
 async function inOneTab(
   lead: (held: AbortSignal) => Promise<unknown>,
   meanwhile: () => Promise<void>,
@@ -195,7 +198,7 @@ async function inOneTab(
   }
 }
 
-/** Resumes where the last stream ended. */
+/** Reads the event stream, resuming where the previous stream ended. */
 async function listen(signal: AbortSignal, wasHidden: boolean, onOpen: () => void): Promise<void> {
   // A saved search may have matched while the tab was hidden, before any event gave it an id to resume from.
   const isReplay = lastId === undefined && wasHidden
@@ -204,7 +207,7 @@ async function listen(signal: AbortSignal, wasHidden: boolean, onOpen: () => voi
   for await (const { id, data: event } of stream('GET /events', { headers, signal, onOpen })) {
     if (isReplay && event.type === 'want:matched' && event.at < performance.timeOrigin) continue
     tabs.postMessage({ id, event })
-    onNews(id, event)
+    onEvent(id, event)
   }
 }
 
@@ -223,7 +226,7 @@ async function applyResponse<Response>(
   return response
 }
 
-/** Reads all that events only tell changes of. */
+/** Fetches the full state; events report only changes to it. */
 export async function refresh(): Promise<void> {
   const set = newestSetter()
   const state = Promise.all([
@@ -238,7 +241,7 @@ export async function refresh(): Promise<void> {
     set(status, newStatus)
     set(peers, newPeers.peers)
     set(shares, newShares.shares)
-    if (downloadIndex.peek().byId.size > 0) newDownloads.downloads.forEach(noteFinished)
+    if (downloadIndex.peek().byId.size > 0) newDownloads.downloads.forEach(recordFinished)
     set(downloadIndex, { byId: new Map(newDownloads.downloads.map(each => [each.id, each])) })
     set(uploads, newUploads.uploads)
     set(follows, newFollows.follows)
@@ -250,20 +253,20 @@ export async function refresh(): Promise<void> {
   watchUploads()
 }
 
-function onNews(id: number | undefined, event: NodeEvent): void {
+function onEvent(id: number | undefined, event: NodeEvent): void {
   lastId = id
   queue.push(event)
-  if (queue.length === 1) setTimeout(draw, TOGETHER_MS)
+  if (queue.length === 1) setTimeout(applyQueuedEvents, EVENT_BATCH_MS)
 }
 
-function draw(): void {
-  const news = queue
+function applyQueuedEvents(): void {
+  const queued = queue
   queue = []
-  let isNetNews = false
+  let hasNetworkChanged = false
   batch(() => {
-    for (const event of news) {
+    for (const event of queued) {
       // The status warns of shares that are missing, replaced, or withheld on an untrusted network.
-      if (event.type.startsWith('share:')) isNetNews = true
+      if (event.type.startsWith('share:')) hasNetworkChanged = true
       for (const events of overtaking) events.push(event)
       updateState(event)
       if (event.type === 'catalogue:changed') catalogChanges.dispatchEvent(new Event(event.provider))
@@ -275,19 +278,19 @@ function draw(): void {
       else if (event.type === 'group:changed') {
         groupChanges.value++
         folderChanges.value++
-        isNetNews = true
+        hasNetworkChanged = true
       } else if (event.type === 'node:restarted')
         refresh().catch(error => console.debug('the state could not be read after a restart', error))
       else if (event.type === 'upload:began') watchUploads(true)
-      else if (/^(peer|neighbour|catalogue):/.test(event.type)) isNetNews = true
+      else if (/^(peer|neighbour|catalogue):/.test(event.type)) hasNetworkChanged = true
     }
   })
-  if (isNetNews) refreshNetworkSoon()
+  if (hasNetworkChanged) refreshNetworkSoon()
 }
 
 function updateState(event: NodeEvent): void {
-  if (event.type === 'download:updated' && event.removed) forget(event.download.id)
-  else if (event.type === 'download:updated') tell(event.download)
+  if (event.type === 'download:updated' && event.removed) removeDownload(event.download.id)
+  else if (event.type === 'download:updated') upsertDownload(event.download)
   else if (event.type === 'share:added' || event.type === 'share:updated')
     shares.value = withItem(shares.value, event.share)
   else if (event.type === 'share:removed') shares.value = shares.value.filter(({ id }) => id !== event.id)
@@ -298,7 +301,9 @@ function updateState(event: NodeEvent): void {
       : withItem(follows.value, event.follow)
 }
 
-/** In a large network somebody always comes or shares something. */
+/**
+ * Schedules a throttled refresh of the status and peers, because in a large network peers join or change their shares constantly.
+ */
 function refreshNetworkSoon(): void {
   if (networkTimer !== undefined) return
   networkTimer = setTimeout(
@@ -309,11 +314,11 @@ function refreshNetworkSoon(): void {
       networkAt = Date.now()
       refreshNetwork().catch(error => {
         console.debug('the peers could not be read', error)
-        // Reconnecting reads them anyway.
+        // Retry only while connected, because reconnecting fetches the peers anyway.
         if (connectionState.value === 'there') refreshNetworkSoon()
       })
     },
-    Math.max(0, networkAt + NETWORK_MS - Date.now())
+    Math.max(0, networkAt + NETWORK_REFRESH_MS - Date.now())
   )
 }
 
@@ -328,12 +333,12 @@ async function refreshNetwork(): Promise<void> {
   )
 }
 
-/** No event tells each block that goes out, so while some do, and somebody looks, the list is read again. */
+/** Polls the upload list while uploads are active and the page is visible, because no event reports upload progress. */
 function watchUploads(begins = false): void {
   const isSending = begins || uploads.value.some(({ state }) => state === 'sending' || state === 'waiting')
-  if (!isSending || asking !== undefined) return
-  asking = setTimeout(async () => {
-    asking = undefined
+  if (!isSending || uploadPollTimer !== undefined) return
+  uploadPollTimer = setTimeout(async () => {
+    uploadPollTimer = undefined
     if (connectionState.value !== 'there') return
     if (document.hidden)
       return document.addEventListener('visibilitychange', () => watchUploads(true), { once: true })
@@ -345,10 +350,10 @@ function watchUploads(begins = false): void {
       console.debug('the uploads could not be read', error)
       watchUploads(true)
     }
-  }, MOVING_MS)
+  }, UPLOAD_POLL_MS)
 }
 
-/** What people call a peer; four letters of its id when nobody said. */
+/** Returns a peer's display name: its nickname, or else the last four characters of its id. */
 export function shownName({
   peerId,
   nickname
@@ -361,9 +366,10 @@ export function shownName({
 
 export function nameOf(peer: string): string {
   if (peer === status.value?.peerId) return status.value.nickname
-  const isIt = ({ peerId }: { peerId: string }): boolean => peerId === peer
+  const matchesPeer = ({ peerId }: { peerId: string }): boolean => peerId === peer
   return shownName(
-    peers.value.find(isIt) ?? devices.value.find(isIt) ?? { peerId: peer, nickname: lastNames.get(peer) }
+    peers.value.find(matchesPeer) ??
+      devices.value.find(matchesPeer) ?? { peerId: peer, nickname: lastNames.get(peer) }
   )
 }
 
@@ -371,7 +377,7 @@ export function isOnline(peer: string): boolean {
   return peer === status.value?.peerId || peers.value.some(({ peerId }) => peerId === peer)
 }
 
-/** The founder switches the group's Internet option; another member answers for this node. */
+/** Toggles the group's Internet option if this node is the founder; otherwise gives or refuses this node's consent. */
 export async function setInternet(on: boolean): Promise<void> {
   await callApi('PUT /group/internet', { body: { on } })
   await refreshNetwork()
@@ -382,13 +388,13 @@ export async function download(
   { signal, ...options }: { signal?: AbortSignal } & Omit<GetRequest, 'target'> = {}
 ): Promise<Download> {
   const body = { target, ...options }
-  return await applyResponse(callApi('POST /downloads', { body, signal }), tellRequested)
+  return await applyResponse(callApi('POST /downloads', { body, signal }), upsertRequested)
 }
 
-/** One request for all items, which the node completes even if the page is closed. */
+/** Starts all items with one request, which the node completes even if the page is closed. */
 export async function downloadAll(items: BatchItem[]): Promise<Batch> {
   const request = callApi('POST /downloads/batch', { body: { items } })
-  return await applyResponse(request, ({ downloads }) => downloads.forEach(tellRequested))
+  return await applyResponse(request, ({ downloads }) => downloads.forEach(upsertRequested))
 }
 
 export async function followFolder(target: string, only?: string[]): Promise<Follow> {
@@ -397,62 +403,65 @@ export async function followFolder(target: string, only?: string[]): Promise<Fol
   })
 }
 
-/** The download writes to a followed folder. Once it has finished, the node refuses to remove it. */
+/** Whether the download writes to a followed folder. The node refuses to remove such a download once it has finished. */
 export function isFollowed({ path }: Download): boolean {
   return follows.value.some(follow => follow.path === path)
 }
 
-/** The latest finished update of a follow. */
+/** Returns the latest finished download of a follow. */
 export function versionOf(followId: string): Download | undefined {
   const path = follows.value.find(({ id }) => id === followId)?.path
   return downloads.value.findLast(download => download.state === 'done' && download.path === path)
 }
 
 export async function pauseOrResume(id: string, verb: 'pause' | 'resume'): Promise<void> {
-  await applyResponse(callApi(`POST /downloads/:id/${verb}`, { params: { id } }), tell)
+  await applyResponse(callApi(`POST /downloads/:id/${verb}`, { params: { id } }), upsertDownload)
 }
 
 export async function pauseOrResumeAll(verb: 'pause' | 'resume'): Promise<void> {
-  await applyResponse(callApi(`POST /downloads/${verb}`), all => all.downloads.forEach(tell))
+  await applyResponse(callApi(`POST /downloads/${verb}`), all => all.downloads.forEach(upsertDownload))
 }
 
 export async function startNext(id: string): Promise<void> {
-  await applyResponse(callApi('POST /downloads/:id/resume', { params: { id }, query: { first: true } }), tell)
+  await applyResponse(
+    callApi('POST /downloads/:id/resume', { params: { id }, query: { first: true } }),
+    upsertDownload
+  )
 }
 
 export async function cancel(id: string): Promise<void> {
   await callApi('DELETE /downloads/:id', { params: { id } })
-  forget(id)
+  removeDownload(id)
 }
 
 export async function clearFinished(): Promise<void> {
   await applyResponse(callApi('POST /downloads/clear'), cleared => {
-    for (const { id } of cleared.downloads) forget(id)
+    for (const { id } of cleared.downloads) removeDownload(id)
   })
 }
 
-function tellRequested(download: Download): void {
-  // A cleared download returns when it is requested again.
+function upsertRequested(download: Download): void {
+  // A cleared download reappears when it is requested again.
   if (download.state === 'done') {
     removed.delete(download.id)
     downloadIndex.peek().byId.delete(download.id)
   }
-  tell(download)
+  upsertDownload(download)
 }
 
 /** Adds or updates a download. */
-function tell(download: Download): void {
+function upsertDownload(download: Download): void {
   if (removed.has(download.id)) return
-  noteFinished(download)
+  recordFinished(download)
   downloadIndex.value = { byId: downloadIndex.peek().byId.set(download.id, download) }
 }
 
-function noteFinished(download: Download): void {
+function recordFinished(download: Download): void {
   if (download.state === 'done' && downloadIndex.peek().byId.get(download.id)?.state !== 'done')
     for (const name of namesOfDownload(download)) finishedAt.set(name, Date.now())
 }
 
-function forget(id: string): void {
+function removeDownload(id: string): void {
   const { byId } = downloadIndex.peek()
   removed.add(id)
   if (byId.delete(id)) downloadIndex.value = { byId }
@@ -463,17 +472,17 @@ function withItem<Item extends { id: string }>(items: readonly Item[], item: Ite
   return at < 0 ? [...items, item] : items.with(at, item)
 }
 
-/** Ends early when the network or the tab is back. */
+/** Waits for `ms`, or until the browser comes back online or the tab's visibility changes. */
 function pause(ms: number): Promise<void> {
   return new Promise(resolve => {
-    const over = new AbortController()
+    const controller = new AbortController()
     const end = (): void => {
-      over.abort()
+      controller.abort()
       clearTimeout(timer)
       resolve()
     }
     const timer = setTimeout(end, ms)
-    addEventListener('online', end, { signal: over.signal })
-    document.addEventListener('visibilitychange', end, { signal: over.signal })
+    addEventListener('online', end, { signal: controller.signal })
+    document.addEventListener('visibilitychange', end, { signal: controller.signal })
   })
 }

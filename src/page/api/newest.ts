@@ -1,11 +1,14 @@
 /**
- * Responses can arrive in another order than their requests were sent.
+ * Guards signals against responses that arrive out of order.
  */
 
 let requests = 0
 const setBy = new WeakMap<object, number>()
 
-/** Call it before a request. The function that it returns sets a signal, unless a later request has set that already. */
+/**
+ * Returns a function that sets a signal, unless a later request has already set it. Call `newestSetter` before sending the
+ * request.
+ */
 export function newestSetter(): <Value>(target: { value: Value }, value: NoInfer<Value>) => void {
   const request = ++requests
   return (target, value) => {

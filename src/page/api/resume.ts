@@ -1,17 +1,17 @@
 /**
- * Uploads a file from the page or a phone, and continues after any interruption. It uses XMLHttpRequest, because fetch reports no
- * progress.
+ * Uploads a file from the page or a phone, and resumes after any interruption. Uses XMLHttpRequest, because fetch reports no
+ * upload progress.
  */
 
 const STALLED_MS = 20000
 export const MAX_PAUSE_MS = 4000
-/** Attempts in a row that reach the node, and yet add nothing. */
+/** The maximum number of consecutive attempts that reach the node but make no progress. */
 const MAX_FUTILE = 5
 
-/** Both resolve with null when there is no answer. An answer with an `offset` continues the upload there. */
-export interface UploadEndpoint<Answer> {
-  put(offset: number, rest: RequestParts): Promise<Answer | null>
-  ask(): Promise<Answer | null>
+/** Both methods resolve with null if there is no response. If a response has an `offset`, the upload resumes there. */
+export interface UploadEndpoint<Result> {
+  put(offset: number, rest: RequestParts): Promise<Result | null>
+  ask(): Promise<Result | null>
 }
 
 export interface RequestParts {
@@ -21,41 +21,45 @@ export interface RequestParts {
   onProgress?(bytes: number): void
 }
 
-/** Resolves with null when it gives up, and rejects when the file cannot be read. */
-export async function sendFile<Answer extends { offset?: number }>(
+/**
+ * Uploads `file` and resolves with the final response, or with null after too many attempts without progress. Rejects if the file
+ * cannot be read.
+ */
+export async function sendFile<Result extends { offset?: number }>(
   file: Blob,
-  { put, ask }: UploadEndpoint<Answer>,
+  { put, ask }: UploadEndpoint<Result>,
   onProgress: (fraction: number) => void,
   start = 0
-): Promise<Answer | null> {
+): Promise<Result | null> {
   const { size } = file
   for (let offset = start, futile = 0; futile < MAX_FUTILE; ) {
-    // A request fails in the same way for an unreadable file as for a lost connection.
+    // Check that the file is readable first, because a request fails in the same way for an unreadable file as for a lost
+    // connection.
     await new Response(size > 0 ? file.slice(offset, offset + 1) : file).arrayBuffer()
     const sent = await put(offset, {
       body: offset > 0 ? file.slice(offset) : file,
       onProgress: loaded => onProgress(size > 0 ? (offset + loaded) / size : 1)
     })
     // A browser may also drop a response that arrives while it is still sending.
-    const prompt = sent ?? (await ask())
-    const answer = prompt ?? (await retryUntilResponse(ask))
-    if (answer.offset === undefined) return answer
-    if (answer.offset > offset) futile = 0
-    else if (prompt) await pause(500 * futile++)
-    offset = answer.offset
+    const immediate = sent ?? (await ask())
+    const response = immediate ?? (await retryUntilResponse(ask))
+    if (response.offset === undefined) return response
+    if (response.offset > offset) futile = 0
+    else if (immediate) await pause(500 * futile++)
+    offset = response.offset
   }
   return null
 }
 
-export async function retryUntilResponse<Answer>(ask: () => Promise<Answer | null>): Promise<Answer> {
+export async function retryUntilResponse<Result>(attempt: () => Promise<Result | null>): Promise<Result> {
   for (let failures = 0; ; failures++) {
-    const answer = await ask()
-    if (answer) return answer
+    const response = await attempt()
+    if (response) return response
     await pause(Math.min(MAX_PAUSE_MS, 500 * 2 ** failures))
   }
 }
 
-/** Ends early when the network or the screen is back. */
+/** Waits for `ms`, or until the browser comes back online or the page's visibility changes. */
 export function pause(ms: number): Promise<unknown> {
   return new Promise(resolve => {
     for (const event of ['online', 'visibilitychange']) {
@@ -69,7 +73,7 @@ export function newUploadId(): string {
   return crypto.getRandomValues(new Uint32Array(4)).join('-')
 }
 
-/** The status is 0 when there is no answer. */
+/** Sends a request and resolves when it ends. The status is 0 if there was no response. */
 export function request(
   method: 'GET' | 'PUT',
   url: string,

@@ -1,7 +1,8 @@
 /**
- * Locks between the tabs of a browser. Web Locks would need a secure context, which plain HTTP from another machine is not.
+ * Locks shared between the tabs of a browser. Web Locks need a secure context, which plain HTTP from another machine is not.
  *
- * A tab broadcasts its claim, and any older claim objects. A tab that has crashed or hangs cannot object, so it blocks nobody.
+ * A tab broadcasts its claim, and any tab with an older claim objects. A crashed or hung tab cannot object, so it never blocks
+ * other tabs.
  */
 
 /** How often a waiting tab checks that the holder still responds, ms. */
@@ -47,7 +48,7 @@ export async function untilRetry(name: string, signal: AbortSignal): Promise<voi
   channel.close()
 }
 
-/** Ends early when `signal` aborts. */
+/** Waits for `ms`, or until `signal` aborts. */
 function delay(ms: number, signal: AbortSignal): Promise<void> {
   return new Promise(resolve => {
     const end = (): void => {

@@ -1,5 +1,5 @@
 /**
- * The upload routes of the API.
+ * The client for the API's upload routes.
  */
 import { ApiError, authorization, refusal, resolve as urlOf } from './client.ts'
 import { newUploadId, type RequestParts, request, sendFile } from './resume.ts'
@@ -8,17 +8,20 @@ interface Options {
   signal: AbortSignal
   onProgress(fraction: number): void
   onBroken(): void
-  /** Also without `onBroken`: a browser may repeat a broken request by itself. */
+  /**
+   * Awaited before an upload resumes. It may run without a prior `onBroken`, because a browser may retry a broken request by
+   * itself.
+   */
   beforeResuming: (() => Promise<unknown>) | undefined
 }
 
-/** @param route - below `/api/v1` @throws ApiError with the reason of the node */
-export async function upload<Answer>(
+/** @param route - the path below `/api/v1` @throws ApiError with the node's reason */
+export async function upload<Result>(
   route: string,
   file: File,
   query: Record<string, string>,
   { signal, onProgress, onBroken, beforeResuming }: Options
-): Promise<Answer> {
+): Promise<Result> {
   const url = urlOf(`/api/v1${route}?${new URLSearchParams(query)}`)
   const headers = {
     authorization: authorization(),
@@ -37,15 +40,15 @@ export async function upload<Answer>(
     return xhr.response
   }
   const put = (offset: number, rest: RequestParts) => call({ 'upload-offset': offset }, rest).catch(ifOffline)
-  const ask = () => {
+  const queryStatus = () => {
     signal.throwIfAborted()
     onBroken()
     return call().catch(ifOffline)
   }
   try {
-    const answer = await sendFile(file, { put, ask }, onProgress)
-    if (answer === null) throw new ApiError('offline', '')
-    return answer as Answer
+    const response = await sendFile(file, { put, ask: queryStatus }, onProgress)
+    if (response === null) throw new ApiError('offline', '')
+    return response as Result
   } catch (error) {
     void request('PUT', url, { headers: { ...headers, 'upload-cancel': '1' } })
     throw error

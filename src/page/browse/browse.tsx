@@ -1,5 +1,6 @@
 /**
- * Browse: the folders of a peer, of this node's shares, or of a finished download, a followed folder or a group folder.
+ * The Browse view, which lists the folders of a peer, this node's shares, a finished download, a followed folder or a group
+ * folder.
  */
 
 import type { ComponentChildren } from 'preact'
@@ -44,17 +45,17 @@ import { useFolderSelection } from './tracking.ts'
 import { DeleteButton, type TrashActions, TrashOutcome, useTrash } from './trash.tsx'
 import { Viewer } from './viewer.tsx'
 
-/** The patterns that one follow may have. */
+/** The maximum number of patterns in one follow. */
 const MAX_PATTERNS = 64
-/** The node reuses a listing for at least two seconds, ms. */
+/** The delay before a refresh, in ms. The node caches a listing for at least two seconds. */
 const REFRESH_MS = 2_500
-/** No event reports a change of a peer's restricted folder, ms. */
+/** The polling interval for a peer's restricted folder, in ms, because no event reports its changes. */
 const RESTRICTED_REFRESH_MS = 15_000
 const DOWNLOAD = 'download:'
-/** Known only to the page, which lists the latest finished download of that follow. */
+/** A location prefix that only the page understands. It resolves to the latest finished download of the follow. */
 const FOLLOW = 'follow:'
 
-interface Where {
+interface FolderLocation {
   place: string
   path: string
 }
@@ -79,16 +80,16 @@ export function Browse() {
   )
 }
 
-function Folder({ at, place, path }: Where & { at: string }) {
+function Folder({ at, place, path }: FolderLocation & { at: string }) {
   const w = words.value
-  const given = parameters.value
+  const params = parameters.value
   const isGroupRoot = place.startsWith(GROUP_FOLDER) && path === ''
-  // The first listing with files decides, so that the view does not change while somebody looks at it.
+  // The first listing with files selects list or grid, so that the layout does not change while the user is viewing it.
   const [suitsGrid, setSuitsGrid] = useState<boolean>()
-  const isChosen = given.view === 'pictures' || given.view === 'list'
-  const isAlbum = isGroupRoot && (isChosen ? given.view === 'pictures' : suitsGrid !== false)
-  const sort = SORTS.find(one => one === given.sort) ?? (isAlbum ? 'modified' : 'name')
-  const order = (given.order ?? (isAlbum ? 'desc' : 'asc')) === 'desc' ? 'desc' : 'asc'
+  const isChosen = params.view === 'pictures' || params.view === 'list'
+  const isAlbum = isGroupRoot && (isChosen ? params.view === 'pictures' : suitsGrid !== false)
+  const sort = SORTS.find(each => each === params.sort) ?? (isAlbum ? 'modified' : 'name')
+  const order = (params.order ?? (isAlbum ? 'desc' : 'asc')) === 'desc' ? 'desc' : 'asc'
   const [filter, setFilter] = useState('')
   const query: ListingRequest = {
     place,
@@ -102,39 +103,39 @@ function Folder({ at, place, path }: Where & { at: string }) {
   const groupFolder = useGroupFolder(place, pager)
   useEffect(() => pager.want(0, 1), [pager])
   useRefresh(pager, place)
-  const fault = (pager.failure.value as { code?: string } | undefined)?.code
-  const isGone = fault === 'not-found'
-  const listing = isGone ? undefined : pager.listing.value
+  const errorCode = (pager.failure.value as { code?: string } | undefined)?.code
+  const isNotFound = errorCode === 'not-found'
+  const listing = isNotFound ? undefined : pager.listing.value
   const isMostlyPictures =
     listing === undefined || listing.counts.files === 0 ? undefined : hasMostlyPictures(listing, isGroupRoot)
   useEffect(() => setSuitsGrid(earlier => earlier ?? isMostlyPictures), [isMostlyPictures])
   const isGrid = isGroupRoot
     ? isAlbum
     : isChosen
-      ? given.view === 'pictures'
+      ? params.view === 'pictures'
       : (suitsGrid ?? isMostlyPictures) === true && !listing?.offlineOwner
   const otherFiles =
     isAlbum && listing !== undefined && !query.filter ? listing.counts.files - listing.total : 0
-  // The controls stay, and keep the focus, while another order loads.
+  // Keep the previous listing, so that the controls stay mounted and focused while another sort order loads.
   const latest = useRef<Listing>(undefined)
-  latest.current = isGone ? undefined : (listing ?? latest.current)
+  latest.current = isNotFound ? undefined : (listing ?? latest.current)
   const selection = useFolderSelection(query, pager)
   const [viewed, setViewed] = useState<LocatedItem>()
   const closeViewer = useCloseOnBack(viewed !== undefined, () => setViewed(undefined))
-  const hasNoFiles = isGone || (listing !== undefined && listing.total <= listing.counts.folders)
+  const hasNoFiles = isNotFound || (listing !== undefined && listing.total <= listing.counts.folders)
   useEffect(() => {
     if (hasNoFiles) closeViewer()
   }, [hasNoFiles])
   const trash = useTrash(groupFolder?.id ?? '', () => pager.refresh())
   const rows = pager.rows.value
-  const hrefOf = (row: FileListRow): string => pathTo('browse', { ...given, path: row.path })
+  const hrefOf = (row: FileListRow): string => pathTo('browse', { ...params, path: row.path })
   const open = ({ row, index, depth }: Pick<VisibleRow, 'row' | 'index' | 'depth'>): boolean => {
     if (row !== undefined && isTrack(row) && isWide.value) play([row])
     else if (row !== undefined && depth === 0) setViewed({ index, item: row })
     else return false
     return true
   }
-  const drawTile = (index: number) => {
+  const renderTile = (index: number) => {
     const row = rows[index]
     return (
       row && (
@@ -198,7 +199,7 @@ function Folder({ at, place, path }: Where & { at: string }) {
           </button>
         </p>
       )}
-      {fault === 'conflict' && <Namesakes at={at} path={path} />}
+      {errorCode === 'conflict' && <Namesakes at={at} path={path} />}
       {listing === undefined && pager.failure.value === undefined && (
         <p class="empty" role="status">
           <Wave /> {w.folderLoading}
@@ -247,7 +248,7 @@ function Folder({ at, place, path }: Where & { at: string }) {
           onDrawn={pager.want}
           keyOf={index => rows[index]?.key ?? index}
         >
-          {drawTile}
+          {renderTile}
         </VirtualList>
       )}
       {listing !== undefined && viewed !== undefined && (
@@ -289,7 +290,7 @@ function useRefresh(pager: Pager, place: string): void {
     const timer = setInterval(() => document.hidden || setOutdated(true), RESTRICTED_REFRESH_MS)
     return () => clearInterval(timer)
   }, [isRestricted])
-  // Later changes do not postpone the listing.
+  // Further changes do not postpone the refresh.
   useEffect(() => {
     if (!isOutdated) return undefined
     const timer = setTimeout(() => {
@@ -326,10 +327,10 @@ function Heading({
   path,
   size,
   children
-}: Where & { title: string; at: string; size: number | undefined; children: ComponentChildren }) {
+}: FolderLocation & { title: string; at: string; size: number | undefined; children: ComponentChildren }) {
   const w = words.value
   const heading = useRef<HTMLHeadingElement>(null)
-  // The link that led here is gone, and the focus with it.
+  // Focus the heading, because the focused link that led here has been removed.
   useLayoutEffect(() => heading.current?.focus({ preventScroll: true }), [])
   const parts = path === '' ? [] : path.split('/')
   const crumbs = [title, ...parts].map((name, i) => ({
@@ -371,7 +372,7 @@ function SelectionActions({
   path,
   selection,
   trash
-}: Where & { selection: RowSelection; trash: TrashActions }) {
+}: FolderLocation & { selection: RowSelection; trash: TrashActions }) {
   const rows = outermost([...selection.selected.values()])
   return (
     <SelectionBar selection={selection}>
@@ -387,14 +388,14 @@ function SelectionActions({
   )
 }
 
-/** They apply to the whole folder, so a filter hides them. @param matches - of the filter */
+/** Shows actions for the entire folder, which are hidden while a filter is set. @param matches - the number of filter matches */
 function FolderActions({
   place,
   path,
   folder,
   matches,
   canPlay
-}: Where & { folder: Listing; matches: number | undefined; canPlay: boolean }) {
+}: FolderLocation & { folder: Listing; matches: number | undefined; canPlay: boolean }) {
   const w = words.value
   const { counts, size, offlineOwner } = folder
   const row = folderRow(place, path, 0, folder)

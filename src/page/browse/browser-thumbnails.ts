@@ -1,18 +1,18 @@
 /**
- * Thumbnails that the browser makes, from a JPEG's embedded thumbnail or else from the whole file. They are for the formats and
- * providers that have none.
+ * Makes thumbnails in the browser, from a JPEG's embedded thumbnail or else from the complete file. Used for formats and
+ * providers for which the node returns none.
  */
 import { EXIF_BYTES, type Exif, readExif } from '../../base/exif.ts'
 import type { ListingItem } from '../../node/api/listing-shapes.ts'
 import { isOwnMachine, read } from '../api/client.ts'
 import { PICTURE_BYTES } from '../files/file-view.tsx'
 
-/** Px of each side. */
+/** The width and height of a thumbnail, in px. */
 const SIZE = 320
-/** Nodes transfer blocks of this size, so a smaller file costs the same whole. */
+/** Nodes transfer blocks of this size, so fetching part of a smaller file costs as much as fetching all of it. */
 const BLOCK_BYTES = 1024 * 1024
 /** For each EXIF orientation, the first four values of the matrix that turns the picture upright. */
-const TURNS: Readonly<Record<number, readonly [number, number, number, number]>> = {
+const ORIENTATION_TRANSFORMS: Readonly<Record<number, readonly [number, number, number, number]>> = {
   2: [-1, 0, 0, 1],
   3: [-1, 0, 0, -1],
   4: [1, 0, 0, -1],
@@ -24,7 +24,10 @@ const TURNS: Readonly<Record<number, readonly [number, number, number, number]>>
 
 type Picture = Pick<ListingItem, 'mime' | 'size'> & { target: string }
 
-/** Undefined for a file that is too large. @throws when the file cannot be fetched or decoded, or `signal` aborts */
+/**
+ * Returns undefined if the file is too large and has no embedded thumbnail. @throws if the file cannot be fetched or decoded, or
+ * `signal` aborts
+ */
 export async function makeThumbnail(
   picture: Picture,
   isRemote: boolean,
@@ -33,14 +36,14 @@ export async function makeThumbnail(
   const { target, mime, size } = picture
   const embedded =
     mime === 'image/jpeg' && size > BLOCK_BYTES ? await fromEmbedded(target, signal) : undefined
-  // A sharper tile is worth the whole file only when no network carries it.
+  // A sharper tile justifies reading the complete file only if that needs no network transfer.
   const isEnough = embedded !== undefined && (!embedded.isBlurred || isRemote || !isOwnMachine)
   if (isEnough || size > PICTURE_BYTES) return embedded?.blob
   const bytes = await read({ params: { cid: target }, query: { preview: true }, signal })
   return await downscale(new Blob([bytes], { type: mime }))
 }
 
-/** Reads only the start of the file. Undefined when that has no usable thumbnail. */
+/** Extracts the embedded thumbnail, reading only the start of the file. Undefined if there is no usable one. */
 async function fromEmbedded(
   cid: string,
   signal: AbortSignal
@@ -59,23 +62,30 @@ async function fromEmbedded(
   }
 }
 
-/** The square in the middle of the picture. @param exif - of the photo whose thumbnail `file` is */
+/**
+ * Crops the central square of the picture and scales it to `SIZE`. @param exif - the photo's EXIF data, if `file` is its embedded
+ * thumbnail
+ */
 async function downscale(file: Blob, exif?: Exif): Promise<Blob> {
   const picture = await createImageBitmap(file)
   try {
     const { width, height } = picture
-    // Cameras fill a thumbnail with black bars when the photo has another shape.
+    // Cameras pad a thumbnail with black bars when the photo has a different aspect ratio.
     const photo = exif?.size ?? picture
     const [long, short] = [Math.max(photo.width, photo.height), Math.min(photo.width, photo.height)]
     const side = Math.min(width, height, Math.max(width, height) * Math.max(short / long, 1 / 4))
     const canvas = new OffscreenCanvas(SIZE, SIZE)
-    const pen = canvas.getContext('2d') as OffscreenCanvasRenderingContext2D
-    pen.imageSmoothingQuality = 'high'
+    const context = canvas.getContext('2d') as OffscreenCanvasRenderingContext2D
+    context.imageSmoothingQuality = 'high'
     // JPEG has no transparency.
-    pen.fillStyle = '#fff'
-    pen.fillRect(0, 0, SIZE, SIZE)
-    pen.setTransform(...(TURNS[exif?.orientation ?? 1] ?? [1, 0, 0, 1]), SIZE / 2, SIZE / 2)
-    pen.drawImage(
+    context.fillStyle = '#fff'
+    context.fillRect(0, 0, SIZE, SIZE)
+    context.setTransform(
+      ...(ORIENTATION_TRANSFORMS[exif?.orientation ?? 1] ?? [1, 0, 0, 1]),
+      SIZE / 2,
+      SIZE / 2
+    )
+    context.drawImage(
       picture,
       (width - side) / 2,
       (height - side) / 2,

@@ -1,5 +1,5 @@
 /**
- * What a group folder adds to browsing: a listing that stays current while files arrive, and the way to add some.
+ * Group folder support for the Browse view: a listing that refreshes as files arrive, and controls for adding files.
  */
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import type { GroupFolder } from '../../node/api/group-folder-shapes.ts'
@@ -11,32 +11,35 @@ import { Receive, UPLOAD_LINK_MS } from '../shares/receive.tsx'
 import { words } from '../words/words.ts'
 
 export const GROUP_FOLDER = 'group-folder:'
-/** The least time between two listings, ms. */
+/** The minimum interval between refreshes of the listing, in ms. */
 const REFRESH_MS = 700
 
-/** Undefined for another kind of place, and while it loads. */
+/**
+ * Returns the group folder at `place` and keeps its listing current. Undefined while loading, or if `place` is not a group
+ * folder.
+ */
 export function useGroupFolder(place: string, pager: Pager): GroupFolder | undefined {
-  const isIt = place.startsWith(GROUP_FOLDER)
-  const folder = isIt ? groupFolders.value.find(({ id }) => GROUP_FOLDER + id === place) : undefined
-  const news = isIt ? [groupFolders.value, follows.value, shares.value] : []
+  const isGroupFolder = place.startsWith(GROUP_FOLDER)
+  const folder = isGroupFolder ? groupFolders.value.find(({ id }) => GROUP_FOLDER + id === place) : undefined
+  const dependencies = isGroupFolder ? [groupFolders.value, follows.value, shares.value] : []
   const latest = useRef<{ pager: Pager; timer?: number | undefined; isListed?: true }>({ pager }).current
   latest.pager = pager
-  // Later news do not postpone the listing, or a steady stream of photos would never be shown.
+  // Further changes do not postpone the refresh, or a steady stream of photos would never be shown.
   useEffect(() => {
-    if (latest.isListed && isIt)
+    if (latest.isListed && isGroupFolder)
       latest.timer ??= window.setTimeout(() => {
         latest.timer = undefined
         latest.pager.refresh()
       }, REFRESH_MS)
     latest.isListed = true
-  }, news)
+  }, dependencies)
   useEffect(() => () => clearTimeout(latest.timer), [])
   useDropTarget(folder)
   return folder
 }
 
 function useDropTarget(folder: GroupFolder | undefined): void {
-  // With a problem it is still the target, so that a drop reports that problem.
+  // A folder with a problem remains the drop target, so that a drop reports that problem.
   const audience = folder?.own ? audienceOf(folder) : undefined
   useLayoutEffect(() => {
     if (folder === undefined || audience === undefined) return undefined

@@ -22,7 +22,7 @@ import { words } from '../words/words.ts'
 import { makeThumbnail } from './browser-thumbnails.ts'
 
 interface Props {
-  /** Where a folder leads. */
+  /** The link target if the item is a folder. */
   href: string
   item: FileListRow
   isSelected: boolean
@@ -88,7 +88,10 @@ export function Tile({ item, href, isSelected, onSelect, onOpen }: Props) {
   )
 }
 
-/** Whole files are fetched one at a time, so that the first tile does not wait for the others. */
+/**
+ * Loads a tile's thumbnail from the node, or else makes it in the browser. Complete files are fetched one at a time, so that the
+ * first tile does not wait for the others.
+ */
 async function thumbnailOf(
   { place, target, mime, size }: FileListRow,
   signal: AbortSignal

@@ -1,5 +1,5 @@
 /**
- * The selection and the viewed file, which follow their paths while a folder changes. `revision` is that of its pager.
+ * Tracks the selection and the viewed file by path while a folder changes. `revision` is the revision of the folder's pager.
  */
 
 import { useEffect, useState } from 'preact/hooks'
@@ -8,24 +8,27 @@ import { callApi } from '../api/client.ts'
 import { indexOf, type LocatedItem, locate, type Pager } from '../files/pager.ts'
 import { type RowSelection, type Selected, useSelection } from '../list/selection.ts'
 
-/** Listed on each side of the viewed file. */
+/** The number of items fetched on each side of the viewed file. */
 const NEIGHBOURS = 50
 
-/** Rows of expanded subfolders are not in the listing, and stay as they are. */
+/**
+ * Returns a selection that is kept in sync with the listing. Rows of expanded subfolders are not in the listing, and are left
+ * unchanged.
+ */
 export function useFolderSelection(query: ListingRequest, pager: Pager): RowSelection {
   const selection = useSelection(pager.between)
   useEffect(() => {
     const checked = new Set([...selection.selected].flatMap(([key, { path }]) => (key === path ? key : [])))
     const ended = new AbortController()
-    const update = (now: Selected, found: Map<string, LocatedItem>): Selected => {
-      const rows = [...now].flatMap(([key, row]) => {
+    const update = (current: Selected, found: Map<string, LocatedItem>): Selected => {
+      const rows = [...current].flatMap(([key, row]) => {
         const item = found.get(key)?.item
         return item ? pager.rowOf(item) : checked.has(key) ? [] : row
       })
       return new Map(rows.map(row => [row.key, row]))
     }
     locate({ ...query, filter: undefined }, checked, ended.signal).then(
-      found => selection.update(now => update(now, found)),
+      found => selection.update(current => update(current, found)),
       error => console.debug('the selection could not be checked', error)
     )
     return () => ended.abort()
@@ -35,15 +38,15 @@ export function useFolderSelection(query: ListingRequest, pager: Pager): RowSele
 
 interface Position {
   index: number
-  /** A page around it. */
+  /** The listing page around `index`. */
   page: Listing
   revision?: number
 }
 
 interface Viewed {
-  /** Undefined while it loads. */
+  /** The viewed item. Undefined while it loads. */
   item: ListingItem | undefined
-  /** Among the files, from 1. */
+  /** The item's 1-based position among the files. */
   number: number
   count: number
   failure: unknown
@@ -68,7 +71,7 @@ export function useViewed(
     if (item !== undefined && at.revision === revision) return undefined
     const ended = new AbortController()
     relocate(query, at, ended.signal).then(
-      next => setAt(now => (now.index === index ? { ...next, revision } : now)),
+      next => setAt(current => (current.index === index ? { ...next, revision } : current)),
       error => ended.signal.aborted || setFailure(error)
     )
     return () => ended.abort()
@@ -78,31 +81,32 @@ export function useViewed(
     number: index - page.counts.folders + 1,
     count: page.total - page.counts.folders,
     failure,
-    step: by => setAt(now => ({ ...now, index: nearestFile(now.page, now.index + by) }))
+    step: by => setAt(current => ({ ...current, index: nearestFile(current.page, current.index + by) }))
   }
 }
 
-/** The same file in the current listing, or else the next one that is still there. */
+/** Finds the same file in the current listing, or else the next file that still exists. */
 async function relocate(
   query: ListingRequest,
   { index, page: old }: Position,
   signal: AbortSignal
 ): Promise<Position> {
-  const around = (middle: number): Promise<Listing> =>
+  const pageAround = (middle: number): Promise<Listing> =>
     callApi('GET /listing', {
       query: { ...query, offset: Math.max(0, middle - NEIGHBOURS), limit: 2 * NEIGHBOURS },
       signal
     })
   const wanted = index < old.offset ? [] : old.items.slice(index - old.offset)
-  let page = await around(index)
-  const placeOf = ({ path }: ListingItem): number => page.items.findIndex(item => item.path === path)
-  const moved = wanted[0] && placeOf(wanted[0]) < 0 ? await indexOf(query, wanted[0].path, signal) : undefined
-  if (moved !== undefined) page = await around(moved)
-  const place = wanted.map(placeOf).find(each => each >= 0)
-  return { page, index: nearestFile(page, place === undefined ? index : page.offset + place) }
+  let page = await pageAround(index)
+  const positionOf = ({ path }: ListingItem): number => page.items.findIndex(item => item.path === path)
+  const moved =
+    wanted[0] && positionOf(wanted[0]) < 0 ? await indexOf(query, wanted[0].path, signal) : undefined
+  if (moved !== undefined) page = await pageAround(moved)
+  const position = wanted.map(positionOf).find(each => each >= 0)
+  return { page, index: nearestFile(page, position === undefined ? index : page.offset + position) }
 }
 
-/** Folders come first. */
+/** Clamps `index` to the range of files, which are listed after the folders. */
 function nearestFile({ counts, total }: Listing, index: number): number {
   return Math.max(counts.folders, Math.min(total - 1, index))
 }

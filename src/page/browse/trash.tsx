@@ -1,5 +1,5 @@
 /**
- * Deleting one's own files from a group folder, and undoing that.
+ * Moves the user's own files in a group folder to the trash, with undo.
  */
 import { useState } from 'preact/hooks'
 import type { ListingItem } from '../../node/api/listing-shapes.ts'
@@ -15,7 +15,7 @@ export interface TrashActions {
   trouble: Explanation
   isBusy: boolean
   add(items: readonly ListingItem[]): void
-  /** Of the latest deletion that has not been undone. */
+  /** Undoes the latest deletion that has not been undone. Undefined if there is none. */
   undo: (() => void) | undefined
 }
 
@@ -24,10 +24,10 @@ interface Deletion {
   trashed: string[]
 }
 
-/** @param id - of the group folder */
+/** @param id - the id of the group folder */
 export function useTrash(id: string, onChange: () => void): TrashActions {
   const w = albumWords.value
-  const { trouble, isBusy, run } = useAction()
+  const { trouble: problem, isBusy, run } = useAction()
   const [deletions, setDeletions] = useState<readonly Deletion[]>([])
   const [outcome, setOutcome] = useState('')
   const move = async (verb: 'trash' | 'untrash', paths: string[]): Promise<string[]> =>
@@ -47,14 +47,14 @@ export function useTrash(id: string, onChange: () => void): TrashActions {
   const last = deletions.at(-1)
   return {
     outcome,
-    trouble,
+    trouble: problem,
     isBusy,
     add: items => run(() => add(items.map(({ path }) => path))),
     undo: last && (() => run(() => undo(last)))
   }
 }
 
-/** Only the files of a group folder have an author. */
+/** Deletes the items that this node added. Only files in a group folder have an author, so the button appears only there. */
 export function DeleteButton({ trash, items }: { trash: TrashActions; items: readonly ListingItem[] }) {
   const w = albumWords.value
   const own = items.filter(({ author }) => author !== undefined && author.peerId === status.value?.peerId)
@@ -66,9 +66,13 @@ export function DeleteButton({ trash, items }: { trash: TrashActions; items: rea
   )
 }
 
-/** Not a toast, which could not be reached while the viewer is open. */
-export function TrashOutcome({ trash: { outcome, trouble, isBusy, undo } }: { trash: TrashActions }) {
-  if (outcome === '' && trouble === '') return null
+/** Shows the result of a deletion inline, because a toast would be unreachable while the viewer is open. */
+export function TrashOutcome({
+  trash: { outcome, trouble: problem, isBusy, undo }
+}: {
+  trash: TrashActions
+}) {
+  if (outcome === '' && problem === '') return null
   return (
     <div class="trashed">
       <p role="status">
@@ -79,7 +83,7 @@ export function TrashOutcome({ trash: { outcome, trouble, isBusy, undo } }: { tr
           </button>
         )}
       </p>
-      <ErrorMessage text={trouble} />
+      <ErrorMessage text={problem} />
     </div>
   )
 }

@@ -1,5 +1,5 @@
 /**
- * One file of a folder, large, with the way to the files before and after it.
+ * A dialog that previews one file of a folder, with navigation to the previous and next file.
  */
 import { useEffect, useState } from 'preact/hooks'
 import type { Listing, ListingRequest } from '../../node/api/listing-shapes.ts'
@@ -18,7 +18,7 @@ import { DeleteButton, type TrashActions, TrashOutcome } from './trash.tsx'
 
 interface Props {
   query: ListingRequest
-  /** Of the folder's pager. */
+  /** The revision of the folder's pager. */
   revision: number
   listing: Listing
   start: LocatedItem
@@ -31,7 +31,7 @@ export function Viewer({ query, revision, listing, start, trash, isRemote, onClo
   const w = words.value
   const { item, number, count, failure: error, step } = useViewed(query, revision, listing, start)
   const [queued, setQueued] = useState<string>()
-  const [trouble, attempt] = useAttempt()
+  const [problem, attempt] = useAttempt()
   useEffect(() => {
     const onKey = ({ key, target, altKey, metaKey }: KeyboardEvent): void => {
       if (altKey || metaKey || target instanceof HTMLMediaElement || target instanceof HTMLTextAreaElement)
@@ -44,7 +44,7 @@ export function Viewer({ query, revision, listing, start, trash, isRemote, onClo
   }, [])
   const target = item?.target ?? undefined
   const rows = item === undefined ? [] : [rowOf(item, query.place, 0)]
-  const failure = error === undefined ? trouble : explain(error)
+  const failure = error === undefined ? problem : explain(error)
   return (
     <Dialog
       title={w.preview}

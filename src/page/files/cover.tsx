@@ -1,5 +1,5 @@
 /**
- * The picture of a folder, or else an icon for its kind.
+ * Shows a folder's cover picture, or else an icon for its kind.
  */
 import { useRef } from 'preact/hooks'
 import type { FolderKind } from '../../base/covers.ts'
@@ -8,7 +8,7 @@ import { type Kind, kindOf } from '../ui/kinds.ts'
 import { type FileListRow, isPeer } from './rows.ts'
 import { fetchThumbnail, type LoadedThumbnail, runQueued, useThumbnail } from './thumbnails.ts'
 
-/** A cover may be replaced without a change of its folder's size. */
+/** How long a cached cover stays fresh, in ms. A cover may be replaced without changing its folder's size. */
 const FRESH_MS = 30_000
 const ICONS: Readonly<Record<Kind, string>> = {
   folder: 'M3 7a2 2 0 0 1 2-2h4l2.5 2.5H19a2 2 0 0 1 2 2V17a2 2 0 0 1-2 2H5a2 2 0 0 1-2-2z',
@@ -27,11 +27,11 @@ const KINDS: Readonly<Record<FolderKind, Kind>> = {
 
 type Folder = Pick<FileListRow, 'place' | 'path'> &
   Partial<Pick<FileListRow, 'size' | 'hasAudio' | 'isHeading' | 'ownFolder' | 'have'>> & {
-    /** It is not known to exist, so it gets no picture. */
+    /** Whether the folder is not known to exist, in which case no cover is requested. */
     isUnlisted?: boolean
   }
 
-/** Its name stands beside it. The style of its place sets the size. */
+/** The cover is decorative, because the folder's name is shown beside it. The parent's CSS sets its size. */
 export function Cover({ folder }: { folder: Folder }) {
   const element = useRef<HTMLSpanElement>(null)
   const { url, kind } = useCover(folder, element)
@@ -59,7 +59,7 @@ export function KindIcon({ kind }: { kind: Kind }) {
   )
 }
 
-/** This node's own copy saves asking a peer. */
+/** Loads a folder's cover, from this node's own share if it has the folder, which saves a request to the peer. */
 function useCover(
   folder: Folder,
   element: Parameters<typeof useThumbnail>[1]

@@ -1,5 +1,5 @@
 /**
- * Shows the content of a file that may still be at another peer.
+ * Previews the content of a file, which may be stored on another peer.
  */
 
 import { useCallback, useEffect, useState } from 'preact/hooks'
@@ -14,20 +14,23 @@ import { isHeic, showsHeic } from './heic.ts'
 import { fetchThumbnail, type LoadedThumbnail, useBlobUrl } from './thumbnails.ts'
 import { albumWords } from './words.ts'
 
-/** Of a text, bytes. */
+/** The maximum number of bytes read for a text preview. */
 const TEXT_BYTES = 32 * 1024
-/** Of a text, seen at once. */
-const MOST_LINES = 15
-/** A larger picture is fetched only by who wants to have it, bytes. */
+/** The maximum height of a text preview, in lines. */
+const MAX_LINES = 15
+/** The maximum size of a picture that is fetched for a preview, in bytes. */
 export const PICTURE_BYTES = 40e6
-/** A smaller picture is shown as it is, with its animation and transparency. */
+/** Pictures up to this size in bytes are shown unscaled, preserving animation and transparency. */
 const REDUCED_BYTES = 250_000
 
-/** `cid` is any target that the node can read. */
-type Shown = Pick<Hit, 'cid' | 'name' | 'size' | 'mime'> & { place: string; version?: string | undefined }
+/** The file to preview. `cid` may be any target that the node can read. */
+type PreviewedFile = Pick<Hit, 'cid' | 'name' | 'size' | 'mime'> & {
+  place: string
+  version?: string | undefined
+}
 
 /** @param onPlay - hands an audio file to the player */
-export function View({ hit, onPlay }: { hit: Shown; onPlay(): void }) {
+export function View({ hit, onPlay }: { hit: PreviewedFile; onPlay(): void }) {
   const w = words.value
   const view = viewOf(hit.mime)
   const [isPlaying, setPlaying] = useState(false)
@@ -51,8 +54,8 @@ export function View({ hit, onPlay }: { hit: Shown; onPlay(): void }) {
   return <Media hit={hit} isPicture={view === 'picture'} />
 }
 
-/** The large thumbnail, and the original on request or if there are no thumbnails. */
-function ReducedPicture({ hit }: { hit: Shown }) {
+/** Shows the large thumbnail. Shows the original on request, or if thumbnails are not supported. */
+function ReducedPicture({ hit }: { hit: PreviewedFile }) {
   const w = words.value
   const [thumbnail, setThumbnail] = useState<LoadedThumbnail>()
   const [wantsOriginal, setWantsOriginal] = useState(false)
@@ -63,7 +66,7 @@ function ReducedPicture({ hit }: { hit: Shown }) {
       setThumbnail,
       error => {
         console.debug('the picture could not be reduced', error)
-        // Another peer may have the file.
+        // Fall back to the original, which another peer may have.
         if (!ended.signal.aborted) setWantsOriginal(true)
       }
     )
@@ -94,10 +97,10 @@ function ReducedPicture({ hit }: { hit: Shown }) {
   )
 }
 
-/** A link, because a browser blocks a tab that a script opens after a wait. */
-function PdfLink({ hit }: { hit: Shown }) {
-  const [url, trouble] = useTicket(hit)
-  if (trouble !== '') return <p class="trouble">{trouble}</p>
+/** Opens a PDF through a link, because browsers block a tab that a script opens after a delay. */
+function PdfLink({ hit }: { hit: PreviewedFile }) {
+  const [url, problem] = useTicket(hit)
+  if (problem !== '') return <p class="trouble">{problem}</p>
   return (
     <p class="stage">
       <a class="button" href={url && `${url}&pdf=true`} target="_blank" rel="noopener noreferrer">
@@ -107,40 +110,40 @@ function PdfLink({ hit }: { hit: Shown }) {
   )
 }
 
-/** The address holds a ticket for this file alone. */
-function useTicket({ cid, version }: Shown): [url: string | undefined, trouble: Explanation] {
+/** Returns a URL with a ticket that is valid for this file only. */
+function useTicket({ cid, version }: PreviewedFile): [url: string | undefined, trouble: Explanation] {
   const [url, setUrl] = useState<string>()
-  const [trouble, setTrouble] = useState<Explanation>('')
+  const [problem, setProblem] = useState<Explanation>('')
   useEffect(() => {
-    // A page reuses a picture that it has loaded from the same URL, without asking the node.
+    // Add the version, because the browser reuses an image already loaded from the same URL without a new request.
     const suffix = version === undefined ? '' : `&version=${encodeURIComponent(version)}`
     ticket(cid).then(
-      given => setUrl(given + suffix),
-      error => setTrouble(explain(error))
+      ticketUrl => setUrl(ticketUrl + suffix),
+      error => setProblem(explain(error))
     )
   }, [cid, version])
-  return [url, trouble]
+  return [url, problem]
 }
 
-/** @param reduced - is shown until the picture has arrived */
+/** @param reduced - the URL of a thumbnail to show until the picture has loaded */
 function Media({
   hit,
   isPicture,
   reduced
 }: {
-  hit: Shown
+  hit: PreviewedFile
   isPicture: boolean
   reduced?: string | undefined
 }) {
   const w = words.value
-  // A browser continues to load a picture that has left the page.
+  // Browsers continue to load an image after it has been removed from the page.
   const abortLoading = useCallback(
     (image: HTMLImageElement | null) => () => image?.removeAttribute('src'),
     []
   )
-  const [path, trouble] = useTicket(hit)
+  const [path, problem] = useTicket(hit)
   const [loaded, setState] = useState<'coming' | 'here' | 'sound-only' | 'failed'>('coming')
-  const state = trouble === '' ? loaded : 'failed'
+  const state = problem === '' ? loaded : 'failed'
   // A browser that lacks the video's codec plays its sound, and reports no error.
   const onSize = ({ currentTarget }: { currentTarget: HTMLVideoElement }): void =>
     setState(hit.mime.startsWith('video/') && currentTarget.videoWidth === 0 ? 'sound-only' : 'here')
@@ -154,7 +157,7 @@ function Media({
         </p>
       )}
       {state === 'sound-only' && <p role="alert">{albumWords.value.noVideo}</p>}
-      {state === 'failed' && <p>{trouble || w.previewFailed}</p>}
+      {state === 'failed' && <p>{problem || w.previewFailed}</p>}
       {path !== undefined && state !== 'failed' && isPicture && (
         <img ref={abortLoading} src={path} alt={hit.name} onLoad={() => setState('here')} {...events} />
       )}
@@ -173,24 +176,24 @@ function Media({
   )
 }
 
-/** Set as text, whatever it says. */
-function Text({ hit }: { hit: Shown }) {
+/** Shows the start of a file as plain text, never as markup. */
+function Text({ hit }: { hit: PreviewedFile }) {
   const w = words.value
   const [text, setText] = useState<string>()
-  const [trouble, setTrouble] = useState<Explanation>('')
+  const [problem, setProblem] = useState<Explanation>('')
   useEffect(() => {
-    const over = new AbortController()
+    const controller = new AbortController()
     const headers = { range: `bytes=0-${TEXT_BYTES - 1}` }
-    setTrouble('')
+    setProblem('')
     if (hit.size === 0) setText('')
     else
-      read({ params: { cid: hit.cid }, query: { preview: true }, headers, signal: over.signal }).then(
+      read({ params: { cid: hit.cid }, query: { preview: true }, headers, signal: controller.signal }).then(
         bytes => setText(new TextDecoder().decode(bytes)),
-        error => !over.signal.aborted && setTrouble(explain(error))
+        error => !controller.signal.aborted && setProblem(explain(error))
       )
-    return () => over.abort()
+    return () => controller.abort()
   }, [hit.cid, hit.size])
-  if (trouble !== '') return <p class="trouble">{trouble}</p>
+  if (problem !== '') return <p class="trouble">{problem}</p>
   if (text === undefined)
     return (
       <p class="none">
@@ -200,11 +203,11 @@ function Text({ hit }: { hit: Shown }) {
   return (
     <>
       {hit.size > TEXT_BYTES && <p>{w.textStart}</p>}
-      {/* Unlike other elements that hold text, it scrolls by keyboard everywhere. */}
+      {/* Unlike other text elements, a textarea scrolls by keyboard in every browser. */}
       <textarea
         readOnly
         aria-label={hit.name}
-        rows={Math.min(MOST_LINES, text.split('\n').length + 1)}
+        rows={Math.min(MAX_LINES, text.split('\n').length + 1)}
         defaultValue={text}
       />
     </>

@@ -1,34 +1,34 @@
 /**
- * Whether this browser can show HEIC. It is asked before a photo is fetched, so that none is fetched in vain.
+ * Detects whether this browser can decode HEIC, so that photos it cannot show are not fetched.
  */
 import { signal } from '@preact/signals'
 
-/** A complete HEIC picture in one colour. */
+/** A complete single-colour HEIC image, in base64. */
 const SAMPLE =
   'AAAAHGZ0eXBoZWljAAAAAG1pZjFoZWljbWlhZgAAAVZtZXRhAAAAAAAAACFoZGxyAAAAAAAAAABwaWN0AAAAAAAAAAAAAAAAAAAAACJpbG9jAAAAAERAAAEAAQAAAAABegABAAAAAAAAABgAAAAjaWluZgAAAAAAAQAAABVpbmZlAgAAAAABAABodmMxAAAAAA5waXRtAAAAAAABAAAA1mlwcnAAAAC3aXBjbwAAAHhodmNDAQNwAAAAkAAAAAAAHvAA/P34+AAADwNgAAEAGEABDAH//wNwAAADAJAAAAMAAAMAHroCQGEAAQArQgEBA3AAAAMAkAAAAwAAAwAeoCCBBZbqSSmubgIaDAgAAAMAyAAAAwAIQGIAAQAHRAHBcrAiQAAAABNjb2xybmNseAABAA0ABoAAAAAUaXNwZQAAAAAAAABAAAAAQAAAABBwaXhpAAAAAAMICAgAAAAXaXBtYQAAAAAAAAABAAEEgQIDBAAAACBtZGF0AAAAFCgBrwQY/K7fI7Lqev4Lj+iAyMEw'
 
-const answer = signal<boolean | undefined>(undefined)
-let isAsked = false
+const isSupported = signal<boolean | undefined>(undefined)
+let isProbed = false
 
 export function isHeic(mime: string): boolean {
   return /^image\/hei[cf]$/.test(mime)
 }
 
-/** Undefined until the browser has tried. A component that calls this is drawn again then. */
+/** Whether the browser can decode HEIC. Undefined until the probe has finished, when calling components re-render. */
 export function showsHeic(): boolean | undefined {
-  if (!isAsked) {
-    isAsked = true
+  if (!isProbed) {
+    isProbed = true
     const bytes = Uint8Array.from(atob(SAMPLE), letter => letter.charCodeAt(0))
     createImageBitmap(new Blob([bytes], { type: 'image/heic' })).then(
       picture => {
         picture.close()
-        answer.value = true
+        isSupported.value = true
       },
       error => {
         console.debug('this browser cannot decode HEIC', error)
-        answer.value = false
+        isSupported.value = false
       }
     )
   }
-  return answer.value
+  return isSupported.value
 }

@@ -12,14 +12,14 @@ const PAGE_ITEMS = 100
 const MAX_PAGES = 20
 
 export class Pager {
-  /** The latest response, for what it says about the whole folder. */
+  /** The latest response, used for its metadata about the entire folder. */
   readonly listing = signal<Listing | undefined>(undefined)
   readonly failure = signal<unknown>(undefined)
-  /** The number of the latest refresh that has been answered. */
+  /** The number of the latest refresh for which a response has arrived. */
   readonly revision = signal(0)
   #query: ListingRequest
   readonly #pages = signal<ReadonlyMap<number, readonly FileListRow[]>>(new Map())
-  /** Undefined where they are not loaded. */
+  /** All rows of the folder. Rows that are not loaded are undefined. */
   readonly rows = computed(() =>
     Array.from(
       { length: this.listing.value?.total ?? 0 },
@@ -27,7 +27,7 @@ export class Pager {
     )
   )
   readonly #loading = new Map<number, AbortController>()
-  /** Pages that are shown until they have been fetched again. */
+  /** Outdated pages, which are still shown until they have been fetched again. */
   #stale = new Set<number>()
   #refreshes = 0
   readonly #closed = new AbortController()
@@ -37,7 +37,7 @@ export class Pager {
     this.#query = query
   }
 
-  /** The rows from `from` up to `to`, whether or not they are loaded. */
+  /** Fetches the rows from `from` up to `to`, whether or not they are already loaded. */
   between = async (from: number, to: number): Promise<FileListRow[]> => {
     const rows: FileListRow[] = []
     for await (const item of itemsOf({ ...this.#query, offset: from }, this.#closed.signal))
@@ -45,7 +45,7 @@ export class Pager {
     return rows
   }
 
-  /** Its key stays when the folder moves to its next version. */
+  /** Converts an item to a row keyed by its path, so that the key is stable across versions of the folder. */
   rowOf(item: ListingItem, listing = this.listing.peek()): FileListRow {
     return { ...rowOf(item, this.#query.place, Date.now(), listing), key: item.path }
   }
@@ -133,7 +133,7 @@ export function usePager(query: ListingRequest, identity = query.place): Pager {
   return pager
 }
 
-/** All items of a listing, from its `offset` on. */
+/** Yields all items of a listing, starting at its `offset`. */
 export async function* itemsOf(query: ListingRequest, signal: AbortSignal): AsyncGenerator<ListingItem> {
   for (let { offset = 0 } = query; ; offset += PAGE_ITEMS) {
     const { items, total } = await callApi('GET /listing', {
@@ -145,7 +145,7 @@ export async function* itemsOf(query: ListingRequest, signal: AbortSignal): Asyn
   }
 }
 
-/** The position of a file in a listing; undefined when it is not there any more. */
+/** Returns the position of a file in a listing, or undefined if the file is no longer listed. */
 export async function indexOf(
   query: ListingRequest,
   path: string,
@@ -159,7 +159,7 @@ export interface LocatedItem {
   index: number
 }
 
-/** Those of `paths` that a listing has. */
+/** Finds the item and position of each of `paths` in a listing. Missing paths are omitted. */
 export async function locate(
   query: ListingRequest,
   paths: ReadonlySet<string>,

@@ -4,9 +4,9 @@
 import { folderOf, folderTarget } from '../../base/hit-folders.ts'
 import type { Listing, ListingItem } from '../../node/api/listing-shapes.ts'
 
-/** A larger download needs a confirmation. */
-const MANY_FILES = 1_000
-const MANY_BYTES = 5e9
+/** The thresholds above which a download needs confirmation. */
+const CONFIRM_FILES = 1_000
+const CONFIRM_BYTES = 5e9
 
 export interface RowHolder {
   peerId: string
@@ -16,30 +16,30 @@ export interface RowHolder {
 
 export interface FileListRow extends ListingItem {
   key: string
-  /** Where `path` can be listed. */
+  /** The location in which `path` can be listed. */
   place: string
-  /** Other nodes that have it. */
+  /** The other nodes that have the item. */
   holders: readonly RowHolder[]
-  /** When the node reported `have`, ms since the epoch. */
+  /** The time at which the node reported `have`, in ms since the epoch. */
   listedAt: number
-  /** Its folder in this node's shares. */
+  /** The path of the matching folder in this node's shares. */
   ownFolder?: string | undefined
-  /** This node has some of its files. */
+  /** Whether this node has some of the folder's files. */
   hasPart?: boolean | undefined
-  /** Its holder has not reported `files` and `size`. */
+  /** Whether `files` and `size` are unknown, because the holder has not reported them. */
   isUncounted?: boolean | undefined
-  /** Its other copies. */
+  /** The other locations of the same item. */
   copies?: ReadonlyArray<Pick<FileListRow, 'place' | 'path'>> | undefined
-  /** The files of a more complete copy whose holder is offline. */
+  /** The file count of a more complete version of the folder whose holder is offline. */
   offlineFiles?: number | undefined
-  /** Of a folder's tracks. */
+  /** The audio format of a folder's tracks. */
   format?: string | undefined
-  /** Undefined if it is not known. */
+  /** Whether the folder contains audio. Undefined if unknown. */
   hasAudio?: boolean | undefined
   isHeading?: boolean | undefined
   /** The hits in a folder, or the rows under a heading. */
   matches?: readonly FileListRow[] | undefined
-  /** It expands to its `matches` instead of its listing. */
+  /** Whether the row expands to its `matches` instead of its listing. */
   showsMatches?: boolean | undefined
   startsOpen?: boolean | undefined
 }
@@ -47,16 +47,16 @@ export interface FileListRow extends ListingItem {
 /** The content of an expanded folder. */
 export interface ExpandedFolder {
   rows: readonly FileListRow[]
-  /** Why `rows` is not all of it. */
+  /** The reason why `rows` is incomplete. */
   lack?: 'loading' | { error: unknown } | { more: number } | 'scanning' | 'partial' | undefined
 }
 
 export interface VisibleRow {
   key: string
-  /** The index of the top-level row that it is, or is below. */
+  /** The index of this row's top-level ancestor, or of the row itself if it is top-level. */
   index: number
   depth: number
-  /** Undefined until its page has loaded. With `lack`, the folder that the line is about. */
+  /** The row's data. Undefined until its page has loaded. If `lack` is set, this is the folder whose content is incomplete. */
   row: FileListRow | undefined
   isOpen?: boolean
   lack?: ExpandedFolder['lack']
@@ -90,14 +90,17 @@ export function folderRow(
   return { ...rowOf(item, place, listedAt), isUncounted: totals.files === undefined }
 }
 
-/** Neither this node nor an online peer is known to have it. */
+/** Whether the item has holders, but neither this node nor any online peer is known to have it. */
 export function isOffline({ have, holders }: FileListRow): boolean {
   return !have && holders.length > 0 && holders.every(({ state }) => state !== 'here')
 }
 
 export { isAudio as isTrack } from '../../base/hit-folders.ts'
 
-/** Each row, followed by its content if it is expanded. @param branchOf - undefined for a collapsed folder */
+/**
+ * Flattens the tree: each row is followed by its content if it is expanded. @param branchOf - returns undefined for a collapsed
+ * folder
+ */
 export function visibleRowsOf(
   rows: ReadonlyArray<FileListRow | undefined>,
   branchOf: (key: string, row: FileListRow) => ExpandedFolder | undefined
@@ -116,7 +119,7 @@ export function visibleRowsOf(
   return lines
 }
 
-/** `PLACE/PATH` of each folder above a row or its copies. */
+/** Returns the `PLACE/PATH` of each ancestor folder of a row and of its `copies`. */
 export function foldersAbove({
   place,
   path,
@@ -127,7 +130,7 @@ export function foldersAbove({
   return [...own, ...copies.flatMap(foldersAbove)]
 }
 
-/** @returns whether a row is inside one of these */
+/** @returns a predicate for whether a row is inside one of the folders in `rows` */
 export function insideOf(rows: Iterable<FileListRow>): (row: FileListRow) => boolean {
   const folders = new Set(
     [...rows].flatMap(({ isFolder, place, path }) => (isFolder ? folderTarget(place, path) : []))
@@ -135,13 +138,15 @@ export function insideOf(rows: Iterable<FileListRow>): (row: FileListRow) => boo
   return row => folders.size > 0 && foldersAbove(row).some(folder => folders.has(folder))
 }
 
-/** Leaves out the rows that are inside another of them. */
+/** Returns the rows that are not inside another of the given rows. */
 export function outermost(rows: readonly FileListRow[]): FileListRow[] {
   const isInside = insideOf(rows)
   return rows.filter(row => !isInside(row))
 }
 
-/** A selection without some rows and their content. A selected folder above them gives way to its other rows among `shown`. */
+/**
+ * Removes rows and their content from a selection. A selected ancestor of a removed row is replaced by its other rows in `shown`.
+ */
 export function without(
   selected: readonly FileListRow[],
   removed: readonly FileListRow[],
@@ -157,7 +162,10 @@ export function without(
   )
 }
 
-/** The folders that must be listed before `without`: a selected folder would give way to only some of its content. */
+/**
+ * Returns the folders that must be listed before calling `without`, which would otherwise replace a selected folder with only
+ * part of its content.
+ */
 export function foldersToList(
   selected: readonly FileListRow[],
   removed: readonly FileListRow[],
@@ -192,5 +200,5 @@ export function totalsOf(rows: readonly FileListRow[]): {
 
 export function needsConfirmation(rows: readonly FileListRow[]): boolean {
   const { files, size, isUncounted } = totalsOf(rows)
-  return isUncounted || files > MANY_FILES || size > MANY_BYTES
+  return isUncounted || files > CONFIRM_FILES || size > CONFIRM_BYTES
 }

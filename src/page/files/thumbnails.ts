@@ -1,5 +1,5 @@
 /**
- * Thumbnails and covers from the node, which asks the peer that has the file.
+ * Fetches thumbnails and covers from the node, which requests them from the peer that has the file.
  */
 import type { RefObject } from 'preact'
 import { useEffect, useMemo, useState } from 'preact/hooks'
@@ -8,18 +8,21 @@ import { setMostRecent } from '../../base/set-most-recent.ts'
 import type { ListingItem, ThumbnailQuery } from '../../node/api/listing-shapes.ts'
 import { send } from '../api/client.ts'
 
-/** About 15 KB each. */
+/** The maximum number of cached thumbnails, about 15 KB each. */
 const MAX_CACHED = 600
-/** Leaves some of the browser's six connections for other requests, and one of these for other peers than a slow one. */
+/**
+ * Limits on concurrent fetches, in total and per location. They leave some of the browser's six connections for other requests,
+ * and stop one slow peer from using every slot.
+ */
 const MAX_FETCHES = 3
-const MAX_FETCHES_OF_PLACE = 2
-/** What is scrolled past faster than this is not fetched, ms. */
+const MAX_FETCHES_PER_LOCATION = 2
+/** Rows that are scrolled past within this time are not fetched, in ms. */
 const SETTLE_MS = 60
 
 export interface LoadedThumbnail {
   blob?: Blob | undefined
   kind?: FolderKind | undefined
-  /** The node that has the file makes no thumbnails. */
+  /** Whether the node that has the file cannot make thumbnails. */
   isUnsupported?: boolean
 }
 
@@ -29,7 +32,7 @@ const cache = new Map<string, LoadedThumbnail & { loadedAt: number }>()
 const waiting = new Set<() => void>()
 const fetching: string[] = []
 const onVisible = new WeakMap<Element, () => void>()
-/** Reports in reading order. */
+/** Notifies elements that become visible, in reading order. */
 const observer = new IntersectionObserver(entries => {
   const visible = entries.filter(({ isIntersecting }) => isIntersecting)
   visible.sort(({ boundingClientRect: a }, { boundingClientRect: b }) => a.top - b.top || a.left - b.left)
@@ -39,12 +42,15 @@ const observer = new IntersectionObserver(entries => {
   }
 })
 
-/** The target of a local file stays the same when the file changes. */
+/**
+ * Returns a key that changes with the file's content. The target alone is not enough, because it stays the same when a local file
+ * changes.
+ */
 export function versionKey({ target, size, modified, version }: Versioned): string {
   return `${size} ${modified} ${version} ${target}`
 }
 
-/** @throws as `ask` */
+/** @throws as `callApi` */
 export async function fetchThumbnail(query: ThumbnailQuery, signal: AbortSignal): Promise<LoadedThumbnail> {
   const response = await send('GET /thumbnail', { query, signal })
   return {
@@ -54,38 +60,38 @@ export async function fetchThumbnail(query: ThumbnailQuery, signal: AbortSignal)
   }
 }
 
-/** Runs a few fetches at a time, in the order of their calls. @param most - of this place at once */
+/** Runs `work` with limited concurrency, in call order. @param max - the limit on concurrent fetches for `place` */
 export async function runQueued<T>(
   place: string,
   signal: AbortSignal,
   work: () => Promise<T>,
-  most = MAX_FETCHES_OF_PLACE
+  max = MAX_FETCHES_PER_LOCATION
 ): Promise<T> {
   signal.throwIfAborted()
   await new Promise<void>((resolve, reject) => {
-    const turn = (): void => {
-      if (fetching.length >= MAX_FETCHES || fetching.filter(each => each === place).length >= most) return
-      waiting.delete(turn)
+    const tryStart = (): void => {
+      if (fetching.length >= MAX_FETCHES || fetching.filter(each => each === place).length >= max) return
+      waiting.delete(tryStart)
       fetching.push(place)
       resolve()
     }
-    signal.addEventListener('abort', () => waiting.delete(turn) && reject(signal.reason))
-    waiting.add(turn)
-    turn()
+    signal.addEventListener('abort', () => waiting.delete(tryStart) && reject(signal.reason))
+    waiting.add(tryStart)
+    tryStart()
   })
   try {
     return await work()
   } finally {
     fetching.splice(fetching.indexOf(place), 1)
-    for (const turn of waiting) turn()
+    for (const tryStart of waiting) tryStart()
   }
 }
 
 /**
- * Loads a thumbnail once its element is visible. The result is empty until then, and if that fails.
+ * Loads a thumbnail once its element is visible. The result is empty until then, or if loading fails.
  *
- * @param key - changes with the content; undefined loads nothing
- * @param freshMs - an older one is shown until it has been loaded again
+ * @param key - changes with the content; if undefined, nothing is loaded
+ * @param freshMs - the age after which a cached thumbnail is reloaded; the old one is shown meanwhile
  */
 export function useThumbnail(
   key: string | undefined,
@@ -121,7 +127,7 @@ export function useBlobUrl(blob: Blob | undefined): string | undefined {
   return url
 }
 
-/** Lists also draw rows beyond the edges of the window. */
+/** Resolves once the element is in the viewport. Lists also render rows outside it. */
 function untilVisible(element: Element | null, signal: AbortSignal): Promise<void> {
   return new Promise((resolve, reject) => {
     if (element === null) return resolve()

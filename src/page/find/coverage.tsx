@@ -1,5 +1,5 @@
 /**
- * What the search has covered, what it has not, and the button that helps.
+ * Shows which providers a search covered and missed, with a button to extend or retry it.
  */
 
 import type { Gap } from '../../node/api/api.ts'
@@ -23,7 +23,7 @@ export function Coverage() {
   const described = offline.filter(({ list, peerId }) => list && (list !== 'whole' || holders.has(peerId)))
   const others = offline.filter(member => !described.includes(member))
   const has = (...reasons: Gap['reason'][]): boolean => gaps.some(({ reason }) => reasons.includes(reason))
-  const again = (label: string, options: Parameters<typeof search.search>[1]) => (
+  const searchAgainButton = (label: string, options: Parameters<typeof search.search>[1]) => (
     <button
       type="button"
       class="link"
@@ -43,10 +43,10 @@ export function Coverage() {
         <bdi key={member.peerId}> {keptListText(member, w)}</bdi>
       ))}{' '}
       {has('withheld')
-        ? again(w.coverage.askPeers, { network: true })
+        ? searchAgainButton(w.coverage.askPeers, { network: true })
         : next === undefined &&
           gaps.length > 0 &&
-          again(has('horizon') ? w.coverage.wider : w.retry, { wide: true, network: true })}
+          searchAgainButton(has('horizon') ? w.coverage.wider : w.retry, { wide: true, network: true })}
     </p>
   )
 }

@@ -35,7 +35,7 @@ export function Field({ isLarge = false }: { isLarge?: boolean }) {
     if (divertInvitation(input.current?.value ?? '')) return
     const typed = readTyped(input.current?.value ?? '', peers.value)
     pasted = typed.action === 'fetch' ? (input.current?.value ?? '') : ''
-    // A code or a link is a secret, and stays out of the history.
+    // Codes and links are secrets, so they are kept out of the browser history.
     navigate('find', { q: typed.action === 'search' ? inAddress(typed.text) : '' })
     if (typed.action === 'search') await search.search(typed.text)
     else if (typed.action !== 'fetch') search.clear()
@@ -98,7 +98,7 @@ function lookupText(text: string): string {
   return typed.rendezvous === undefined ? w.codeSearch : w.internet.codeSearch
 }
 
-/** Runs a saved search, and closes its notice. A doubtful text stays out of the address. */
+/** Runs a saved search, and closes its notice. A query that resembles a secret is kept out of the URL. */
 export function SearchLink({ text, children }: { text: string; children: ComponentChildren }) {
   const show = (): void => {
     wantMatches.value = wantMatches.value.filter(each => each.text !== text)

@@ -1,5 +1,5 @@
 /**
- * Find: who has what I want?
+ * The Find view, which shows search results, or the home view if there is no search.
  */
 
 import { signal } from '@preact/signals'
@@ -23,7 +23,7 @@ import { WantLine } from './want-line.tsx'
 const Results = lazy(async () => (await import('./results.tsx')).Results)
 
 const order = signal<SortOrder>({ sort: undefined, order: 'asc' })
-// Another text starts with its best match.
+// A new query resets the sort order to best match first.
 search.text.subscribe(() => {
   order.value = { sort: undefined, order: 'asc' }
 })
@@ -32,14 +32,14 @@ const setOrder = (next: SortOrder): void => {
 }
 
 export function Find() {
-  const asked = isViewer.value ? '' : (parameters.value.q ?? '')
+  const urlQuery = isViewer.value ? '' : (parameters.value.q ?? '')
   useLayoutEffect(() => {
-    // A doubtful text is searched without being in the address.
-    if (asked === inAddress(search.text.peek())) return
-    // Anyone can type a secret into the address bar.
-    if (readTyped(asked).action !== 'search') search.clear()
-    else void search.search(asked)
-  }, [asked])
+    // A query that resembles a secret is searched without appearing in the URL.
+    if (urlQuery === inAddress(search.text.peek())) return
+    // The user may have typed a secret into the address bar.
+    if (readTyped(urlQuery).action !== 'search') search.clear()
+    else void search.search(urlQuery)
+  }, [urlQuery])
   if (!search.isShown.value) return <FirstPage field={<Field isLarge />} />
   return (
     <div class="found">
@@ -49,25 +49,25 @@ export function Find() {
           <SortMenu kind="results" order={order.value} onOrder={setOrder} />
         </Filters>
       )}
-      <Life />
+      <SearchStatus />
       <Results key={search.startedAt.value} order={order.value} onOrder={setOrder} />
     </div>
   )
 }
 
-/** How the search goes, in one sentence. */
-function Life() {
+/** Shows the status of the search in one sentence. */
+function SearchStatus() {
   const w = words.value
   const count = search.hits.value.length
   const folders = search.hits.value.filter(({ mime }) => kindOf(mime) === 'folder').length
   const counted = w.filesAndFolders(count - folders, count === folders ? folders : 0)
-  const isAsking = search.phase.value === 'asking'
+  const isSearching = search.phase.value === 'asking'
   const isUnfiltered = !isNarrowed(search.filter.value)
   const isEmpty =
-    isUnfiltered && !isAsking && count === 0 && search.failure.value === '' && !search.isStopped.value
+    isUnfiltered && !isSearching && count === 0 && search.failure.value === '' && !search.isStopped.value
   return (
     <div class={isEmpty ? 'life nothing' : 'life'} role="status">
-      {isAsking && <Wave />}
+      {isSearching && <Wave />}
       {isEmpty && (
         <h2>
           <bdi>{w.none(search.text.value)}</bdi>
@@ -85,9 +85,9 @@ function Life() {
           </>
         )}
         {search.isStopped.value && count === 0 && w.searchStopped}
-        {isAsking && (count === 0 ? w.asking : <b>{w.soFar(counted)}</b>)}
-        {!isAsking && count > 0 && <b>{w.over(counted)}</b>}{' '}
-        {isAsking && (
+        {isSearching && (count === 0 ? w.asking : <b>{w.soFar(counted)}</b>)}
+        {!isSearching && count > 0 && <b>{w.over(counted)}</b>}{' '}
+        {isSearching && (
           <button type="button" class="link" onClick={search.stop}>
             {w.stop}
           </button>

@@ -1,5 +1,5 @@
 /**
- * The home view: what this node has, who is here, and three things to do.
+ * The home view: this node's content, the known peers, and the share, send and receive actions.
  */
 
 import type { ComponentChildren } from 'preact'
@@ -20,10 +20,10 @@ import { words } from '../words/words.ts'
 import { Invite } from './invite.tsx'
 import { WantList } from './want-list.tsx'
 
-/** People who are drawn, those with most files. */
-const ISLANDS = 3
-const SIZES = [150, 112, 80]
-const COASTS = {
+/** The maximum number of peer avatars. The peers with the most files are shown. */
+const MAX_AVATARS = 3
+const AVATAR_SIZES = [150, 112, 80]
+const BORDER_SHAPES = {
   wide: { from: 350, to: 205, deep: 420 },
   low: { from: 195, to: 175, deep: 260 },
   narrow: { from: 230, to: 200, deep: 300 }
@@ -45,10 +45,10 @@ function Home({ field }: { field: ComponentChildren }) {
   const others = [...peers.value, ...unconnected.filter(({ isOnline }) => isOnline)].sort(
     (a, b) => (b.files ?? 0) - (a.files ?? 0)
   )
-  const drawn = others.slice(0, ISLANDS)
-  const offline = unconnected.filter(({ isOnline }) => !isOnline).slice(0, ISLANDS - drawn.length)
+  const drawn = others.slice(0, MAX_AVATARS)
+  const offline = unconnected.filter(({ isOnline }) => !isOnline).slice(0, MAX_AVATARS - drawn.length)
   const files = others.reduce((sum, peer) => sum + (peer.files ?? 0), 0)
-  // Their catalogs also have an entry for each member's subfolder, so the count is not what they have added.
+  // These members' catalogs also have an entry for each member's subfolder, so their file counts overstate what they have added.
   const inAlbums = new Set(
     groupFolders.value.flatMap(({ isInbox, members }) => (isInbox ? [] : members.map(({ peerId }) => peerId)))
   )
@@ -100,7 +100,7 @@ function Home({ field }: { field: ComponentChildren }) {
           {drawn.map((peer, i) => (
             <li key={peer.peerId} class={`island-${i}`}>
               <BrowseLink at={peer.peerId}>
-                <PeerAvatar seed={peer.peerId} size={SIZES[i] as number} sea />
+                <PeerAvatar seed={peer.peerId} size={AVATAR_SIZES[i] as number} sea />
                 <b>
                   <bdi>{shownName(peer)}</bdi>
                 </b>
@@ -111,7 +111,7 @@ function Home({ field }: { field: ComponentChildren }) {
           {offline.map((device, i) => (
             <li key={device.peerId} class={`island-${drawn.length + i} offline`}>
               <BrowseLink at={device.peerId}>
-                <PeerAvatar seed={device.peerId} size={SIZES[drawn.length + i] as number} sea />
+                <PeerAvatar seed={device.peerId} size={AVATAR_SIZES[drawn.length + i] as number} sea />
                 <b>
                   <bdi>{shownName(device)}</bdi>
                 </b>
@@ -123,7 +123,13 @@ function Home({ field }: { field: ComponentChildren }) {
       </section>
       {newFolders.length > 0 && <NewFolders rows={newFolders} />}
       {hasHoldings && <LocalContent />}
-      <WavyBorder {...(isLow.value || isFilled ? COASTS.low : isWide.value ? COASTS.wide : COASTS.narrow)} />
+      <WavyBorder
+        {...(isLow.value || isFilled
+          ? BORDER_SHAPES.low
+          : isWide.value
+            ? BORDER_SHAPES.wide
+            : BORDER_SHAPES.narrow)}
+      />
       <section class="shore">
         {!isViewer.value && (
           <div>

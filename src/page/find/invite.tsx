@@ -1,5 +1,5 @@
 /**
- * How somebody in another network joins this node, or this node theirs.
+ * A dialog for connecting to a node in another network: shows this node's address, and accepts the other node's.
  */
 
 import { useState } from 'preact/hooks'
@@ -14,7 +14,7 @@ import { words } from '../words/words.ts'
 
 export function Invite({ onClose }: { onClose(): void }) {
   const w = words.value
-  const [said, setSaid] = useState<Explanation>('')
+  const [message, setMessage] = useState<Explanation>('')
   const { elsewhere, lan } = joinAddresses(
     status.value?.addresses ?? [],
     status.value?.reach.by === 'address'
@@ -26,9 +26,9 @@ export function Invite({ onClose }: { onClose(): void }) {
     if (divertInvitation(String(typed))) return
     try {
       await callApi('POST /peers', { body: { address: addressIn(String(typed)) } })
-      setSaid(w.joined)
+      setMessage(w.joined)
     } catch (error) {
-      setSaid(explain(error))
+      setMessage(explain(error))
     }
   }
   return (
@@ -49,7 +49,7 @@ export function Invite({ onClose }: { onClose(): void }) {
         </label>
         <button type="submit">{w.join}</button>
       </form>
-      <p role="status">{said}</p>
+      <p role="status">{message}</p>
       <button type="button" class="link" onClick={onClose}>
         {w.close}
       </button>
@@ -57,7 +57,7 @@ export function Invite({ onClose }: { onClose(): void }) {
   )
 }
 
-/** People paste the whole command of an invitation, too. */
+/** Extracts the address from the input, because users may paste an entire `--bootstrap` command. */
 function addressIn(typed: string): string {
   return typed.replace(/^.*--bootstrap\s+/, '').trim()
 }

@@ -13,26 +13,33 @@ import * as search from '../search/search.ts'
 import { shownRows } from '../search/shown-rows.ts'
 import { words } from '../words/words.ts'
 
-/** For one search. */
+/** Shows the results of one search. */
 export function Results({ order, onOrder }: { order: SortOrder; onOrder(next: SortOrder): void }) {
   const w = words.value
-  const chosen = useSelection()
-  /** Once the user points at the list, later results are appended, so that no click hits another row. */
-  const read = useRef<{ rows: readonly FileListRow[]; order: SortOrder }>(undefined)
+  const selection = useSelection()
+  /**
+   * The rows whose order is frozen. Once the user points at the list, later results are appended, so that a click does not hit
+   * the wrong row.
+   */
+  const frozenOrder = useRef<{ rows: readonly FileListRow[]; order: SortOrder }>(undefined)
   const rows = useMemo(() => {
     const found = shownRows(search.rows.value, search.filter.value, search.startedAt.value)
-    return sorted(withAlbums(found), order, read.current?.order === order ? read.current.rows : [])
+    return sorted(
+      withAlbums(found),
+      order,
+      frozenOrder.current?.order === order ? frozenOrder.current.rows : []
+    )
   }, [search.rows.value, groupFolders.value, order])
-  const hold = (): void => {
-    read.current = { rows, order }
+  const freezeOrder = (): void => {
+    frozenOrder.current = { rows, order }
   }
-  const [only, another] = chosen.selected.values()
+  const [only, another] = selection.selected.values()
   const isOver = search.phase.value === 'over'
   const hasMore = search.done.value?.next !== undefined
   if (rows.length === 0 && !hasMore)
     return isOver && isNarrowed(search.filter.value) ? <p class="empty">{w.noMatch}</p> : null
   return (
-    <section class="results" aria-label={w.results} onPointerMove={hold} onFocusIn={hold}>
+    <section class="results" aria-label={w.results} onPointerMove={freezeOrder} onFocusIn={freezeOrder}>
       {search.similar.value !== '' && (
         <p class="similar">
           <bdi>{w.similar(search.text.value, search.similar.value)}</bdi>
@@ -43,7 +50,7 @@ export function Results({ order, onOrder }: { order: SortOrder; onOrder(next: So
         label={w.browse.items}
         kind="results"
         rows={rows}
-        selection={chosen}
+        selection={selection}
         order={order}
         onOrder={onOrder}
         marked={search.text.value}
@@ -53,7 +60,7 @@ export function Results({ order, onOrder }: { order: SortOrder; onOrder(next: So
           {w.findMore}
         </button>
       )}
-      <SelectionBar selection={chosen}>
+      <SelectionBar selection={selection}>
         {only?.isFolder && only.target !== null && !another && (
           <FollowButton target={only.target} name={only.name} />
         )}
@@ -62,15 +69,15 @@ export function Results({ order, onOrder }: { order: SortOrder; onOrder(next: So
   )
 }
 
-/** @param held - without an order, these rows keep their places */
+/** @param frozen - rows that keep their positions if no sort order is set */
 function sorted(
   rows: FileListRow[],
   { sort, order }: SortOrder,
-  held: readonly FileListRow[]
+  frozen: readonly FileListRow[]
 ): FileListRow[] {
   if (sort === undefined) {
-    const ranks = new Map(held.map(({ key }, i) => [key, i]))
-    return rows.sort((a, b) => (ranks.get(a.key) ?? held.length) - (ranks.get(b.key) ?? held.length))
+    const ranks = new Map(frozen.map(({ key }, i) => [key, i]))
+    return rows.sort((a, b) => (ranks.get(a.key) ?? frozen.length) - (ranks.get(b.key) ?? frozen.length))
   }
   const online = ({ holders }: FileListRow): number =>
     holders.filter(({ state }) => state === 'here').length * (order === 'asc' ? 1 : -1)

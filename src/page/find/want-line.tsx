@@ -1,5 +1,5 @@
 /**
- * Nothing was found: the node can tell when it appears.
+ * Offers to save a search that found nothing, so that the node notifies the user when a match appears.
  */
 
 import { useState } from 'preact/hooks'

@@ -1,5 +1,5 @@
 /**
- * What the node looks out for, as a line under the field.
+ * Lists the saved searches below the search field.
  */
 
 import { useEffect, useState } from 'preact/hooks'
@@ -14,16 +14,16 @@ import { SearchLink } from './field.tsx'
 export function WantList() {
   const w = words.value
   const [wants, setWants] = useState<readonly Want[]>([])
-  const isThere = connectionState.value === 'there'
+  const isConnected = connectionState.value === 'there'
   useEffect(() => {
-    const over = new AbortController()
-    if (isThere)
-      callApi('GET /wants', { signal: over.signal }).then(
-        news => setWants(news.wants),
+    const controller = new AbortController()
+    if (isConnected)
+      callApi('GET /wants', { signal: controller.signal }).then(
+        response => setWants(response.wants),
         error => console.debug('the saved searches could not be read', error)
       )
-    return () => over.abort()
-  }, [isThere, wantMatches.value])
+    return () => controller.abort()
+  }, [isConnected, wantMatches.value])
   const end = async (id: string): Promise<void> => {
     await callApi('DELETE /wants/:id', { params: { id } })
     setWants(current => current.filter(want => want.id !== id))

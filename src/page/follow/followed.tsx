@@ -17,7 +17,7 @@ import { words } from '../words/words.ts'
 
 export function Followed() {
   const w = words.value.follow
-  const [trouble, attempt] = useAttempt()
+  const [problem, attempt] = useAttempt()
   const add = async (form: HTMLFormElement): Promise<void> => {
     const link = String(new FormData(form).get('link')).trim()
     if (!divertInvitation(link)) await followFolder(link)
@@ -52,7 +52,7 @@ export function Followed() {
         </label>
         <button type="submit">{w.follow}</button>
       </form>
-      <ErrorMessage text={trouble} />
+      <ErrorMessage text={problem} />
     </section>
   )
 }
@@ -129,7 +129,7 @@ export function FollowRow({ follow }: { follow: Follow }) {
   )
 }
 
-/** The files that differ from the author's, and the decisions that the follow waits for. */
+/** Shows the files that differ from the author's, and the decisions that the follow is waiting for. */
 export function FollowProblems({ follow }: { follow: Follow }) {
   const { follow: w, savedAs } = words.value
   const {
@@ -145,21 +145,23 @@ export function FollowProblems({ follow }: { follow: Follow }) {
     unavailable = []
   } = follow
   const [isConfirming, setConfirming] = useState(false)
-  const [trouble, attempt] = useAttempt()
-  const inside = (file: string): string => (file.startsWith(path) ? file.slice(path.length + 1) : file)
+  const [problem, attempt] = useAttempt()
+  const relativePath = (file: string): string => (file.startsWith(path) ? file.slice(path.length + 1) : file)
   const choice = (file: string, keep: 'mine' | 'theirs') => (
     <button
       type="button"
-      aria-label={`${w.keep[keep]}: ${inside(file)}`}
+      aria-label={`${w.keep[keep]}: ${relativePath(file)}`}
       onClick={() => attempt(callApi('POST /follows/resolve', { body: { path: file, keep } }).then(refresh))}
     >
       {w.keep[keep]}
     </button>
   )
-  const isAsking = state === 'needs-confirmation'
+  const needsConfirmation = state === 'needs-confirmation'
   const cause =
-    error === null ? [] : [explainMessage({ message: error, reason }, isAsking ? w.largeUpdate : undefined)]
-  // A group folder lists them as its strays.
+    error === null
+      ? []
+      : [explainMessage({ message: error, reason }, needsConfirmation ? w.largeUpdate : undefined)]
+  // A group folder lists extra files itself, as `strays`.
   const extra = follow.groupFolder === undefined ? (follow.extra ?? []) : []
   return (
     <>
@@ -169,7 +171,9 @@ export function FollowProblems({ follow }: { follow: Follow }) {
           <div key={file} class="problem">
             <p class="trouble">
               <bdi>
-                {theirs === null ? w.conflictDeleted(inside(file)) : w.conflict(inside(file), inside(theirs))}
+                {theirs === null
+                  ? w.conflictDeleted(relativePath(file))
+                  : w.conflict(relativePath(file), relativePath(theirs))}
               </bdi>
             </p>
             <div class="acts">
@@ -179,14 +183,14 @@ export function FollowProblems({ follow }: { follow: Follow }) {
           </div>
         ))}
       />
-      <ErrorMessage text={trouble} />
+      <ErrorMessage text={problem} />
       <Lines
-        lines={waiting.map(file => joined(`${w.waiting(inside(file.path))}.`, explainMessage(file)))}
+        lines={waiting.map(file => joined(`${w.waiting(relativePath(file.path))}.`, explainMessage(file)))}
         class="trouble"
       />
-      <Lines lines={edited.map(file => w.edited(inside(file)))} />
-      <Lines lines={unavailable.map(file => w.unavailable(inside(file)))} />
-      <Lines lines={(follow.kept ?? []).map(file => w.kept(inside(file)))} />
+      <Lines lines={edited.map(file => w.edited(relativePath(file)))} />
+      <Lines lines={unavailable.map(file => w.unavailable(relativePath(file)))} />
+      <Lines lines={(follow.kept ?? []).map(file => w.kept(relativePath(file)))} />
       {follow.moreKept ? <p>{words.value.moreFiles(follow.moreKept)}</p> : null}
       {follow.kept && (
         <button
@@ -198,10 +202,10 @@ export function FollowProblems({ follow }: { follow: Follow }) {
           {w.discardKept}
         </button>
       )}
-      <Lines lines={extra.map(file => w.extra(inside(file)))} />
-      <Lines lines={follow.skipped.map(file => w.skipped(inside(file)))} />
-      <Lines lines={follow.renamed.map(file => savedAs(file.name, inside(file.path)))} />
-      {isAsking && (
+      <Lines lines={extra.map(file => w.extra(relativePath(file)))} />
+      <Lines lines={follow.skipped.map(file => w.skipped(relativePath(file)))} />
+      <Lines lines={follow.renamed.map(file => savedAs(file.name, relativePath(file.path)))} />
+      {needsConfirmation && (
         <div class="acts">
           {' '}
           <button type="button" aria-label={`${w.confirm}: ${name}`} onClick={() => setConfirming(true)}>

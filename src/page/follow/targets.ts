@@ -1,5 +1,5 @@
 /**
- * Which folders of peers are followed. A follow reports its author and name, but not its path in the author's share.
+ * Tracks which folders of peers are followed. A follow reports its author and name, but not its path in the author's share.
  */
 import { signal } from '@preact/signals'
 import { folderTarget } from '../../base/hit-folders.ts'
@@ -10,7 +10,7 @@ import { follows } from '../api/live.ts'
 
 const KEY = keyFor('followed')
 
-/** What this browser has followed, by the id of the follow. */
+/** The targets followed from this browser, by follow id. */
 const targets = signal(new URLSearchParams(localStorage.getItem(KEY) ?? ''))
 
 export function rememberTarget(target: string, { id }: Follow): void {
@@ -19,12 +19,15 @@ export function rememberTarget(target: string, { id }: Follow): void {
   )
   const all: Array<[string, string]> = [...kept, [id, target]]
   targets.value = new URLSearchParams(all)
-  // A link may contain a key.
+  // Persist only paths, because a link may contain a key.
   const paths = all.filter(([, each]) => /^\w+\//.test(each))
   localStorage.setItem(KEY, String(new URLSearchParams(paths)))
 }
 
-/** A follow that began elsewhere is matched with the author's share of the same name. */
+/**
+ * Whether `target` is followed. A follow that was not started in this browser is matched with the author's share of the same
+ * name.
+ */
 export function isTargetFollowed(target: string): boolean {
   return follows.value.some(({ id, author, name, groupFolder }) => {
     const share = groupFolders.value.find(folder => folder.id === groupFolder)?.name ?? name

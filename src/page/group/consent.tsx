@@ -3,10 +3,10 @@ import { setInternet } from '../api/live.ts'
 import { useAction } from '../ui/attempt.ts'
 import { words } from '../words/words.ts'
 
-/** Asks a member whether this node may use the group's DHT. @param nodes - its bootstrap nodes */
+/** Asks a member whether this node may use the group's DHT. @param nodes - the DHT's bootstrap nodes */
 export function Consent({ nodes }: { nodes: readonly string[] }) {
   const w = words.value.internet
-  const { trouble, isBusy, run } = useAction()
+  const { trouble: problem, isBusy, run } = useAction()
   return (
     <p class="consent">
       <span>
@@ -26,9 +26,9 @@ export function Consent({ nodes }: { nodes: readonly string[] }) {
           ))}
         </span>
       )}
-      {trouble !== '' && (
+      {problem !== '' && (
         <span class="trouble" role="alert">
-          {trouble}
+          {problem}
         </span>
       )}
     </p>

@@ -1,5 +1,5 @@
 /**
- * Group: which network is this node in, and who else is?
+ * The Group view, which shows this node's network and its other members.
  */
 
 import { useLayoutEffect, useRef, useState } from 'preact/hooks'
@@ -22,7 +22,7 @@ export function GroupView() {
   const w = words.value.group
   const group = status.value?.group ?? undefined
   const heading = useRef<HTMLHeadingElement>(null)
-  // The control that changed the network is gone, and the focus with it.
+  // Focus the heading, because the focused control that changed the network has been removed.
   useLayoutEffect(() => heading.current?.focus({ preventScroll: true }), [group?.id, group?.isRemoved])
   if (status.value === undefined) return null
   const isMember = group?.isRemoved === false
@@ -107,7 +107,7 @@ function Create() {
 
 function Leave({ group }: { group: Group }) {
   const w = words.value.group
-  const [isAsking, setAsking] = useState(false)
+  const [isConfirming, setConfirming] = useState(false)
   const leave = async (force: boolean): Promise<void> => {
     const { isStillListed } = await callApi('POST /group/leave', { body: { force } })
     if (isStillListed) warn(`${w.left} ${words.value.notWithdrawn}`)
@@ -116,15 +116,15 @@ function Leave({ group }: { group: Group }) {
   return (
     <section>
       <h2>{w.leaveTitle}</h2>
-      <button type="button" aria-haspopup="dialog" onClick={() => setAsking(true)}>
+      <button type="button" aria-haspopup="dialog" onClick={() => setConfirming(true)}>
         {w.leave}
       </button>
-      {isAsking && (
+      {isConfirming && (
         <NetworkSwitchDialog
           title={w.leaveNamed(group.name)}
           action={w.leaveNow}
           run={leave}
-          onClose={() => setAsking(false)}
+          onClose={() => setConfirming(false)}
         >
           <p>{w.leaveHelp}</p>
           {group.isFounder && <p>{w.leaveFounder}</p>}

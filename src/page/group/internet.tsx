@@ -1,5 +1,5 @@
 /**
- * The group's Internet option: the founder switches it, and every other member answers for their own node.
+ * The group's Internet option. The founder toggles it, and every other member gives or refuses consent for their own node.
  */
 import { useState } from 'preact/hooks'
 import type { Group } from '../../node/api/group-shapes.ts'
@@ -14,7 +14,7 @@ import { Consent } from './consent.tsx'
 
 export function Internet({ group: { internet, isFounder } }: { group: Group }) {
   const w = words.value.internet
-  const { trouble, isBusy, run } = useAction()
+  const { trouble: problem, isBusy, run } = useAction()
   const [isEnding, setEnding] = useState(false)
   const state = internet?.state ?? 'off'
   const isOn = state === 'on'
@@ -39,7 +39,7 @@ export function Internet({ group: { internet, isFounder } }: { group: Group }) {
               {isBusy && <Wave />}
             </div>
           )}
-          <ErrorMessage text={trouble} />
+          <ErrorMessage text={problem} />
         </>
       )}
       {isEnding && (

@@ -12,8 +12,8 @@ import { words } from '../words/words.ts'
 export function InviteMember() {
   const { group: w, internet, copyLink, close, newLink } = words.value
   const [invitation, setInvitation] = useState<Invitation>()
-  const [trouble, attempt] = useAttempt()
-  /** The invitation that has the label which was typed. */
+  const [problem, attempt] = useAttempt()
+  /** The existing invitation with the label that the user entered. */
   const [existing, setExisting] = useState<GroupMember & { label: string }>()
   const show = (created: Invitation): void => {
     setInvitation(created)
@@ -26,27 +26,33 @@ export function InviteMember() {
     else setExisting({ ...old, label })
     form.reset()
   }
-  /** An unused link is revoked. One that has been used stays valid, or its devices would be removed. */
-  const renew = async (given: string): Promise<void> => {
+  /**
+   * Creates a new invitation for a label. An unused old link is revoked; a used one stays valid, because revoking it would remove
+   * its devices.
+   */
+  const renew = async (baseLabel: string): Promise<void> => {
     const { members } = await callApi('GET /group/members')
     const valid = members.filter(({ isRemoved }) => !isRemoved)
-    const old = valid.find(member => member.label === given)
-    let label = given
+    const old = valid.find(member => member.label === baseLabel)
+    let label = baseLabel
     if (old?.devices.length === 0)
       await callApi('DELETE /group/members/:label', { params: { label: old.id }, query: {} })
     else
       for (let n = 2; valid.some(member => member.label === label); n++)
-        label = `${[...given].slice(0, 28).join('')} (${n})`
+        label = `${[...baseLabel].slice(0, 28).join('')} (${n})`
     show(await callApi('POST /group/invitations', { body: { label } }))
   }
-  /** A label has one valid invitation at a time, so the unused one is revoked first. */
+  /**
+   * Enables the Internet option and reissues the invitation. A label has one valid invitation at a time, so the unused one is
+   * revoked first.
+   */
   const replace = async ({ label }: Invitation): Promise<void> => {
     await setInternet(true)
     const old = await invitationOf(label)
     if (old?.devices.length) throw new Explained(internet.alreadyJoined(label))
     if (old !== undefined)
       await callApi('DELETE /group/members/:label', { params: { label: old.id }, query: {} })
-    // The revoked link must not stay on display if this fails.
+    // Hide the revoked link now, in case creating the new one fails.
     setInvitation(undefined)
     attempt(callApi('POST /group/invitations', { body: { label } }).then(show))
   }
@@ -68,7 +74,7 @@ export function InviteMember() {
           {w.invite}
         </button>
       </form>
-      <ErrorMessage text={trouble} />
+      <ErrorMessage text={problem} />
       {existing !== undefined && invitation === undefined && (
         <Confirm
           title={w.alreadyInvited(existing.label)}
@@ -121,7 +127,7 @@ async function invitationOf(label: string): Promise<GroupMember | undefined> {
 
 function LocalOnly({ onReplace }: { onReplace(): Promise<void> }) {
   const w = words.value.internet
-  const { trouble, isBusy, run } = useAction()
+  const { trouble: problem, isBusy, run } = useAction()
   return (
     <>
       <p>
@@ -133,7 +139,7 @@ function LocalOnly({ onReplace }: { onReplace(): Promise<void> }) {
         </button>
         {isBusy && <Wave />}
       </div>
-      <ErrorMessage text={trouble} />
+      <ErrorMessage text={problem} />
     </>
   )
 }

@@ -9,13 +9,13 @@ import { report, showToast } from '../ui/toast.tsx'
 import { words } from '../words/words.ts'
 import { ExposedContent, NetworkSwitchDialog } from './network-switch.tsx'
 
-/** Nothing changes, and nobody is dialled, until the preview is confirmed. */
+/** The form for joining a group. Nothing changes, and no peer is dialled, until the user confirms the preview. */
 export function Join() {
   const w = words.value.group
   const [typed, setTyped] = useState(pastedInvitation.value)
   const [preview, setPreview] = useState<GroupPreview & { link: string }>()
-  const [trouble, attempt] = useAttempt()
-  /** The DHT did not answer, so the next confirmation joins without it. */
+  const [problem, attempt] = useAttempt()
+  /** Whether the DHT did not respond, in which case the next confirmation joins without it. */
   const [isUnreached, setUnreached] = useState(false)
   const check = async (): Promise<void> => {
     setUnreached(false)
@@ -67,7 +67,7 @@ export function Join() {
         </label>
         <button type="submit">{w.check}</button>
       </form>
-      <ErrorMessage text={trouble} />
+      <ErrorMessage text={problem} />
       {preview !== undefined && (
         <NetworkSwitchDialog
           title={w.joinNamed(preview.name)}

@@ -1,5 +1,5 @@
 /**
- * The actions that keep a last copy from being stranded.
+ * Actions that prevent the last replica of a file from being stranded.
  */
 import { useState } from 'preact/hooks'
 import { stream } from '../api/client.ts'
@@ -9,10 +9,10 @@ import { ErrorMessage } from '../ui/loaded.tsx'
 import { Wave } from '../ui/parts.tsx'
 import { words } from '../words/words.ts'
 
-/** @param kind - `restore` gets this node's files back; `handOver` passes on what it holds for others */
+/** @param kind - `restore` retrieves this node's own files; `handOver` transfers the replicas that it stores for other nodes */
 export function LastReplicaActions({ kind, onDone }: { kind: 'restore' | 'handOver'; onDone(): void }) {
   const w = words.value.group
-  const { trouble, isBusy, run } = useAction()
+  const { trouble: problem, isBusy, run } = useAction()
   const [outcome, setOutcome] = useState('')
   const restore = async (): Promise<void> => {
     const folder = `${status.value?.downloads}/restored`
@@ -40,7 +40,7 @@ export function LastReplicaActions({ kind, onDone }: { kind: 'restore' | 'handOv
         {isBusy && <Wave />}
         <bdi role="status">{outcome}</bdi>
       </div>
-      <ErrorMessage text={trouble} />
+      <ErrorMessage text={problem} />
     </>
   )
 }

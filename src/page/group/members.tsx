@@ -14,7 +14,12 @@ import { DeviceActions } from './offers.tsx'
 
 export function Members({ group }: { group: Group }) {
   const { group: w, removeShort } = words.value
-  const { value, trouble, attempt, reload } = useLoaded(signal => callApi('GET /group/members', { signal }))
+  const {
+    value,
+    trouble: problem,
+    attempt,
+    reload
+  } = useLoaded(signal => callApi('GET /group/members', { signal }))
   useEffect(() => attempt(reload()), [groupChanges.value, peers.value])
   const [removing, setRemoving] = useState<GroupMember>()
   const [hiding, setHiding] = useState<string>()
@@ -37,7 +42,7 @@ export function Members({ group }: { group: Group }) {
   return (
     <section>
       <h2>{w.members}</h2>
-      <ErrorMessage text={trouble} />
+      <ErrorMessage text={problem} />
       {lastCopies?.map(({ cid, name, hasOriginal }) => (
         <p key={cid} class="trouble" role="alert">
           <bdi>{(hasOriginal ? w.lastCopyRemoved : w.lastCopyStranded)(name)}</bdi>
@@ -69,18 +74,18 @@ export function Members({ group }: { group: Group }) {
             {member.devices.map(device => {
               const { peerId, nickname, isConnected, isOnline, files, isHidden } = device
               if (isHidden) return null
-              const isThere = !member.isRemoved && (isConnected || isOnline)
+              const isAvailable = !member.isRemoved && (isConnected || isOnline)
               const name = <bdi>{nickname || nameOf(peerId)}</bdi>
               return (
                 <p key={peerId}>
                   <PeerAvatar seed={peerId} size={28} />
                   {member.isRemoved ? name : <BrowseLink at={peerId}>{name}</BrowseLink>}
                   <span>{peerId === self ? w.thisDevice : presenceText(device, words.value)}</span>
-                  {isThere && files !== undefined && <span>{words.value.entries(files)}</span>}
+                  {isAvailable && files !== undefined && <span>{words.value.entries(files)}</span>}
                   {isAdmin.value && !member.isRemoved && peerId !== self && (
                     <DeviceActions device={device} attempt={attempt} />
                   )}
-                  {isAdmin.value && !isThere && (
+                  {isAdmin.value && !isAvailable && (
                     <button
                       type="button"
                       class="link"
@@ -119,12 +124,15 @@ export function Members({ group }: { group: Group }) {
   )
 }
 
-/** An invitation that nobody used, whose removal needs no attention, and whose label has a newer one. */
+/**
+ * Whether a removed invitation can be hidden: it was never used, its removal is confirmed, and a newer invitation has the same
+ * label.
+ */
 function isReplaced(
   { isRemoved, label, devices, confirmations }: GroupMember,
   all: readonly GroupMember[]
 ): boolean {
-  // The node also counts unused invitations, such as the newer one, which cannot confirm anything.
+  // The node's member count includes unused invitations, such as the newer one, which cannot confirm anything.
   const unused = all.filter(other => !other.isRemoved && other.devices.length === 0).length
   const isConfirmed = (confirmations?.confirmed ?? 0) + unused >= (confirmations?.members ?? 0)
   return (

@@ -1,5 +1,5 @@
 /**
- * The confirmation before the node changes its network.
+ * The confirmation dialog shown before the node switches networks.
  */
 import { useState } from 'preact/hooks'
 import type { GroupPreview, Stranded } from '../../node/api/group-shapes.ts'
@@ -10,11 +10,11 @@ import { Confirm, type ConfirmProps } from '../ui/confirm.tsx'
 import { words } from '../words/words.ts'
 import { LastReplicaActions } from './last-replica-actions.tsx'
 
-const SHOWN = 10
+const MAX_SHOWN = 10
 
 interface SwitchProps extends Omit<ConfirmProps, 'run'> {
   run(force: boolean): Promise<void>
-  /** Known beforehand only for a join. */
+  /** The replicas that the switch would strand. Known in advance only when joining a group. */
   stranded?: readonly Stranded[]
 }
 
@@ -23,7 +23,7 @@ export function NetworkSwitchDialog({ run, stranded = [], children, ...rest }: S
   const [isRefused, setRefused] = useState(false)
   const [force, setForce] = useState(false)
   const [isRescued, setRescued] = useState(false)
-  // A refusal does not say whose files they are.
+  // The node's error does not specify who owns the stranded files, so both actions are shown if `stranded` is empty.
   const rescues = (['restore', 'handOver'] as const).filter(
     kind => stranded.length === 0 || stranded.some(({ isOwn }) => isOwn === (kind === 'restore'))
   )
@@ -41,7 +41,9 @@ export function NetworkSwitchDialog({ run, stranded = [], children, ...rest }: S
       {(isRefused || stranded.length > 0) && (
         <>
           <p class="trouble">{w.stranding}</p>
-          <Some lines={stranded.map(({ name, isOwn }) => (isOwn ? w.strandedOwn : w.strandedHeld)(name))} />
+          <TruncatedList
+            lines={stranded.map(({ name, isOwn }) => (isOwn ? w.strandedOwn : w.strandedHeld)(name))}
+          />
           {rescues.map(kind => (
             <LastReplicaActions key={kind} kind={kind} onDone={() => setRescued(true)} />
           ))}
@@ -55,7 +57,7 @@ export function NetworkSwitchDialog({ run, stranded = [], children, ...rest }: S
   )
 }
 
-/** What the members of a group will see of this node. */
+/** Lists the shares and values of this node that the group's members will see. */
 export function ExposedContent({
   shares,
   values = []
@@ -70,7 +72,7 @@ export function ExposedContent({
       <p>
         <b>{shares.length === 0 ? w.seeNothing : w.willSee}</b>
       </p>
-      <Some lines={shares.map(({ path, to }) => path + note(to))} />
+      <TruncatedList lines={shares.map(({ path, to }) => path + note(to))} />
       {values.length > 0 && (
         <p>
           <bdi>{w.values(words.value.f.list(values))}</bdi>
@@ -80,17 +82,17 @@ export function ExposedContent({
   )
 }
 
-function Some({ lines }: { lines: readonly string[] }) {
+function TruncatedList({ lines }: { lines: readonly string[] }) {
   const [isAll, setAll] = useState(false)
   if (lines.length === 0) return null
   return (
     <ul class="bullets">
-      {(isAll ? lines : lines.slice(0, SHOWN)).map((line, i) => (
+      {(isAll ? lines : lines.slice(0, MAX_SHOWN)).map((line, i) => (
         <li key={i}>
           <bdi>{line}</bdi>
         </li>
       ))}
-      {lines.length > SHOWN && (
+      {lines.length > MAX_SHOWN && (
         <li>
           <button type="button" class="link" aria-expanded={isAll} onClick={() => setAll(!isAll)}>
             {words.value.group.showAll(lines.length)}

@@ -1,5 +1,5 @@
 /**
- * Sending to a device of the group, and answering what others send.
+ * Controls for sending files to a device in the group, and for accepting or declining incoming offers.
  */
 import type { Offer, OfferSender } from '../../node/api/api.ts'
 import { peerName } from '../../typed/peer-name.ts'
@@ -46,16 +46,16 @@ export function DeviceActions({
 }
 
 export function IncomingOfferPrompts() {
-  // A failure to start the download is reported after its offer has left the list.
-  const [trouble, attempt] = useAttempt()
+  // The error state lives here, because a failure to start the download is reported after its offer has left the list.
+  const [problem, attempt] = useAttempt()
   return (
     <>
       {offerList.value.offers.map(offer => (
-        <Question key={offer.id} offer={offer} attempt={attempt} />
+        <OfferPrompt key={offer.id} offer={offer} attempt={attempt} />
       ))}
-      {trouble !== '' && (
+      {problem !== '' && (
         <p>
-          {trouble}{' '}
+          {problem}{' '}
           <button type="button" class="link" onClick={() => attempt(Promise.resolve())}>
             {words.value.close}
           </button>
@@ -65,15 +65,15 @@ export function IncomingOfferPrompts() {
   )
 }
 
-function Question({ offer, attempt }: { offer: Offer; attempt(work: Promise<unknown>): void }) {
+function OfferPrompt({ offer, attempt }: { offer: Offer; attempt(work: Promise<unknown>): void }) {
   const { offers: w, f } = words.value
   const { id, from, name, size, files, names, isOverLimit } = offer
   const params = { id }
   const accept = (always: boolean) => () =>
     callApi('POST /offers/:id/accept', { params, body: { always } }).then(() => navigate('transfers'))
-  // The second click of a double click could answer the next offer.
-  const button = (label: string, answer: () => Promise<unknown>) => (
-    <button type="button" onClick={({ detail }) => detail <= 1 && attempt(answer())}>
+  // Ignore the second click of a double click, which could accept or decline the next offer.
+  const button = (label: string, respond: () => Promise<unknown>) => (
+    <button type="button" onClick={({ detail }) => detail <= 1 && attempt(respond())}>
       {label}
     </button>
   )

@@ -1,5 +1,5 @@
 /**
- * Makes this node the device that a backup was saved on.
+ * Restores a backup, so that this node takes over the identity of the device that saved it.
  */
 import { useState } from 'preact/hooks'
 import { ApiError, callApi } from '../api/client.ts'
@@ -12,7 +12,7 @@ import { words } from '../words/words.ts'
 import { ExposedContent, NetworkSwitchDialog } from './network-switch.tsx'
 
 interface RestoreProps {
-  /** The node has no name yet. */
+  /** Whether to prompt for a name, because the node has none yet. */
   asksName?: boolean
   onDone?(): void
 }
@@ -34,7 +34,7 @@ export function Restore({ class: className = '', ...rest }: RestoreProps & { cla
 
 function Confirmation({ path, asksName, onDone, onClose }: RestoreProps & { path: string; onClose(): void }) {
   const { restore: w, welcome, f } = words.value
-  // Older backups hold no name. The restore's restart applies this one.
+  // Older backups contain no name. The name entered here takes effect when the restore restarts the node.
   const [name, setName] = useState('')
   const saveName = async (value: string | null): Promise<void> => {
     if (name.trim() !== '')
@@ -45,7 +45,7 @@ function Confirmation({ path, asksName, onDone, onClose }: RestoreProps & { path
     const { name: group, skippedShares } = await callApi('POST /group/restore', {
       body: { path, force }
     }).catch(async error => {
-      // A node with a name would not show its first screen again.
+      // Clear the name, because a named node would not show the welcome screen again.
       await saveName(null)
       const isInGroup =
         error instanceof ApiError && error.code === 'conflict' && !error.field && status.value?.group

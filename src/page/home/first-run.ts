@@ -1,12 +1,12 @@
 /**
- * Whether the page greets a new user.
+ * Decides whether the page shows the welcome screen.
  */
 import { signal } from '@preact/signals'
 import { callApi, isAdmin, session } from '../api/client.ts'
 
 export const firstRun = signal<'unknown' | 'name' | 'offers' | 'over'>('unknown')
 
-/** A node is new while nobody has named it, and it has no group, share or download. */
+/** Sets `firstRun`. A node is new if it has not been named and has no group, share or download. */
 export async function checkFirstRun(): Promise<void> {
   const isNew = await isUnused().catch(error => {
     console.debug('the settings could not be read', error)

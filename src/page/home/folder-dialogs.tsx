@@ -1,5 +1,5 @@
 /**
- * Creating and joining a group folder. Both say beforehand who will receive this device's files.
+ * The dialogs for creating and joining a group folder. Both state in advance which members will receive this device's files.
  */
 import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
@@ -17,11 +17,11 @@ export function CreateFolder({ onClose }: { onClose(): void }) {
   const [name, setName] = useState('')
   const [inbox, setInbox] = useState(false)
   return (
-    <Placed
+    <LocationDialog
       title={w.create}
       action={w.createNow}
       subject={`${name} ${inbox}`}
-      run={place => callApi('POST /group/folders', { body: { name, inbox, ...place } })}
+      run={folderLocation => callApi('POST /group/folders', { body: { name, inbox, ...folderLocation } })}
       onClose={onClose}
     >
       <label>
@@ -48,7 +48,7 @@ export function CreateFolder({ onClose }: { onClose(): void }) {
           </label>
         ))}
       </div>
-    </Placed>
+    </LocationDialog>
   )
 }
 
@@ -62,11 +62,13 @@ interface JoinFolderProps {
 export function JoinFolder({ folder: { id, name, isInbox, path }, audience, onClose }: JoinFolderProps) {
   const w = words.value.folders
   return (
-    <Placed
+    <LocationDialog
       title={w.joinNamed(name)}
       action={w.joinNow}
       fixed={path}
-      run={place => callApi('POST /group/folders/:id/join', { params: { id }, body: place })}
+      run={folderLocation =>
+        callApi('POST /group/folders/:id/join', { params: { id }, body: folderLocation })
+      }
       onClose={onClose}
     >
       <p>
@@ -75,21 +77,21 @@ export function JoinFolder({ folder: { id, name, isInbox, path }, audience, onCl
         </b>{' '}
         {!isInbox && w.joinHelp}
       </p>
-    </Placed>
+    </LocationDialog>
   )
 }
 
-interface PlacedProps extends Omit<ConfirmProps, 'run'> {
-  run(place: GroupFolderLocation): Promise<unknown>
-  /** The directory of a folder that is joined already. */
+interface LocationDialogProps extends Omit<ConfirmProps, 'run'> {
+  run(folderLocation: GroupFolderLocation): Promise<unknown>
+  /** The directory of a folder that is already joined, which cannot be changed. */
   fixed?: string | null
-  /** Consent to sharing existing files lapses when this changes. */
+  /** A key for the other form inputs. Consent to sharing existing files is reset when it changes. */
   subject?: string
   children: ComponentChildren
 }
 
-/** Lets the user choose the directory, and asks before files that are already there are shared. */
-function Placed({ run, fixed = null, subject = '', children, ...rest }: PlacedProps) {
+/** Lets the user choose the directory, and asks for consent before sharing files that it already contains. */
+function LocationDialog({ run, fixed = null, subject = '', children, ...rest }: LocationDialogProps) {
   const w = words.value.folders
   const [output, setOutput] = useState<string>()
   const [isPicking, setPicking] = useState(false)

@@ -1,5 +1,5 @@
 /**
- * The folders that the members of the group fill together.
+ * Lists the group folders, to which all members of the group can add files.
  */
 
 import { useEffect, useState } from 'preact/hooks'
@@ -31,8 +31,8 @@ import { showToast } from '../ui/toast.tsx'
 import { words } from '../words/words.ts'
 import { CreateFolder, JoinFolder } from './folder-dialogs.tsx'
 
-/** No event reports a file that is saved at the top level of a folder, ms. */
-const STRAYS_MS = 5_000
+/** The polling interval for stray files, in ms, because no event reports a file saved at the top level of a group folder. */
+const STRAYS_POLL_MS = 5_000
 
 type Member = GroupFolder['members'][number]
 
@@ -49,7 +49,7 @@ export function GroupFolders() {
         folderChanges.value++
     }
     check()
-    const timer = setInterval(check, STRAYS_MS)
+    const timer = setInterval(check, STRAYS_POLL_MS)
     addEventListener('focus', check)
     return () => {
       clearInterval(timer)
@@ -86,8 +86,8 @@ export function GroupFolders() {
 function FolderRow({ folder }: { folder: GroupFolder }) {
   const { folders: w, open } = words.value
   const { id, name, isInbox, isJoined, creator, own, members, problem } = folder
-  const [asking, setAsking] = useState<'join' | 'leave' | 'add'>()
-  const close = (): void => setAsking(undefined)
+  const [openDialog, setOpenDialog] = useState<'join' | 'leave' | 'add'>()
+  const close = (): void => setOpenDialog(undefined)
   const audience = !isInbox
     ? w.forGroup(status.value?.group?.name ?? '')
     : creator.isSelf
@@ -97,13 +97,13 @@ function FolderRow({ folder }: { folder: GroupFolder }) {
     await callApi('POST /group/folders/:id/leave', { params: { id } })
     await refreshFolders()
   }
-  const opener = (dialog: typeof asking, label: string, className = '') => (
+  const opener = (dialog: typeof openDialog, label: string, className = '') => (
     <button
       type="button"
       class={className}
       aria-haspopup="dialog"
       aria-label={`${label}: ${name}`}
-      onClick={() => setAsking(dialog)}
+      onClick={() => setOpenDialog(dialog)}
     >
       {label}
     </button>
@@ -181,8 +181,8 @@ function FolderRow({ folder }: { folder: GroupFolder }) {
           </p>
         )}
       </div>
-      {asking === 'join' && <JoinFolder folder={folder} audience={audience} onClose={close} />}
-      {asking === 'add' && own !== null && (
+      {openDialog === 'join' && <JoinFolder folder={folder} audience={audience} onClose={close} />}
+      {openDialog === 'add' && own !== null && (
         <Receive
           title={`${addLabel}: ${name}`}
           audience={audience}
@@ -190,7 +190,7 @@ function FolderRow({ folder }: { folder: GroupFolder }) {
           onClose={close}
         />
       )}
-      {asking === 'leave' && (
+      {openDialog === 'leave' && (
         <Confirm title={w.leaveNamed(name)} action={w.leaveNow} run={leave} onClose={close}>
           <p>
             <bdi>{w.leaveHelp(folder.path ?? '')}</bdi>
@@ -205,8 +205,8 @@ function FolderRow({ folder }: { folder: GroupFolder }) {
 
 function Strays({ folder: { id, name, path, strays } }: { folder: GroupFolder }) {
   const w = words.value.folders
-  const { trouble, isBusy, run } = useAction()
-  // Only the files that the user has seen listed are shared.
+  const { trouble: problem, isBusy, run } = useAction()
+  // Send the displayed list, so that only files that the user has seen are shared.
   const move = async (): Promise<void> => {
     const { moved } = await callApi('POST /group/folders/:id/move', {
       params: { id },
@@ -231,14 +231,14 @@ function Strays({ folder: { id, name, path, strays } }: { folder: GroupFolder })
       >
         {w.move}
       </button>
-      <ErrorMessage text={trouble} />
+      <ErrorMessage text={problem} />
     </div>
   )
 }
 
 function MemberLine({ member }: { member: Member }) {
   const { peerId, state, problem } = member
-  // Events keep the list of follows current.
+  // Prefer the entry in `follows`, which events keep current.
   const follow = follows.value.find(({ id }) => id === member.follow?.id) ?? member.follow
   if (hiddenDevices.value.has(peerId) && !(follow && needsDecision(follow))) return null
   return (

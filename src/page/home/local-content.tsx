@@ -1,5 +1,5 @@
 /**
- * What this node has: group folders, followed folders and recent arrivals.
+ * Shows this node's group folders, followed folders and recent arrivals.
  */
 import { useState } from 'preact/hooks'
 import type { Arrival } from '../../node/api/api.ts'
@@ -72,13 +72,13 @@ function ArrivalRow({ arrival }: { arrival: Arrival }) {
   )
   const isFile = kind !== 'follow' && files === 1 && folder === undefined
   const title = folder?.name ?? (kind === 'upload' && !isFile ? w.andOthers(name, (files ?? 1) - 1) : name)
-  const what =
+  const description =
     kind === 'download'
       ? w.downloaded
       : kind === 'upload'
         ? w.uploaded(files ?? 1)
         : w.from(files, author === undefined ? name : shownName(author))
-  const place = folder === undefined ? placeOf(arrival) : `group-folder:${folder.id}`
+  const place = folder === undefined ? locationOf(arrival) : `group-folder:${folder.id}`
   return (
     <li class="row">
       <Badge kind={isFile ? 'other' : 'folder'} label={labelOf(name)} />
@@ -93,7 +93,7 @@ function ArrivalRow({ arrival }: { arrival: Arrival }) {
           )}
         </b>
         <p>
-          <bdi>{what}</bdi> · {f.time(at)}
+          <bdi>{description}</bdi> · {f.time(at)}
         </p>
         {place === undefined && (
           <p>
@@ -105,7 +105,7 @@ function ArrivalRow({ arrival }: { arrival: Arrival }) {
   )
 }
 
-function placeOf({ kind, id }: Arrival): string | undefined {
+function locationOf({ kind, id }: Arrival): string | undefined {
   const all = kind === 'follow' ? follows.value : downloads.value
   return all.some(each => each.id === id) ? `${kind}:${id}` : undefined
 }

@@ -21,14 +21,20 @@ import { words } from '../words/words.ts'
 
 const SHOWN = { wide: 12, narrow: 6 }
 const NAMED_PEERS = 3
-/** No event reports a late answer or a change of a restricted share, ms. */
+/**
+ * The polling intervals while responses are outstanding and otherwise, in ms. No event reports a late response or a change to a
+ * restricted share.
+ */
 const RETRY_MS = 3_000
 const REFRESH_MS = 60_000
 
 const NO_NEWS: News & { askedAt: number } = { folders: [], rows: [], cut: [], unanswered: [], askedAt: 0 }
 const news = signal(NO_NEWS)
 
-/** Keeps them current while Home is shown. Home lists group folders elsewhere. */
+/**
+ * Returns the recently shared folders, and polls for them while Home is shown. Group folders are omitted, because Home lists them
+ * separately.
+ */
 export function useNewFolders(): FileListRow[] {
   useEffect(() => {
     const ended = new AbortController()
@@ -72,8 +78,8 @@ export function NewFolders({ rows }: { rows: readonly FileListRow[] }) {
   const w = words.value
   const selection = useSelection()
   const [isAll, setAll] = useState(false)
-  const most = SHOWN[isWide.value ? 'wide' : 'narrow']
-  const shown = isAll ? rows : rows.slice(0, most)
+  const maxShown = SHOWN[isWide.value ? 'wide' : 'narrow']
+  const shown = isAll ? rows : rows.slice(0, maxShown)
   const lines = visibleRowsOf(shown, () => undefined)
   const { unanswered, cut } = news.value
   const named = (all: string[]): string =>
@@ -110,7 +116,7 @@ export function NewFolders({ rows }: { rows: readonly FileListRow[] }) {
         ))}
       </ul>
       <p>
-        {rows.length > most && (
+        {rows.length > maxShown && (
           <button type="button" class="link" aria-expanded={isAll} onClick={() => setAll(!isAll)}>
             {isAll ? w.list.fewer : w.group.showAll(rows.length)}
           </button>

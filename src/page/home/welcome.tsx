@@ -1,5 +1,5 @@
 /**
- * The first run: a name, then three things to start with.
+ * The welcome screen, which prompts for a name and then suggests three first actions.
  */
 
 import type { ComponentChildren } from 'preact'
@@ -22,14 +22,14 @@ export function Welcome({ field }: { field: ComponentChildren }) {
   useLayoutEffect(() => {
     if (isNamed) heading.current?.focus()
   }, [isNamed])
-  // The offers are shown once.
+  // The suggestions are shown only once.
   useEffect(
     () => () => {
       if (firstRun.peek() === 'offers') firstRun.value = 'over'
     },
     []
   )
-  const offers = [
+  const suggestions = [
     [w.send, pickToSend],
     [w.share, pickToShare],
     [w.group, () => navigate('group')]
@@ -44,7 +44,7 @@ export function Welcome({ field }: { field: ComponentChildren }) {
           {isNamed ? (
             <>
               <ul class="offers">
-                {offers.map(([[title, help], start]) => (
+                {suggestions.map(([[title, help], start]) => (
                   <li key={title}>
                     <button type="button" onClick={start}>
                       <b>{title}</b> <span>{help}</span>
@@ -78,7 +78,7 @@ export function Welcome({ field }: { field: ComponentChildren }) {
 
 function Name() {
   const { welcome: w, group } = words.value
-  const { trouble, isBusy, run } = useAction()
+  const { trouble: problem, isBusy, run } = useAction()
   const input = useRef<HTMLInputElement>(null)
   useLayoutEffect(() => input.current?.focus(), [])
   const save = async (): Promise<void> => {
@@ -117,13 +117,13 @@ function Name() {
       <p id="name-help">
         {isBusy && <Wave />} {w.nameHelp}
       </p>
-      <ErrorMessage text={trouble} />
+      <ErrorMessage text={problem} />
       <p class="acts">
         {Object.entries(LANGUAGES).map(
-          ([name, its]) =>
+          ([name, texts]) =>
             name !== language.value && (
               <button key={name} type="button" class="link" lang={name} onClick={() => setLanguage(name)}>
-                {its.language}
+                {texts.language}
               </button>
             )
         )}

@@ -1,5 +1,5 @@
 /**
- * Getting rows of a list: to the node, or to the device that shows the page.
+ * Actions that download list rows to the node, or save them to the device that runs the browser.
  */
 
 import { signal } from '@preact/signals'
@@ -14,20 +14,22 @@ import { Confirm } from '../ui/confirm.tsx'
 import { showToast, warn } from '../ui/toast.tsx'
 import { words } from '../words/words.ts'
 
-/** For the totals of a folder that a search has not counted, ms. */
-const COUNT_MS = 3_000
+/** The timeout for fetching the totals of a folder that a search has not counted, in ms. */
+const COUNT_TIMEOUT_MS = 3_000
 
-const question = signal<{ rows: readonly FileListRow[]; answer(isYes: boolean): void } | undefined>(undefined)
+const confirmation = signal<{ rows: readonly FileListRow[]; answer(isYes: boolean): void } | undefined>(
+  undefined
+)
 
 /** Queues the rows, and reports the outcome. One failure does not stop the others. @returns whether all were queued */
 export async function getAll(wanted: readonly FileListRow[]): Promise<boolean> {
   const w = words.value
-  const rows = await Promise.all(wanted.filter(({ target }) => target !== null).map(counted))
+  const rows = await Promise.all(wanted.filter(({ target }) => target !== null).map(withTotals))
   if (needsConfirmation(rows)) {
     const { promise, resolve: answer } = Promise.withResolvers<boolean>()
-    question.value = { rows, answer }
+    confirmation.value = { rows, answer }
     const isYes = await promise
-    question.value = undefined
+    confirmation.value = undefined
     if (!isYes) return false
   }
   if (rows.length > 1) showToast(w.list.queuing(namesOf(rows)))
@@ -37,7 +39,9 @@ export async function getAll(wanted: readonly FileListRow[]): Promise<boolean> {
   return failed.length === 0
 }
 
-/** The node turns the files of one folder into one download. @returns the rows that were not queued */
+/**
+ * Queues the rows as one batch; the node merges the files of one folder into one download. @returns the rows that were not queued
+ */
 async function queue(rows: readonly FileListRow[]): Promise<Array<{ name: string; error: unknown }>> {
   try {
     if (rows.length > MAX_BATCH_ITEMS) throw new Explained(words.value.list.tooMany(MAX_BATCH_ITEMS))
@@ -60,8 +64,8 @@ async function queue(rows: readonly FileListRow[]): Promise<Array<{ name: string
 
 export function GetQuestion() {
   const w = words.value
-  if (question.value === undefined) return null
-  const { rows, answer } = question.value
+  if (confirmation.value === undefined) return null
+  const { rows, answer } = confirmation.value
   const { files, size, isUncounted } = totalsOf(rows)
   return (
     <Confirm
@@ -79,27 +83,28 @@ function namesOf(rows: readonly { name: string }[]): string {
   return words.value.items(rows.map(({ name }) => name))
 }
 
-async function counted(row: FileListRow): Promise<FileListRow> {
+async function withTotals(row: FileListRow): Promise<FileListRow> {
   if (!row.isUncounted) return row
   const query = { place: row.place, path: row.path, limit: 1 }
-  const listing = await callApi('GET /listing', { query, signal: AbortSignal.timeout(COUNT_MS) }).catch(
-    error => console.debug('the folder could not be counted', error)
-  )
+  const listing = await callApi('GET /listing', {
+    query,
+    signal: AbortSignal.timeout(COUNT_TIMEOUT_MS)
+  }).catch(error => console.debug('the folder could not be counted', error))
   return listing?.files ? { ...row, files: listing.files, size: listing.size, isUncounted: false } : row
 }
 
-/** One file as itself; otherwise one ZIP for each place. */
+/** Saves rows to the browser's device, as one ZIP per location. A single file is saved directly. */
 export async function saveAll(rows: readonly FileListRow[]): Promise<void> {
   const byPlace = Map.groupBy(rows, row => row.place)
-  for (const [place, some] of byPlace) {
-    const [first] = some as [FileListRow]
-    if (some.length === 1 && !first.isFolder && first.target !== null) {
+  for (const [place, group] of byPlace) {
+    const [first] = group as [FileListRow]
+    if (group.length === 1 && !first.isFolder && first.target !== null) {
       save(await ticket(first.target), first.name)
       continue
     }
     let path = folderOf(first.path)
-    while (path !== '' && !some.every(row => row.path.startsWith(`${path}/`))) path = folderOf(path)
-    await saveZip({ place, path, names: some.map(row => row.path.slice(path === '' ? 0 : path.length + 1)) })
+    while (path !== '' && !group.every(row => row.path.startsWith(`${path}/`))) path = folderOf(path)
+    await saveZip({ place, path, names: group.map(row => row.path.slice(path === '' ? 0 : path.length + 1)) })
   }
   if (byPlace.size > 1) showToast(words.value.list.savingSeveral(byPlace.size))
 }
@@ -111,7 +116,10 @@ export async function saveZip(body: Selection): Promise<void> {
   showToast(isPeer(body.place) ? `${browse.savingZip} ${browse.zipNeedsPeer}` : browse.savingZip)
 }
 
-/** Unlike a navigation, this leaves the page's streams open. @param name - used if the response has none, as when it fails */
+/**
+ * Saves a URL through a download link, which unlike a navigation leaves the page's streams open. @param name - the file name if
+ * the response has none, e.g. on failure
+ */
 function save(href: string, name: string): void {
   Object.assign(document.createElement('a'), { href, download: name }).click()
 }

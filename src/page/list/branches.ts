@@ -11,7 +11,7 @@ import {
   visibleRowsOf
 } from '../files/rows.ts'
 
-/** A larger folder ends with a link to its own view. */
+/** The maximum number of rows in an expanded folder. A larger folder ends with a link to its own view. */
 const MAX_ROWS = 200
 
 export function useBranches(
@@ -33,21 +33,21 @@ export function useBranches(
   const toggle = ({ key, row, isOpen }: VisibleRow): void => {
     if (!row?.isFolder) return
     const next = isOpen ? 'closed' : row.showsMatches ? 'matches' : ({ rows: [], lack: 'loading' } as const)
-    setBranches(now => new Map(now).set(key, next))
+    setBranches(current => new Map(current).set(key, next))
     if (typeof next === 'object')
       void list(row, ended.signal).then(branch =>
-        setBranches(now => (now.get(key) === next ? new Map(now).set(key, branch) : now))
+        setBranches(current => (current.get(key) === next ? new Map(current).set(key, branch) : current))
       )
   }
   return [lines, toggle]
 }
 
-/** The hits of a folder stand in for a listing that fails. */
+/** Lists a folder's content. If the listing fails, the folder's search hits are shown instead. */
 async function list(
   { place, path, matches = [] }: FileListRow,
   signal: AbortSignal
 ): Promise<ExpandedFolder> {
-  const askedAt = Date.now()
+  const requestedAt = Date.now()
   try {
     const { items, total, incomplete, offlineOwner } = await callApi('GET /listing', {
       query: { place, path, limit: MAX_ROWS },
@@ -55,7 +55,7 @@ async function list(
     })
     const hits = new Map(matches.map(match => [match.cid, match]))
     const rows = items.map(item => {
-      const row = rowOf(item, place, askedAt, { offlineOwner })
+      const row = rowOf(item, place, requestedAt, { offlineOwner })
       return { ...row, holders: hits.get(item.cid)?.holders ?? row.holders }
     })
     return { rows, lack: total > items.length ? { more: total - items.length } : incomplete }

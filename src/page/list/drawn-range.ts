@@ -1,24 +1,24 @@
 /**
- * Which items of a long list or grid are drawn. Pure.
+ * Computes which items of a long list or grid are rendered. Pure.
  */
 
-/** On a screen of any size. */
+/** The maximum number of rendered items, regardless of screen size. */
 export const MAX_DRAWN = 200
 
 export interface Viewport {
   total: number
   columns: number
-  /** Px. */
+  /** The height of a row, in px. */
   rowHeight: number
-  /** How far the top of the list is above the top of the window, px. */
+  /** The distance by which the top of the list is above the top of the window, in px. */
   scrolled: number
-  /** Of the window, px. */
+  /** The height of the window, in px. */
   height: number
-  /** Rows drawn beyond each edge of the window, so that Tab always finds a next item. */
+  /** The number of rows rendered beyond each edge of the window, so that Tab always finds a next item. */
   spare: number
 }
 
-/** `from` is the first item of a row; `to` is exclusive. */
+/** Returns the range of items to render. `from` is the first item of a row; `to` is exclusive. */
 export function drawnRange({
   total,
   columns,

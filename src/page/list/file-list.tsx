@@ -1,5 +1,5 @@
 /**
- * The list of files and folders: its column headings, its keys, and the preview of a row.
+ * The list of files and folders, with its column headings, keyboard handling and row preview.
  */
 import { useCallback, useState } from 'preact/hooks'
 import type { FileListRow, VisibleRow } from '../files/rows.ts'
@@ -16,17 +16,17 @@ import { VirtualList } from './virtual-list.tsx'
 
 interface Props {
   label: string
-  /** Undefined for a row that is not loaded. */
+  /** The top-level rows. Rows that are not loaded are undefined. */
   rows: ReadonlyArray<FileListRow | undefined>
-  /** `folder`: all rows have one holder and one parent. */
+  /** The kind of list. In a `folder` list, all rows have the same holder and parent. */
   kind: 'results' | 'folder'
   selection: RowSelection
   order: SortOrder
   onOrder(next: SortOrder): void
-  /** Words to mark in names. */
+  /** The words to highlight in names. */
   marked?: string
   hrefOf?(folder: FileListRow): string
-  /** Returns false to leave a file to the preview. */
+  /** Called when a file is opened. Returns false to show the file in the preview instead. */
   onOpen?(line: VisibleRow): boolean
   onDrawn?(from: number, to: number): void
 }
@@ -41,11 +41,11 @@ export function FileList(props: Props) {
     (from: number, to: number) => onDrawn?.(lines[from]?.index ?? 0, (lines[to - 1]?.index ?? 0) + 1),
     [lines, onDrawn]
   )
-  const draw = (at: number) => {
+  const renderLine = (at: number) => {
     const line = lines[at] as VisibleRow
     const { row, lack } = line
     if (row === undefined) return null
-    if (lack !== undefined) return <Lack lack={lack} href={hrefOf(row)} />
+    if (lack !== undefined) return <IncompleteNotice lack={lack} href={hrefOf(row)} />
     return (
       <RowLine
         row={row}
@@ -72,7 +72,7 @@ export function FileList(props: Props) {
           onKeyDown={event => onKey(event, lines, selection, toggle) && event.preventDefault()}
           keyOf={at => lines[at]?.key ?? at}
         >
-          {draw}
+          {renderLine}
         </VirtualList>
       </div>
       {previewed && <Preview row={previewed} onClose={() => choose(undefined)} />}
@@ -80,7 +80,7 @@ export function FileList(props: Props) {
   )
 }
 
-/** @returns whether the key was used */
+/** @returns whether the key was handled */
 function onKey(
   event: KeyboardEvent,
   lines: readonly VisibleRow[],
@@ -106,7 +106,7 @@ function onKey(
   return true
 }
 
-/** Moving back onto a selected row shrinks the selection. */
+/** Extends the selection by one row. Moving back onto a selected row shrinks it instead. */
 function extend(selection: RowSelection, from: VisibleRow, to: VisibleRow, all: readonly VisibleRow[]): void {
   const isBack = [from, to].every(({ row }) => selection.selected.has(row?.key ?? ''))
   selection.set(isBack ? [from] : [from, to], !isBack, all)
@@ -130,17 +130,18 @@ function Headings({ order, onOrder, selection, lines }: Props & { lines: readonl
       </label>
       {columns.map(sort => {
         const label = w.list.columns[sort]
-        const now = order.sort === sort ? order.order : undefined
-        const isUp = now === undefined ? sort === 'name' || sort === 'format' : now === 'desc'
+        const currentOrder = order.sort === sort ? order.order : undefined
+        const isNextAscending =
+          currentOrder === undefined ? sort === 'name' || sort === 'format' : currentOrder === 'desc'
         return (
           <span key={sort} class={`col-${sort}`}>
             <button
               type="button"
               class="link"
               data-repeats
-              data-order={now}
-              aria-pressed={now !== undefined}
-              onClick={() => onOrder({ sort, order: isUp ? 'asc' : 'desc' })}
+              data-order={currentOrder}
+              aria-pressed={currentOrder !== undefined}
+              onClick={() => onOrder({ sort, order: isNextAscending ? 'asc' : 'desc' })}
             >
               {label}
             </button>
@@ -151,7 +152,7 @@ function Headings({ order, onOrder, selection, lines }: Props & { lines: readonl
   )
 }
 
-function Lack({ lack, href }: { lack: NonNullable<VisibleRow['lack']>; href: string }) {
+function IncompleteNotice({ lack, href }: { lack: NonNullable<VisibleRow['lack']>; href: string }) {
   const w = words.value
   if (lack === 'loading')
     return (

@@ -1,5 +1,5 @@
 /**
- * Gets a row, or shows how far this node has it.
+ * A button that downloads a row, or else shows the row's download state.
  */
 
 import { folderTarget } from '../../base/hit-folders.ts'
@@ -13,12 +13,12 @@ import { words } from '../words/words.ts'
 import { getAll } from './actions.tsx'
 import { downloadOf, pendingOf } from './row-downloads.ts'
 
-/** @param label - for a prominent button */
+/** @param label - if set, the button is prominent and shows this text */
 export function GetButton({ row, label }: { row: FileListRow; label?: string }) {
   const w = words.value
   const { name, target, isFolder } = row
   const download = downloadOf(row)
-  if (hasIt(row, download)) return <YouHaveIt row={row} download={download} />
+  if (hasLocally(row, download)) return <LocalCopyLink row={row} download={download} />
   if (target === null || !isPeer(row.place)) return null
   const pending = download?.state === 'failed' ? download : pendingOf(row)
   if (pending !== undefined && pending.state !== 'done') {
@@ -36,14 +36,18 @@ export function GetButton({ row, label }: { row: FileListRow; label?: string }) 
     )
   }
   const isLater = !row.holders.some(({ state }) => state === 'here')
-  const named = isLater ? `${w.getLater}: ${name}` : isFolder ? w.getFolderNamed(name) : w.getNamed(name)
+  const accessibleName = isLater
+    ? `${w.getLater}: ${name}`
+    : isFolder
+      ? w.getFolderNamed(name)
+      : w.getNamed(name)
   return (
     <>
       {row.hasPart && <span class="part" role="img" aria-label={w.list.hasPart} title={w.list.hasPart} />}
       <button
         type="button"
         class={label && 'main'}
-        aria-label={label === undefined ? named : undefined}
+        aria-label={label === undefined ? accessibleName : undefined}
         onClick={() => void getAll([row])}
       >
         {label ?? (isLater ? w.getLater : w.get)}
@@ -52,8 +56,11 @@ export function GetButton({ row, label }: { row: FileListRow; label?: string }) 
   )
 }
 
-/** The node checks the finished downloads of the cids that it lists. Any other counts only if it has finished since then. */
-function hasIt(
+/**
+ * Whether this node has the row. The node has already checked earlier downloads of the cids that it lists, so a download matched
+ * by path or parent folder counts only if it finished after the listing.
+ */
+function hasLocally(
   { have, cid = '', place, path, listedAt }: FileListRow,
   download: Download | undefined
 ): boolean {
@@ -63,8 +70,14 @@ function hasIt(
   return names.some(name => (finishedAt.get(name) ?? 0) > listedAt)
 }
 
-/** Leads to the finished download, or to the share or group folder that has the row, if that is known. */
-function YouHaveIt({ row: { ownFolder }, download }: { row: FileListRow; download: Download | undefined }) {
+/** Shows that this node has the row, with a link to the finished download, share or group folder that contains it, if known. */
+function LocalCopyLink({
+  row: { ownFolder },
+  download
+}: {
+  row: FileListRow
+  download: Download | undefined
+}) {
   const album = albumAt(status.value?.peerId, ownFolder ?? '')
   const shared = album
     ? pathToFolder(`group-folder:${album.id}`)

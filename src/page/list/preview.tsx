@@ -1,5 +1,6 @@
 /**
- * The chosen file: its content, who has it, and how to get it. Beside the list, or above it on a phone and for a video.
+ * Previews the chosen file: its content, its holders and the download actions. Shown beside the list, or in a dialog on a phone
+ * and for videos.
  */
 import type { ComponentChildren } from 'preact'
 import { folderOf } from '../../base/hit-folders.ts'
@@ -53,7 +54,7 @@ function InDialog({
 
 function Details({ row, onClose }: Props) {
   const w = words.value
-  const [trouble, attempt] = useAttempt()
+  const [problem, attempt] = useAttempt()
   const { name, holders, target, tags } = row
   const folder = folderOf(row.path)
   const isReadable = row.have || holders.length === 0 || holders.some(({ state }) => state === 'here')
@@ -94,7 +95,7 @@ function Details({ row, onClose }: Props) {
           </button>
         )}
       </div>
-      <ErrorMessage text={trouble} />
+      <ErrorMessage text={problem} />
       <ul class="people">
         {holders.map(({ peerId, nickname, state }) => (
           <li key={peerId}>

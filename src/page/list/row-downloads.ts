@@ -15,13 +15,13 @@ const latest = computed(
     )
 )
 
-/** The download of the row itself, or of a selection that includes it. One that is still in the queue comes first. */
+/** Returns the download of the row itself, or of a selection that includes it. A pending download takes precedence. */
 export function downloadOf({ cid = '', target, place, path }: FileListRow): Download | undefined {
   const found = [cid, target ?? '', folderTarget(place, path)].flatMap(name => latest.value.get(name) ?? [])
   return found.find(isPending) ?? found[0]
 }
 
-/** The download in the queue that fetches the row, or a folder above it. */
+/** Returns the pending download that fetches the row or one of its ancestor folders. */
 export function pendingOf(row: FileListRow): Download | undefined {
   return [downloadOf(row), ...foldersAbove(row).map(folder => latest.value.get(folder))].find(isPending)
 }

@@ -21,7 +21,7 @@ interface Props {
   row: FileListRow
   line: VisibleRow
   kind: 'results' | 'folder'
-  /** Where a folder leads. */
+  /** The link target if the row is a folder. */
   href: string
   marked: string
   isChosen: boolean
@@ -45,8 +45,8 @@ export function RowLine({
 }: Props) {
   const w = words.value
   const { name, isFolder, tags, matches = [] } = row
-  const above = kind === 'folder' || line.depth > 0 ? '' : folderOf(row.path)
-  // In a folder, the heading has the artist and the album.
+  const parentPath = kind === 'folder' || line.depth > 0 ? '' : folderOf(row.path)
+  // In a folder view the heading shows the artist and album, so the tags add nothing if the name contains the title.
   const isRepetition = kind === 'folder' && tags?.title !== undefined && name.includes(tags.title)
   const isPlaying = track.value?.place === row.place && track.value.path === row.path
   return (
@@ -77,12 +77,12 @@ export function RowLine({
             <Marked text={name} words={marked} />
           </button>
         )}
-        {above !== '' && (
-          <a class="in-folder" href={minorLink(row.place, above)} title={above}>
+        {parentPath !== '' && (
+          <a class="in-folder" href={minorLink(row.place, parentPath)} title={parentPath}>
             <Marked
-              text={above
+              text={parentPath
                 .split('/')
-                .slice(above.includes('/') ? 1 : 0)
+                .slice(parentPath.includes('/') ? 1 : 0)
                 .slice(-2)
                 .join(' / ')}
               words={marked}
@@ -171,12 +171,12 @@ export function Holders({ row: { holders, have } }: { row: FileListRow }) {
   )
 }
 
-/** On a phone these links would be too small to tap. */
+/** Returns the URL for a secondary link, or undefined on a phone, where the link would be too small to tap. */
 function minorLink(place: string, path?: string): string | undefined {
   return isWide.value ? pathToFolder(place, path) : undefined
 }
 
-/** `MP3 320`. */
+/** Returns the format and bitrate, e.g. `MP3 320`. */
 function formatOf({ name, bitrate, isFolder, format = '' }: FileListRow): string {
   return `${isFolder ? format : labelOf(name)}${bitrate ? ` ${Math.round(bitrate / 1_000)}` : ''}`
 }

@@ -1,5 +1,5 @@
 /**
- * What can be done with the selected rows.
+ * The toolbar of actions for the selected rows.
  */
 import type { ComponentChildren } from 'preact'
 import { isPeer, isTrack, outermost, totalsOf } from '../files/rows.ts'

@@ -8,24 +8,24 @@ import { itemsOf } from '../files/pager.ts'
 import { type FileListRow, foldersToList, insideOf, rowOf, type VisibleRow, without } from '../files/rows.ts'
 import { report } from '../ui/toast.tsx'
 
-const LIST_MS = 30_000
+const LIST_TIMEOUT_MS = 30_000
 
 export type Selected = ReadonlyMap<string, FileListRow>
 
 export interface RowSelection {
-  /** By key. */
+  /** The selected rows, by key. */
   selected: Selected
-  /** Also if a folder above it is selected. */
+  /** Whether the row or one of its ancestor folders is selected. */
   has(row: FileListRow | undefined): boolean
-  update(change: (now: Selected) => Selected): void
+  update(change: (current: Selected) => Selected): void
   clear(): void
-  /** With `isRange`, all lines since the last toggled one get the new state of this one. */
+  /** Toggles the line at index `at`. With `isRange`, all lines between it and the last toggled line get the same new state. */
   toggle(lines: readonly VisibleRow[], at: number, isRange: boolean): void
-  /** @param all - every line of the list */
+  /** Selects or deselects `lines`. @param all - every line of the list */
   set(lines: readonly VisibleRow[], isOn: boolean, all?: readonly VisibleRow[]): void
 }
 
-/** @param load - the top-level rows from `from` up to `to` */
+/** @param load - fetches the top-level rows from `from` up to `to` */
 export function useSelection(load?: (from: number, to: number) => Promise<FileListRow[]>): RowSelection {
   const [selected, update] = useState<Selected>(new Map())
   const anchor = useRef<string>(undefined)
@@ -36,15 +36,15 @@ export function useSelection(load?: (from: number, to: number) => Promise<FileLi
   const fail = (error: unknown): void => {
     report(error)
     // Resets the checkbox that the browser has already toggled.
-    update(now => new Map(now))
+    update(current => new Map(current))
   }
   const set = (lines: readonly VisibleRow[], isOn: boolean, all = lines): void => {
     const apply = async (rows: readonly FileListRow[]): Promise<void> => {
       const shown = rowsOf(all)
       const folders = isOn ? [] : foldersToList([...selected.values()], rows, shown)
       const others = folders.length === 0 ? shown : [...shown, ...(await hiddenRows(folders, shown))]
-      update(now => {
-        const next = isOn ? [...now.values(), ...rows] : without([...now.values()], rows, others)
+      update(current => {
+        const next = isOn ? [...current.values(), ...rows] : without([...current.values()], rows, others)
         return new Map(next.map(row => [row.key, row]))
       })
     }
@@ -59,7 +59,7 @@ export function useSelection(load?: (from: number, to: number) => Promise<FileLi
   }
   const toggle = (lines: readonly VisibleRow[], at: number, isRange: boolean): void => {
     const { key, row, index } = lines[at] as VisibleRow
-    // The page of the anchor may have been unloaded since.
+    // The anchor's page may have been unloaded since, in which case it is matched by index.
     const isAnchor = (line: VisibleRow): boolean =>
       line.row ? line.key === anchor.current : line.index === anchorIndex.current
     const from = isRange ? lines.findIndex(isAnchor) : -1
@@ -82,7 +82,7 @@ async function hiddenRows(
   const known = new Set(shown.map(({ place, path }) => folderTarget(place, path)))
   const rows: FileListRow[] = []
   for (const folder of folders)
-    for await (const item of itemsOf(folder, AbortSignal.timeout(LIST_MS)))
+    for await (const item of itemsOf(folder, AbortSignal.timeout(LIST_TIMEOUT_MS)))
       rows.push(rowOf(item, folder.place, Date.now()))
   return rows.filter(({ key }) => !known.has(key))
 }

@@ -2,12 +2,12 @@ import type { Sort } from '../../base/item-order.ts'
 import { words } from '../words/words.ts'
 
 export interface SortOrder {
-  /** Undefined: as the rows were found. */
+  /** The sort column. Undefined to keep the rows in their original order. */
   sort: Sort | 'holders' | undefined
   order: 'asc' | 'desc'
 }
 
-/** The orders of the column headings, which a phone and a grid do not show. */
+/** A menu with the sort orders of the column headings, which are not shown on a phone or in a grid. */
 export function SortMenu({
   kind,
   order: { sort, order },

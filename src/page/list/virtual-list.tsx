@@ -1,5 +1,5 @@
 /**
- * A list or grid of any length, of which only the part near the window is in the document.
+ * A virtualised list or grid, which renders only the items near the viewport.
  */
 import type { ComponentChildren } from 'preact'
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
@@ -7,7 +7,7 @@ import { hash } from '../ui/routes.ts'
 import { isWide } from '../ui/wide.ts'
 import { drawnRange } from './drawn-range.ts'
 
-/** Px. */
+/** The row heights, in px. */
 const ROW_HEIGHT = { wide: 38, narrow: 60 }
 const TILE_WIDTH = 168
 const MIN_COLUMNS = 3
@@ -18,7 +18,7 @@ interface Props {
   total: number
   isGrid?: boolean
   label: string
-  /** The items from `from` up to `to` are drawn. Called again when it changes. */
+  /** Called with the range of rendered items, `from` up to `to`, and again whenever the range changes. */
   onDrawn(from: number, to: number): void
   onKeyDown?(event: KeyboardEvent): void
   keyOf(index: number): string | number
@@ -35,7 +35,7 @@ export function VirtualList({ total, isGrid = false, label, onDrawn, onKeyDown, 
     }
     const ended = new AbortController()
     for (const event of ['scroll', 'resize']) addEventListener(event, measure, { signal: ended.signal })
-    // Content above the list moves it without scrolling.
+    // Content above the list can move it without a scroll event.
     const watcher = new ResizeObserver(() => requestAnimationFrame(measure))
     watcher.observe(document.body)
     measure()
@@ -80,7 +80,10 @@ export function VirtualList({ total, isGrid = false, label, onDrawn, onKeyDown, 
   )
 }
 
-/** The browser restores the position before the list has its height, so each history entry records it. */
+/**
+ * Saves the scroll position in each history entry and restores it, because the browser's own restoration runs before the list has
+ * its height.
+ */
 function useScrollRestoration(isReady: boolean): void {
   const at = hash.value
   useLayoutEffect(() => {
@@ -90,7 +93,7 @@ function useScrollRestoration(isReady: boolean): void {
       if (location.hash === at) history.replaceState({ scrollY }, '')
     }
     const ended = new AbortController()
-    // Safari limits how often the state may be replaced, so scrolling itself does not save it.
+    // Safari limits how often the history state may be replaced, so the position is not saved on scroll.
     for (const event of ['click', 'beforeunload'])
       addEventListener(event, save, { capture: true, signal: ended.signal })
     return () => ended.abort()

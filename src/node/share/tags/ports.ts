@@ -1,5 +1,5 @@
 /**
- * What the tags of shares need from the disk.
+ * Ports for reading the music tags of shared files from disk.
  */
 import type { MusicMetadata } from '../../../wire/tags.ts'
 import type { FileMetadata } from '../share-ports.ts'
@@ -15,6 +15,9 @@ export interface MusicFile {
 }
 
 export interface TagReader {
-  /** For each file its tags, which are empty if they are absent, damaged or huge. Undefined: it has changed, or cannot be read now. */
+  /**
+   * Returns the tags of each file. A result is empty if the tags are absent, damaged or too large, and undefined if the file has
+   * changed or cannot be read now.
+   */
   read(files: readonly MusicFile[], signal: AbortSignal): Promise<Array<MusicMetadata | undefined>>
 }

@@ -1,5 +1,5 @@
 /**
- * Adds tags to the rows of one share's music. A file is shared by name meanwhile.
+ * Adds music tags to the index rows of one share. Until its tags are read, a file is shared by name only.
  */
 
 import { setImmediate as yieldToOthers } from 'node:timers/promises'
@@ -16,12 +16,12 @@ import type { TagPorts } from './ports.ts'
 /** Files per request to the reader, and per transaction. */
 const BATCH = 200
 const RETRY_MS = 60_000
-const UNREAD = 'some tags could not be read or saved; retrying every minute'
-/** With fewer music files, tags are not suggested. */
+const UNREAD_WARNING = 'some tags could not be read or saved; retrying every minute'
+/** The minimum number of music files for which enabling tags is suggested. */
 const MIN_SUGGESTED = 5
-/** Audio, except playlists and scores. */
+/** Matches audio media types, except playlists and MIDI. */
 const MUSIC = /^audio\/(?!.*(?:mpegurl|scpls|midi))/
-/** Formats without a known media type. */
+/** Matches the extensions of music formats without a known media type. */
 const OTHER_MUSIC = /\.(?:ape|wv|mpc|dsf|dff)$/i
 
 export interface ShareTagsPorts {
@@ -36,7 +36,7 @@ export class ShareTags {
   readonly #ports: ShareTagsPorts
   readonly #retry: DelayedTask
   /** The id of the last row that was tried. */
-  #after = 0
+  #lastRowId = 0
   #hasFailed = false
   #running: Promise<void> | undefined
 
@@ -59,29 +59,31 @@ export class ShareTags {
     if (tags === undefined && music > files / 2 && music >= MIN_SUGGESTED)
       return { ...view, suggestsTags: true }
     if (!tags) return view
-    if (this.listing === 'partial') return { ...view, tags, warning: view.warning ?? UNREAD }
+    if (this.listing === 'partial') return { ...view, tags, warning: view.warning ?? UNREAD_WARNING }
     if (view.state !== 'ready' || this.listing !== 'scanning') return { ...view, tags }
     return { ...view, tags, state: this.#ports.queue.isPaused ? 'paused' : 'scanning' }
   }
 
-  /** The option was switched, the index was lost, or some files are to be retried. */
+  /**
+   * Restarts from the first row. Called when the tags option is toggled, the index is lost, or failed files are due for a retry.
+   */
   startOver(): void {
-    this.#after = 0
+    this.#lastRowId = 0
     this.#hasFailed = false
     this.resume()
   }
 
-  /** Call it when the share has new rows, or hashing is no longer paused. */
+  /** Starts reading tags if there is work. Call it when the share has new rows, or hashing is no longer paused. */
   resume(): void {
     if (this.#running === undefined && this.#hasWork()) this.#running = this.#run()
   }
 
-  /** Resolves when the hashed files are read, or hashing is paused. */
+  /** Resolves when the tags of all hashed files have been read, or hashing is paused. */
   async idle(): Promise<void> {
     await this.#running
   }
 
-  /** Call it after the share's signal has aborted. */
+  /** Waits for the current run and cancels the retry. Call it after the share's signal has aborted. */
   async close(): Promise<void> {
     await this.#running
     await this.#retry.cancel()
@@ -91,7 +93,7 @@ export class ShareTags {
     return !this.#ports.queue.isPaused && !this.#share.signal.aborted && this.#next(1).length > 0
   }
 
-  #next(limit: number, after = this.#after): FileRow[] {
+  #next(limit: number, after = this.#lastRowId): FileRow[] {
     const { id, tags } = this.#share.saved
     return tags ? this.#ports.index.untagged(id, after, limit) : []
   }
@@ -113,7 +115,7 @@ export class ShareTags {
 
   async #read(rows: readonly FileRow[]): Promise<void> {
     const { saved, signal } = this.#share
-    this.#after = rows.at(-1)?.id ?? this.#after
+    this.#lastRowId = rows.at(-1)?.id ?? this.#lastRowId
     const files = rows.map(({ file, entry }) => ({ file: file as FileMetadata, mime: entry.mime }))
     const read = await this.#ports.tags.reader.read(files, signal)
     this.#hasFailed ||= read.includes(undefined)
