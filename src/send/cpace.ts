@@ -2,7 +2,8 @@
  * CPace, a balanced password-authenticated key exchange: draft-irtf-cfrg-cpace-21, suite CPACE-RISTR255-SHA512, with an
  * initiator, a responder, and the key confirmation that the draft suggests.
  *
- * Who talks to one of the parties can test one password with each run, and learns nothing from which others could be tested.
+ * An attacker who interacts with either party can test one password per run, and learns nothing that allows testing others
+ * offline.
  */
 import { createHmac, hash, timingSafeEqual } from 'node:crypto'
 import { ristretto255, ristretto255_hasher } from '@noble/curves/ed25519.js'
@@ -11,31 +12,31 @@ import type { Random } from '../base/ports.ts'
 const DSI = Buffer.from('CPaceRistretto255')
 const DSI_ISK = Buffer.from('CPaceRistretto255_ISK')
 const DSI_MAC = Buffer.from('CPaceMac')
-/** Input block of SHA-512. */
+/** The input block size of SHA-512. */
 const BLOCK_BYTES = 128
 
-/** What both must have in common. */
+/** The inputs that must be equal for both parties. */
 export interface CpaceInputs {
   /** The password. */
   prs: Uint8Array
   /** Channel identifier; may be empty. */
   ci: Uint8Array
-  /** Session id: not used before. */
+  /** The session id, which must not be reused. */
   sid: Uint8Array
 }
 
-/** What a party shows: its share, an encoded point, and its associated data. */
+/** The public values of a party: its share, which is an encoded point, and its associated data. */
 export interface CpaceParty {
   share: Uint8Array
   data: Uint8Array
 }
 
-/** A share that no honest party sends. The run is over. */
+/** Thrown for an invalid share. The run must be aborted. */
 export class CpaceError extends Error {
   override readonly name = 'CpaceError'
 }
 
-/** A secret scalar, for one run. */
+/** Returns a random secret scalar for one run. */
 export function sampleScalar(random: Random): Uint8Array {
   const scalar = Uint8Array.from(random.bytes(32))
   // Below 2^252, and so below the order of the group.
@@ -47,7 +48,7 @@ export function shareOf(scalar: Uint8Array, inputs: CpaceInputs): Uint8Array {
   return generator(inputs).multiply(toNumber(scalar)).toBytes()
 }
 
-/** The intermediate session key. @throws CpaceError when `theirs` is no point, or leads to the neutral one */
+/** Derives the intermediate session key. @throws CpaceError if `theirs` is not a valid point, or is the neutral element */
 export function sessionKey(
   scalar: Uint8Array,
   theirs: Uint8Array,
@@ -59,7 +60,7 @@ export function sessionKey(
   return sha512(lvCat(DSI_ISK, sid, k), ...transcript)
 }
 
-/** With its tag a party proves that it has the key. */
+/** Computes the key confirmation tag with which a party proves that it has the key. */
 export function tagOf({ share, data }: CpaceParty, key: Uint8Array, sid: Uint8Array): Uint8Array {
   return createHmac('sha512', sha512(DSI_MAC, sid, key))
     .update(lvCat(share, data))
@@ -70,13 +71,13 @@ export function isSameTag(a: Uint8Array, b: Uint8Array): boolean {
   return a.length === b.length && timingSafeEqual(a, b)
 }
 
-/** The point of the password, of which nobody knows how it relates to that of another one. */
+/** Derives the generator from the password. The discrete logarithm between the generators of two passwords is unknown. */
 export function generator({ prs, ci, sid }: CpaceInputs): typeof ristretto255.Point.BASE {
   const padding = Math.max(0, BLOCK_BYTES - 1 - lvCat(prs).length - lvCat(DSI).length)
   return ristretto255_hasher.deriveToCurve!(sha512(lvCat(DSI, prs, new Uint8Array(padding), ci, sid)))
 }
 
-/** @throws CpaceError */
+/** Multiplies an encoded point by a scalar. @throws CpaceError if the point is invalid or the neutral element */
 export function multiplyVerified(scalar: Uint8Array, encoded: Uint8Array): Uint8Array {
   let point: typeof ristretto255.Point.BASE
   try {
@@ -88,7 +89,7 @@ export function multiplyVerified(scalar: Uint8Array, encoded: Uint8Array): Uint8
   return point.multiply(toNumber(scalar)).toBytes()
 }
 
-/** Each part with its length before it, in LEB128. */
+/** Concatenates the parts, each prefixed with its length in LEB128. */
 export function lvCat(...parts: readonly Uint8Array[]): Buffer {
   return Buffer.concat(
     parts.flatMap(part => {
@@ -104,7 +105,7 @@ function sha512(...parts: readonly Uint8Array[]): Buffer {
   return hash('sha512', Buffer.concat(parts), 'buffer')
 }
 
-/** Little endian. */
+/** Decodes a little-endian scalar. */
 function toNumber(scalar: Uint8Array): bigint {
   return BigInt(`0x${Buffer.from(scalar).reverse().toString('hex')}`)
 }

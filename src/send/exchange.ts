@@ -1,27 +1,30 @@
 /**
- * The exchange by which asker and sender prove to one another that they know the same code.
+ * The exchange by which a receiver (the initiator) and the sender prove to each other that they know the same code.
  *
- *   asker  ── sid, share ──▶  sender    a try is taken
- *          ◀── share ───────            given back when no tag comes
- *          ── tag ─────────▶            wrong: the try is gone, and after five of them the code
- *          ◀── tag ─────────            the asker believes nothing before this one
+ *   initiator ── sid, share ──▶ sender    an attempt is reserved
+ *             ◀── share ───────           the attempt is released if no tag arrives
+ *             ── tag ─────────▶           a wrong tag uses up the attempt; five invalidate the code
+ *             ◀── tag ─────────           the initiator trusts nothing before this tag
  *
- * The asker's tag comes first: who asks without the code gets nothing with which a guess could be tested.
+ * The initiator sends its tag first, so a peer without the code receives nothing against which it could test a guess.
  */
 import type { PeerKey, Random } from '../base/ports.ts'
 import { type BucketRate, TokenBucket } from '../base/token-bucket.ts'
 import { SID_BYTES } from '../wire/limits.ts'
 import { type CpaceParty, isSameTag, sampleScalar, sessionKey, shareOf, tagOf } from './cpace.ts'
 
-/** Wrong tags that end a code. Of 1,680,000 secrets five are tested. */
+/** The number of wrong tags that invalidate a code. An attacker can therefore test five of 1,680,000 secrets. */
 export const MAX_WRONG_TAGS = 5
-/** Asks that are answered, of all peers together: each takes some milliseconds of CPU. */
-const ASK_RATE: Readonly<BucketRate> = { perSecond: 2, burst: 20 }
+/** The rate limit for exchange requests from all peers together. Each takes a few milliseconds of CPU time. */
+const REQUEST_RATE: Readonly<BucketRate> = { perSecond: 2, burst: 20 }
 
-/** Peers that can get what one code is for, when it is kept for several. */
+/** The maximum number of receivers of a reusable code. */
 export const MAX_RECEIVERS = 1_000
 
-/** `wrong`: the secret; `busy`: all tries are taken now; `used`: by somebody else; `over`: it is no code any more. */
+/**
+ * Why an exchange is refused. `wrong`: wrong secret; `busy`: no attempt is available now; `used`: another peer has redeemed the
+ * code; `over`: the code has expired or been invalidated.
+ */
 export type Refusal = 'wrong' | 'busy' | 'used' | 'over'
 
 export interface ExchangeRequest {
@@ -34,14 +37,14 @@ export interface Parties {
   sender: PeerKey
 }
 
-/** The asker's side of one run. */
+/** The initiator's side of one run. */
 export class ExchangeInitiator {
   readonly ask: ExchangeRequest
   readonly #scalar: Uint8Array
   readonly #parties: Parties
   #expected: Uint8Array | undefined
 
-  /** @param parties - as the connection proved them */
+  /** @param parties - the peer ids, as authenticated by the connection */
   constructor(secret: string, parties: Parties, random: Random) {
     const sid = Uint8Array.from(random.bytes(SID_BYTES))
     this.#scalar = sampleScalar(random)
@@ -49,23 +52,23 @@ export class ExchangeInitiator {
     this.ask = { sid, share: shareOf(this.#scalar, inputs(secret, sid)) }
   }
 
-  /** The sender has answered. Gives our tag. @throws CpaceError for a share that is none */
+  /** Takes the sender's share, and returns the initiator's tag. @throws CpaceError if the share is invalid */
   prove(share: Uint8Array): Uint8Array {
     const { sid } = this.ask
-    const [asker, sender] = parties(this.#parties, this.ask.share, share)
-    const key = sessionKey(this.#scalar, share, sid, [asker, sender])
+    const [initiator, sender] = parties(this.#parties, this.ask.share, share)
+    const key = sessionKey(this.#scalar, share, sid, [initiator, sender])
     this.#expected = tagOf(sender, key, sid)
-    return tagOf(asker, key, sid)
+    return tagOf(initiator, key, sid)
   }
 
-  /** Whether the tag of the sender says that it knows the code, too. */
+  /** Whether the sender's tag proves that it also knows the code. */
   isProof(tag: Uint8Array): boolean {
     return this.#expected !== undefined && isSameTag(this.#expected, tag)
   }
 }
 
 interface Run {
-  /** The asker's tag, if it knows the code; and ours. */
+  /** The tag expected from an initiator that knows the code. `ours` is the sender's tag. */
   expected: Uint8Array
   ours: Uint8Array
 }
@@ -73,9 +76,9 @@ interface Run {
 export interface GuardOptions {
   secret: string
   self: PeerKey
-  /** Several may take what is sent; else one. */
+  /** Whether several receivers may use the code, rather than only one. */
   keep: boolean
-  /** ms since the epoch. */
+  /** The expiry time of the code, in ms since the epoch. */
   endsAt: number
   random: Random
 }
@@ -84,64 +87,64 @@ export interface GuardOptions {
 export class CodeGuard {
   readonly #options: GuardOptions
   readonly #rate: TokenBucket
-  /** Runs that wait for the asker's tag. Each holds a try. */
+  /** The runs that are waiting for the initiator's tag. Each reserves an attempt. */
   readonly #runs = new Map<PeerKey, Run>()
-  readonly #takers = new Set<PeerKey>()
-  #wrong = 0
+  readonly #receivers = new Set<PeerKey>()
+  #wrongTags = 0
 
   constructor(options: GuardOptions, now: number) {
     this.#options = options
-    this.#rate = new TokenBucket(ASK_RATE, now)
+    this.#rate = new TokenBucket(REQUEST_RATE, now)
   }
 
-  /** Wrong tags so far. */
+  /** The number of wrong tags so far. */
   get wrong(): number {
-    return this.#wrong
+    return this.#wrongTags
   }
 
   get isGuessed(): boolean {
-    return this.#wrong >= MAX_WRONG_TAGS
+    return this.#wrongTags >= MAX_WRONG_TAGS
   }
 
-  /** Gives our share, and takes a try. @throws CpaceError for a share that is none */
-  onAsk(asker: PeerKey, { sid, share }: ExchangeRequest, now: number): Uint8Array | Refusal {
+  /** Reserves an attempt, and returns the sender's share. @throws CpaceError if the initiator's share is invalid */
+  onAsk(initiator: PeerKey, { sid, share }: ExchangeRequest, now: number): Uint8Array | Refusal {
     const { secret, self, keep, endsAt, random } = this.#options
     if (this.isGuessed || now >= endsAt) return 'over'
-    if (!keep && this.#takers.size > 0 && !this.#takers.has(asker)) return 'used'
+    if (!keep && this.#receivers.size > 0 && !this.#receivers.has(initiator)) return 'used'
     const isFull =
-      this.#wrong + this.#runs.size >= MAX_WRONG_TAGS ||
-      (this.#takers.size >= MAX_RECEIVERS && !this.#takers.has(asker))
-    if (isFull || this.#runs.has(asker) || !this.#rate.take(1, now)) return 'busy'
+      this.#wrongTags + this.#runs.size >= MAX_WRONG_TAGS ||
+      (this.#receivers.size >= MAX_RECEIVERS && !this.#receivers.has(initiator))
+    if (isFull || this.#runs.has(initiator) || !this.#rate.take(1, now)) return 'busy'
     const scalar = sampleScalar(random)
     const ours = shareOf(scalar, inputs(secret, sid))
-    const both = parties({ asker, sender: self }, share, ours)
+    const both = parties({ asker: initiator, sender: self }, share, ours)
     const key = sessionKey(scalar, share, sid, both)
-    this.#runs.set(asker, { expected: tagOf(both[0], key, sid), ours: tagOf(both[1], key, sid) })
+    this.#runs.set(initiator, { expected: tagOf(both[0], key, sid), ours: tagOf(both[1], key, sid) })
     return ours
   }
 
-  /** Gives our tag when that of the asker is right: what is sent is for this peer then. */
-  onTag(asker: PeerKey, tag: Uint8Array): Uint8Array | Refusal {
-    const run = this.#runs.get(asker)
-    if (!this.#runs.delete(asker) || run === undefined) return 'busy'
+  /** Verifies the initiator's tag. If it is correct, grants the peer access to the transfer and returns the sender's tag. */
+  onTag(initiator: PeerKey, tag: Uint8Array): Uint8Array | Refusal {
+    const run = this.#runs.get(initiator)
+    if (!this.#runs.delete(initiator) || run === undefined) return 'busy'
     if (!isSameTag(run.expected, tag)) {
-      this.#wrong++
+      this.#wrongTags++
       return 'wrong'
     }
-    // Another one was quicker, while both had a try.
-    if (!this.#options.keep && this.#takers.size > 0 && !this.#takers.has(asker)) return 'used'
-    this.#takers.add(asker)
+    // A concurrent run by another peer finished first.
+    if (!this.#options.keep && this.#receivers.size > 0 && !this.#receivers.has(initiator)) return 'used'
+    this.#receivers.add(initiator)
     return run.ours
   }
 
-  /** No tag comes any more: the try is given back, if one was taken. */
-  onGone(asker: PeerKey): void {
-    this.#runs.delete(asker)
+  /** Releases the peer's attempt, if it has one, because its tag will not arrive. */
+  onGone(initiator: PeerKey): void {
+    this.#runs.delete(initiator)
   }
 
-  /** Whether what is sent is open to this peer. */
+  /** Whether this peer has access to the transfer. */
   isFor(peer: PeerKey): boolean {
-    return peer === this.#options.self || this.#takers.has(peer)
+    return peer === this.#options.self || this.#receivers.has(peer)
   }
 }
 
@@ -149,7 +152,10 @@ function inputs(secret: string, sid: Uint8Array) {
   return { prs: Buffer.from(secret), ci: new Uint8Array(0), sid }
 }
 
-/** Asker and sender, each with its role and PeerId: who passes shares on between two others has another PeerId than either. */
+/**
+ * Builds both parties, binding each role and PeerId into the associated data. A man in the middle fails, because its PeerId
+ * differs from both.
+ */
 function parties({ asker, sender }: Parties, ...shares: [Uint8Array, Uint8Array]): [CpaceParty, CpaceParty] {
   return [
     { share: shares[0], data: Buffer.from(`asker ${asker}`) },

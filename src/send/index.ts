@@ -1,5 +1,5 @@
 /**
- * Handing something to somebody with a code: the code, and the proof that both sides know it.
+ * Sending files with a code: the code format, and the proof that both sides know the code.
  */
 
 export {

@@ -1,12 +1,14 @@
 /**
- * What a receiver's report proves.
+ * Classifies a receiver's delivery receipt.
  */
 import type { DeliveryReceipt } from '../wire/send-message.ts'
 
 /**
- * - `partial`: it finished, but chose not to save some files
- * - `no-empty-folders`: it saved every file, but its version drops empty folders
- * - `unverified`: its version reports a file that it skipped as received
+ * The state of a delivery.
+ *
+ * - `partial`: the receiver finished, but chose not to save some files
+ * - `no-empty-folders`: the receiver saved every file, but its version drops empty folders
+ * - `unverified`: the receiver's version also reports a skipped file as received
  */
 export type DeliveryVerdict =
   | 'receiving'
@@ -17,10 +19,10 @@ export type DeliveryVerdict =
   | 'unverified'
 
 export interface ReceiptContext {
-  /** Bytes that were offered. */
+  /** The size of the offered content, in bytes. */
   size: number
   hasEmptyFolders: boolean
-  /** The receiver has reported a running download before. */
+  /** Whether the receiver has previously reported a running download. */
   hasStarted: boolean
 }
 

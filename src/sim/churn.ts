@@ -1,27 +1,27 @@
 /**
- * Coming and going in its steady state: how long each node has been there, and which of those that left others remember.
+ * Models churn in its steady state: how long each node has been online, and which departed nodes other nodes still remember.
  *
- * Stays are exponential. Whoever is remembered is checked every quarter of an hour, so with stays of an hour 12 % of the
- * contacts that a node remembers are dead.
+ * Session lengths are exponentially distributed. Every contact is checked each quarter of an hour, so with one-hour sessions 12 %
+ * of a node's contacts are dead.
  */
 import { refreshMs } from '../search/word-index/index.ts'
 import { uniform } from './hashed-random.ts'
 
-/** Time between two signs of life that a node has of a contact. */
+/** The interval between liveness checks of a contact. */
 export const CONTACT_CHECK_MS = 15 * 60_000
 
 export interface ChurnOptions {
   nodes: number
   seed: number
-  /** Mean stay; Infinity: nobody leaves. */
+  /** The mean session length, or Infinity if no node leaves. */
   sessionMs: number
 }
 
 export class Churn {
   readonly #options: ChurnOptions
-  /** Nodes that left and are not forgotten by all: those numbered from `nodes` on. */
+  /** The number of departed nodes that some node may still remember. They are numbered from `nodes` upwards. */
   readonly departed: number
-  /** Time between two publications of a word: half the median stay, within its limits. */
+  /** The interval between publications of a word: half the median session length, within its limits. */
   readonly refreshMs: number
 
   constructor(options: ChurnOptions) {
@@ -36,25 +36,25 @@ export class Churn {
     return node < this.#options.nodes
   }
 
-  /** How long a node has been there. */
+  /** Returns how long a node has been online. */
   ageMs(node: number): number {
     const { seed, sessionMs } = this.#options
     return -sessionMs * Math.log(uniform(seed, node, 1))
   }
 
-  /** Whether `node` still remembers a contact: a dead one until it is checked. */
+  /** Whether `node` still remembers a contact. A dead contact is remembered until its next check. */
   remembers(node: number, contact: number): boolean {
     if (this.isAlive(contact)) return true
     const leftAgo = uniform(this.#options.seed, contact, 2)
     return uniform(this.#options.seed ^ 3, node, contact) > leftAgo
   }
 
-  /** Time since a provider said the words of a key again. */
+  /** Returns the time since a provider last published a key. */
   publishedAgoMs(provider: number, key: number): number {
     return Math.min(this.ageMs(provider), uniform(this.#options.seed ^ 4, provider, key) * this.refreshMs)
   }
 
-  /** Whether somebody who was there so long ago has left since. */
+  /** Whether a node that was online `agoMs` ago has since left. `chance` is a uniform random number. */
   hasLeftSince(agoMs: number, chance: number): boolean {
     return chance > Math.exp(-agoMs / this.#options.sessionMs)
   }

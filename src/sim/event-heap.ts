@@ -1,5 +1,5 @@
 /**
- * Tasks in order of their time, equal times in the order they were added.
+ * A min-heap of tasks, ordered by time and then by insertion order.
  */
 interface Event<Task> {
   at: number
@@ -23,13 +23,13 @@ export class EventHeap<Task> {
     this.#events[hole] = event
   }
 
-  /** Takes the next one out; undefined when there is none. */
+  /** Removes and returns the earliest event, or undefined if the heap is empty. */
   pop(): Event<Task> | undefined {
     const events = this.#events
     const [next] = events
     const last = events.pop()
     if (last === undefined || events.length === 0) return next
-    // The last one goes down from the top to its place.
+    // Sift the last event down from the root.
     let hole = 0
     for (let child = 1; child < events.length; child = 2 * hole + 1) {
       if (isBefore(events[child + 1], events[child])) child++

@@ -1,5 +1,6 @@
 /**
- * The index stage of one search: drives the node's own lookup, and has the servers answer that it asks.
+ * The simulated index stage of one search: drives the node's real lookup code, and simulates the responses of the queried
+ * servers.
  */
 import type { ParsedQuery } from '../catalog/index.ts'
 import type { LookupHandlers } from '../search/index.ts'
@@ -24,7 +25,7 @@ export interface IndexStageOptions {
   signal: AbortSignal
 }
 
-/** As the node's shell has it: servers that a walk begins with. */
+/** The number of servers that a walk starts with, as in the real node. */
 const KNOWN_SERVERS = MAX_WALK_CANDIDATES / 2
 
 export class IndexStage {
@@ -57,7 +58,7 @@ export class IndexStage {
     })
   }
 
-  /** Call it at first, and now and then. */
+  /** Sends the requests that are due. Call it once at the start, and then periodically. */
   tick(): void {
     const { requests, query, matches, handlers, signal } = this.#options
     if (this.#hasEnded || signal.aborted) return
@@ -69,7 +70,7 @@ export class IndexStage {
         { query, matches, keyWords },
         {
           onSent: handlers.onSent,
-          onAnswered: (answer, bytes) => this.#onAnswered(peer, key, answer, bytes)
+          onAnswered: (response, bytes) => this.#onResponse(peer, key, response, bytes)
         }
       )
     }
@@ -78,7 +79,7 @@ export class IndexStage {
     handlers.onDone(this.#lookup.holders)
   }
 
-  #onAnswered(peer: number, key: number, { hits, full, closer }: ServerResponse, bytes: number): void {
+  #onResponse(peer: number, key: number, { hits, full, closer }: ServerResponse, bytes: number): void {
     const { requests, handlers } = this.#options
     const found = handlers.onHits(requests.world.names.peerOf(peer), hits, bytes)
     this.#lookup.onAnswer(peer, key, { found, full, closer })

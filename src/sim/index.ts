@@ -1,4 +1,4 @@
-/** What other parts may use of the simulator. */
+/** The public interface of the simulator. */
 export { plot } from './plot.ts'
 export type { ClassReport, NatReport, SimReport, StrategyReport } from './report.ts'
 export { type SimProgress, type SimulationOptions, simulate } from './simulation.ts'

@@ -1,6 +1,6 @@
 /**
- * Where nodes and words lie in the key space of the index: the first 64 bits of the node's own keys, which tell any two of
- * a million apart. Nodes that left are there, too, since others still remember them.
+ * The positions of nodes and words in the index key space. It uses the first 64 bits of the real keys, which is enough to
+ * distinguish a million nodes. Departed nodes are included, because other nodes still remember them.
  */
 import { hash } from 'node:crypto'
 import { firstIndex } from '../base/first-index.ts'
@@ -8,20 +8,23 @@ import type { IndexSpace, KeyWords } from '../search/word-index/index.ts'
 import { wordKey } from '../search/word-index/index.ts'
 import { wordOf } from './virtual-names.ts'
 
-/** Prefixes are as long as one number; a million nodes share 20 bits with their nearest ones. */
+/**
+ * The length of a prefix, which fits in one 32-bit integer. In a network of a million nodes, nearest neighbours share about 20
+ * bits.
+ */
 export const PREFIX_BITS = 32
 
 export class KeySpace implements IndexSpace<number, number> {
   readonly #high: Uint32Array
   readonly #low: Uint32Array
-  /** Servers by place, and the high halves of their places in that order. */
+  /** The servers sorted by position and, in `#sorted`, the high halves of their positions in that order. */
   readonly #order: Uint32Array
   readonly #sorted: Uint32Array
-  /** Keys by number: high half, low half. */
+  /** The high and the low half of each key, indexed by key number. */
   readonly #keys: number[] = []
   readonly #keyNumbers = new Map<string, number>()
 
-  /** @param idOf - multihash of a node's PeerId */
+  /** @param idOf - returns the multihash of a node's PeerId */
   constructor(
     nodes: number,
     idOf: (node: number) => Uint8Array,
@@ -30,16 +33,16 @@ export class KeySpace implements IndexSpace<number, number> {
     this.#high = new Uint32Array(nodes)
     this.#low = new Uint32Array(nodes)
     for (let node = 0; node < nodes; node++) {
-      const place = hash('sha256', idOf(node), 'buffer')
-      this.#high[node] = place.readUInt32BE(0)
-      this.#low[node] = place.readUInt32BE(4)
+      const position = hash('sha256', idOf(node), 'buffer')
+      this.#high[node] = position.readUInt32BE(0)
+      this.#low[node] = position.readUInt32BE(4)
     }
     this.#order = Uint32Array.from({ length: nodes }, (_, node) => node).filter(isServer)
     this.#order.sort((a, b) => this.#high[a]! - this.#high[b]! || this.#low[a]! - this.#low[b]!)
     this.#sorted = this.#order.map(node => this.#high[node] as number)
   }
 
-  /** Number of the key of one word, or of a pair. */
+  /** Returns the key number of a word or a pair of words. */
   keyOf(words: readonly number[]): number {
     const texts: KeyWords = words.map(wordOf)
     const name = [...texts].sort().join(' ')
@@ -54,13 +57,13 @@ export class KeySpace implements IndexSpace<number, number> {
 
   compare(key: number, a: number, b: number): number {
     const high = this.#keys[key] as number
-    const far = ((this.#high[a]! ^ high) >>> 0) - ((this.#high[b]! ^ high) >>> 0)
-    if (far !== 0) return far
+    const difference = ((this.#high[a]! ^ high) >>> 0) - ((this.#high[b]! ^ high) >>> 0)
+    if (difference !== 0) return difference
     const low = this.#keys[key + 1] as number
     return ((this.#low[a]! ^ low) >>> 0) - ((this.#low[b]! ^ low) >>> 0)
   }
 
-  /** Leading bits of a key. */
+  /** Returns the first 32 bits of a key. */
   keyPrefix(key: number): number {
     return this.#keys[key] as number
   }
@@ -69,7 +72,7 @@ export class KeySpace implements IndexSpace<number, number> {
     return this.#high[node] as number
   }
 
-  /** Servers whose places begin with the first `bits` bits of `prefix`. */
+  /** Returns the servers whose positions begin with the first `bits` bits of `prefix`. */
   within(prefix: number, bits: number): Uint32Array {
     if (bits === 0) return this.#order
     const shift = PREFIX_BITS - bits
@@ -77,12 +80,12 @@ export class KeySpace implements IndexSpace<number, number> {
     return this.#order.subarray(this.#firstFrom(from), this.#firstFrom(from + 2 ** shift))
   }
 
-  #firstFrom(place: number): number {
-    return firstIndex(this.#sorted.length, i => (this.#sorted[i] as number) >= place)
+  #firstFrom(position: number): number {
+    return firstIndex(this.#sorted.length, i => (this.#sorted[i] as number) >= position)
   }
 }
 
-/** Leading bits that two prefixes have in common. */
+/** Returns the number of leading bits that two prefixes share. */
 export function sharedBits(a: number, b: number): number {
   return Math.clz32(a ^ b)
 }

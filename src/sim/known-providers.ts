@@ -1,8 +1,9 @@
 /**
- * Whose entries a node knows when nothing changes any more: the rules of the catalog, applied to the whole network at
- * once instead of head by head. A test lets real catalogs exchange heads and pages until they rest, and compares.
+ * Computes which providers each node has cached in the steady state, by applying the catalog's rules to the whole network instead
+ * of head by head. A test compares the result with real catalogs that exchange heads and pages until they converge.
  *
- * Near providers come first, each whole or not at all. Of the others, a node knows the heads of the largest.
+ * The nearest providers are cached first, each completely or not at all. A node also knows the heads of the largest uncached
+ * providers.
  */
 import { CACHE_LIMITS, type CacheLimits } from '../catalog/index.ts'
 import { MAX_HEAD_HOPS } from '../wire/limits.ts'
@@ -12,9 +13,9 @@ import type { Graph } from './topology.ts'
 export interface KnownProvidersOptions {
   graph: Graph
   seed: number
-  /** Entries that a node shares. */
+  /** Returns the number of entries that a node shares. */
   entriesOf: (node: number) => number
-  /** Bytes that the catalog counts for one entry. */
+  /** The size that the catalog counts for one entry, in bytes. */
   bytesPerEntry: number
   limits?: CacheLimits
 }
@@ -23,21 +24,21 @@ export interface SimulatedHead {
   provider: number
   isCached: boolean
   hops: number
-  /** The neighbour through which it is reached. */
+  /** The neighbour through which the provider is reached. */
   via: number
 }
 
 export class KnownProviders {
   readonly limits: CacheLimits
   readonly #options: KnownProvidersOptions
-  /** Entries that fit. */
+  /** The number of entries that fit in a node's cache. */
   readonly #capacity: number
-  /** Node by node, a bit for each provider; those that a search asked for. */
+  /** A bitset of cached providers per node, computed on demand. */
   readonly #known = new Map<number, Uint32Array>()
   /** All providers, largest first. */
   #bySize: number[] | undefined
-  /** Whom the walk under way has met: its number. */
-  readonly #met: Uint32Array
+  /** For each node, the number of the last graph traversal that visited it. */
+  readonly #visited: Uint32Array
   #walk = 0
 
   constructor(options: KnownProvidersOptions) {
@@ -45,7 +46,7 @@ export class KnownProviders {
     this.limits = options.limits ?? CACHE_LIMITS
     const { maxEntries, maxBytes } = this.limits
     this.#capacity = Math.min(maxEntries, maxBytes / options.bytesPerEntry)
-    this.#met = new Uint32Array(options.graph.nodes)
+    this.#visited = new Uint32Array(options.graph.nodes)
   }
 
   /** Whether the entries of `provider` are in the catalog of `node`, or are its own. */
@@ -54,17 +55,17 @@ export class KnownProviders {
     return ((bits[provider >>> 5]! >>> (provider & 31)) & 1) === 1
   }
 
-  /** Own and cached ones. */
+  /** Returns the number of entries that `node` shares or caches. */
   entriesAt(node: number): number {
     return [node, ...this.knownTo(node)].reduce((sum, provider) => sum + this.#options.entriesOf(provider), 0)
   }
 
-  /** Forgets what was worked out: a node takes a bit for every other one. */
+  /** Frees the computed bitsets, which take one bit per pair of nodes. */
   clear(): void {
     this.#known.clear()
   }
 
-  /** Providers whose entries `node` keeps, nearest first. */
+  /** Returns the providers whose entries `node` caches, nearest first. */
   knownTo(node: number): number[] {
     const smallest = this.#providers().at(-1)
     const entries = smallest === undefined ? Infinity : this.#options.entriesOf(smallest)
@@ -72,12 +73,12 @@ export class KnownProviders {
     return this.#nearby(node, entries).flatMap(({ provider, isCached }) => (isCached ? provider : []))
   }
 
-  /** The providers that `node` knows of: its neighbours, those that it caches, and the largest of the others. */
+  /** Returns the providers that `node` knows of: its neighbours, the cached providers, and the largest of the others. */
   headsAt(node: number): SimulatedHead[] {
     const { graph } = this.#options
-    // In a large network the walk ends with the cache, and the other providers count as far away.
-    const minRoom = this.#providers().length > this.limits.maxUncachedHeads ? 1 : 0
-    const nearby = new Map(this.#nearby(node, minRoom).map(head => [head.provider, head]))
+    // In a large network the traversal stops once the cache is full, and the remaining providers count as distant.
+    const minFree = this.#providers().length > this.limits.maxUncachedHeads ? 1 : 0
+    const nearby = new Map(this.#nearby(node, minFree).map(head => [head.provider, head]))
     const near = [...nearby.values()].filter(({ isCached, hops }) => isCached || hops === 1)
     const taken = new Set([node, ...near.map(({ provider }) => provider)])
     const neighbours = graph.neighboursOf(node)
@@ -115,16 +116,16 @@ export class KnownProviders {
   }
 
   /**
-   * Providers by distance, as far as pages travel, or until less than `minRoom` entries fit. The heads of equally far ones
-   * come in another order at each node.
+   * Returns providers by distance, up to `MAX_HEAD_HOPS` or until the cache has space for fewer than `minFree` entries. Providers
+   * at equal distance are shuffled differently for each node.
    */
-  #nearby(node: number, minRoom = 0): SimulatedHead[] {
+  #nearby(node: number, minFree = 0): SimulatedHead[] {
     const { graph, seed, entriesOf } = this.#options
     const walk = ++this.#walk
     const heads: SimulatedHead[] = []
-    let room = this.#capacity
+    let free = this.#capacity
     let ring = Array.from(graph.neighboursOf(node), via => ({ provider: via, via }))
-    for (const provider of [node, ...graph.neighboursOf(node)]) this.#met[provider] = walk
+    for (const provider of [node, ...graph.neighboursOf(node)]) this.#visited[provider] = walk
     for (let hops = 1; hops <= MAX_HEAD_HOPS && ring.length > 0; hops++) {
       for (let i = 0; i < ring.length; i++) {
         const j = i + (hash32(seed, node, i) % (ring.length - i))
@@ -132,16 +133,16 @@ export class KnownProviders {
         ring[j] = ring[i]!
         ring[i] = drawn
         const entries = entriesOf(drawn.provider)
-        const isCached = entries <= Math.min(room, this.limits.maxProviderEntries)
+        const isCached = entries <= Math.min(free, this.limits.maxProviderEntries)
         if (entries > 0) heads.push({ ...drawn, isCached, hops })
-        if (isCached) room -= entries
-        if (room < minRoom && hops > 1) return heads
+        if (isCached) free -= entries
+        if (free < minFree && hops > 1) return heads
       }
       const next: typeof ring = []
       for (const { provider: from, via } of ring)
         for (const provider of graph.neighboursOf(from)) {
-          if (this.#met[provider] !== walk) next.push({ provider, via })
-          this.#met[provider] = walk
+          if (this.#visited[provider] !== walk) next.push({ provider, via })
+          this.#visited[provider] = walk
         }
       ring = next
     }

@@ -1,5 +1,5 @@
 /**
- * Small rules about queries that several places need.
+ * Limits, timeouts and validation of flooded queries, shared by several modules.
  */
 import type { BucketRate } from '../../base/token-bucket.ts'
 import { MAX_QUERY_BUDGET, MAX_QUERY_REACH, QUERY_BUDGET } from '../../wire/limits.ts'
@@ -7,13 +7,13 @@ import type { Query } from '../../wire/search-message.ts'
 import { HOP_RTTS, HOP_SLACK_MS, QUERY_RATE, REPORT_HOP_MS, REPORT_SLACK_MS } from '../constants.ts'
 import { UNMEASURED_RTT_MS } from '../silence-detector.ts'
 
-/** What one flood may cost. The simulator lifts it, to show what a flood costs that only its ttl holds back. */
+/** The cost limits of one flood. The simulator raises them to measure a flood that only its ttl limits. */
 export interface FloodLimits {
-  /** Copies that one node may send of a query. */
+  /** The maximum budget of one query at one node, in forwarded queries. */
   budget: number
-  /** The same for a classic flood, and the most that a query may ask for. */
+  /** The maximum budget of a classic flood, which is also the largest budget that any query may request. */
   classicBudget: number
-  /** Cost, 1 + budget per query, that a neighbour may cause; undefined: any. */
+  /** The rate limit per neighbour, where a query costs 1 + its budget. Undefined if there is no limit. */
   rate: BucketRate | undefined
 }
 
@@ -23,22 +23,24 @@ export const FLOOD_LIMITS: Readonly<FloodLimits> = {
   rate: QUERY_RATE
 }
 
-/** How long a released node waits for what is behind a copy with `ttl` hops left. */
+/** Returns how long a legacy node waits for the reports on a query that has `ttl` hops left, in ms. */
 export function fixedWaitMs(ttl: number): number {
   return REPORT_HOP_MS * ttl + REPORT_SLACK_MS
 }
 
-/** What is left of `waitMs` for a neighbour, so that its report still arrives in time. */
+/** Returns the part of `waitMs` to give a neighbour, so that its report still arrives in time. */
 export function forwardedWaitMs(waitMs: number, rttMs: number | null): number {
   return Math.max(1, Math.floor(waitMs - HOP_RTTS * (rttMs ?? UNMEASURED_RTT_MS) - HOP_SLACK_MS))
 }
 
-/** Budget that one query may take in all at one node. */
+/** Returns the total budget that one query may use at one node. */
 export function maxBudget(query: { ownOnly: boolean }, limits: FloodLimits): number {
   return query.ownOnly ? limits.classicBudget : limits.budget
 }
 
-/** The decoder checks this, too; but not every engine sits behind it. */
+/**
+ * Validates the ttl, hops and budget of a query. The decoder also does, but not every engine receives its messages through it.
+ */
 export function isWellFormed({ ttl, hops, budget }: Query, limits: FloodLimits): boolean {
   return (
     Number.isInteger(ttl) &&

@@ -1,9 +1,10 @@
 /**
- * Which providers of the first rows are asked directly whether they have it now.
+ * Decides which providers of the top rows are asked to confirm that they currently have the file.
  *
- * What came from others is a claim: several providers are asked at once, and their answers are waited for. What the catalog
- * says was signed by its provider and is kept fresh, so a look at one provider mostly settles it: they are asked one after the
- * other until one has it, whoever is connected first, and they are waited for only briefly. Records of the index that this node keeps itself are claims, too.
+ * Hits from other peers are unverified, so several providers are queried concurrently and the search waits for their responses.
+ * Catalog entries are signed by their provider and kept up to date, so one check usually suffices: their providers are queried
+ * one at a time, connected ones first, until one confirms, and the search waits only briefly. Index records stored on this node
+ * are also unverified.
  */
 import type { PeerKey } from '../../base/ports.ts'
 import { CONFIRMED_PROVIDERS, CONFIRMED_ROWS } from '../constants.ts'
@@ -14,62 +15,62 @@ export interface ConfirmRequest {
   peer: PeerKey
 }
 
-/** What is known of a row by asking. */
-interface Asked {
+/** The state of the confirmation requests for one row. */
+interface RowRequests {
   readonly peers: Set<PeerKey>
-  /** Who has not answered yet; true: the search waits for it. */
+  /** The providers that have not responded yet. The value is true if the search waits for the response. */
   readonly open: Map<PeerKey, boolean>
-  /** Somebody has it. */
+  /** Whether a provider has confirmed that it has the file. */
   isConfirmed: boolean
 }
 
 export class Confirmations {
-  readonly #asked = new Map<string, Asked>()
+  readonly #requestsByCid = new Map<string, RowRequests>()
   #waiting = 0
 
-  /** Somebody was asked, has not answered, and is waited for. */
+  /** Whether the search must wait for a pending confirmation request. */
   get isWaiting(): boolean {
     return this.#waiting > 0
   }
 
-  /** Somebody was asked, and has not answered. */
+  /** Whether any confirmation request is pending. */
   get isAsking(): boolean {
-    return this.#asked.values().some(({ open }) => open.size > 0)
+    return this.#requestsByCid.values().some(({ open }) => open.size > 0)
   }
 
   /**
-   * A row is new or has changed, or somebody has answered: whom to ask about it now.
+   * Returns the confirmation requests to send for a row that is new or has changed, or after one of its providers has responded.
    *
-   * @param when - `start`: the search may be over at once, so that nobody of the catalog is asked
+   * @param when - `start`: the search may finish immediately, so signed catalog hits are not confirmed yet
    */
   onRow({ row, cid, stage, providers, restricted }: HitRow, when: 'start' | 'open'): ConfirmRequest[] {
     if (row > CONFIRMED_ROWS || restricted) return []
     const isSigned = stage === 'catalogue' && providers.some(({ how }) => how !== 'index')
     if (isSigned && (when === 'start' || providers.some(({ how }) => how === 'own'))) return []
-    const asked = this.#asked.get(cid) ?? { peers: new Set(), open: new Map(), isConfirmed: false }
-    this.#asked.set(cid, asked)
-    const room = isSigned
-      ? Number(!asked.isConfirmed && asked.open.size === 0 && asked.peers.size < CONFIRMED_PROVIDERS)
-      : CONFIRMED_PROVIDERS - asked.peers.size
-    const unsure = providers.filter(
-      ({ peerId, confirmed, denied }) => (isSigned || !confirmed) && !denied && !asked.peers.has(peerId)
+    const requests = this.#requestsByCid.get(cid) ?? { peers: new Set(), open: new Map(), isConfirmed: false }
+    this.#requestsByCid.set(cid, requests)
+    const capacity = isSigned
+      ? Number(!requests.isConfirmed && requests.open.size === 0 && requests.peers.size < CONFIRMED_PROVIDERS)
+      : CONFIRMED_PROVIDERS - requests.peers.size
+    const candidates = providers.filter(
+      ({ peerId, confirmed, denied }) => (isSigned || !confirmed) && !denied && !requests.peers.has(peerId)
     )
-    const asks = unsure.slice(0, Math.max(0, room))
+    const selected = candidates.slice(0, Math.max(0, capacity))
     const isWaitedFor = !isSigned
-    for (const { peerId } of asks) {
-      asked.peers.add(peerId)
-      asked.open.set(peerId, isWaitedFor)
+    for (const { peerId } of selected) {
+      requests.peers.add(peerId)
+      requests.open.set(peerId, isWaitedFor)
     }
-    if (isWaitedFor) this.#waiting += asks.length
-    return asks.map(({ peerId }) => ({ cid, peer: peerId }))
+    if (isWaitedFor) this.#waiting += selected.length
+    return selected.map(({ peerId }) => ({ cid, peer: peerId }))
   }
 
-  /** Somebody who was asked has answered, or will not: null. */
+  /** Records a provider's response. `has` is null if the provider did not respond. */
   onAnswer({ cid, peer }: ConfirmRequest, has: boolean | null): void {
-    const asked = this.#asked.get(cid)
-    if (asked === undefined) return
-    if (asked.open.get(peer) === true) this.#waiting--
-    asked.open.delete(peer)
-    asked.isConfirmed ||= has === true
+    const requests = this.#requestsByCid.get(cid)
+    if (requests === undefined) return
+    if (requests.open.get(peer) === true) this.#waiting--
+    requests.open.delete(peer)
+    requests.isConfirmed ||= has === true
   }
 }

@@ -1,10 +1,10 @@
 /**
- * Whose files a search has examined, and why not the others. It lasts over all pages of the search. Pure.
+ * Tracks, across all pages of a search, which providers have been searched and why the others have not. Pure.
  *
  *   cached ──the cache is read to its end, unchanged──▶ covered
  *     │ changed                                            ▲
  *     ▼                                                    │
- *   open ──────────an answer without a cursor──────────────┘      open ──▶ the reason of a gap
+ *   open ──────────a response without a cursor─────────────┘      open ──▶ a gap reason
  */
 import type { PeerKey } from '../../base/ports.ts'
 import type { KnownProvider } from '../../catalog/index.ts'
@@ -15,13 +15,16 @@ import { GAP_REASONS, type GapReason } from '../gap-reasons.ts'
 
 export interface Gap {
   reason: GapReason
-  /** Providers that it affects; 0 if only unknown ones may. */
+  /** The number of affected providers; 0 if only unknown providers may be affected. */
   count: number
-  /** The first of them. */
+  /** The first `MAX_GAP_PEERS` affected providers. */
   peers: Array<{ peerId: PeerKey; nickname: string }>
 }
 
-/** This node counts as a provider if it shares anything. Restricted files are not counted. */
+/**
+ * The known and covered providers and files. This node counts as a provider if it shares anything. Restricted files are not
+ * counted.
+ */
 export interface CoverageTotals {
   providers: number
   covered: number
@@ -29,38 +32,44 @@ export interface CoverageTotals {
   filesCovered: number
 }
 
-/** Everybody whom a search must cover, as far as this node knows. */
+/** All known providers that a search must cover. */
 export interface Census {
   own: { files: number; listing: ListingState }
   providers: readonly KnownProvider[]
-  /** The first exchange of heads is unfinished. */
+  /** Whether the initial exchange of heads is still in progress. */
   isJoining: boolean
-  /** There are so many providers that neighbours may have dropped the heads of others. */
+  /** Whether there are so many providers that neighbours may have dropped some heads. */
   hasHorizon: boolean
 }
 
-/** The public files of a provider, or those that it restricts to this node. */
+/** The search state of a provider's public files, or of the restricted files that it shares with this node. */
 export interface SearchedProvider extends Omit<KnownProvider, 'listing'> {
   readonly isRestricted: boolean
   state: 'cached' | 'open' | 'covered' | GapReason
-  /** Where its next answer starts. */
+  /** The cursor at which the provider's next response starts. */
   cursor?: string | undefined
-  /** Its answers so far. */
+  /** The number of responses received from the provider. */
   answers: number
-  /** Why its last request brought no answer. Each page tries it again, after the others. */
+  /** Why the last request to the provider failed. Each page retries it after the other providers. */
   setback?: 'busy' | 'timeout' | undefined
   hasMatches: boolean
-  /** It has files that it could not search. */
+  /** Whether the provider has files that it could not search. */
   isUnlisted: boolean
-  /** A flood has brought its receipt. */
+  /** Whether the provider has returned a receipt for a flood. */
   answersFloods: boolean
-  /** It could not be dialled. */
+  /** Whether dialling the provider failed. */
   isUndialable: boolean
 }
 
-/** Searching the cache again, after it has changed, is cheaper than asking; but it may never stop changing. */
+/**
+ * The maximum number of rescans of a changed cache. A rescan is cheaper than querying providers, but the cache may never stop
+ * changing.
+ */
 const MAX_RESCANS = 2
-/** Answers after which a provider that keeps sending cursors is given up: two million files in the smallest steps. */
+/**
+ * The number of responses after which a provider that keeps returning cursors is abandoned: two million files at the smallest
+ * page size.
+ */
 const MAX_ANSWERS = 40_000
 
 export class CoverageTracker {
@@ -72,7 +81,7 @@ export class CoverageTracker {
     return [...this.#public.values(), ...this.#restricted.values()]
   }
 
-  /** Those that are neither covered nor left to the cache. */
+  /** Returns the providers that are neither covered nor being read from the cache. */
   uncovered(): SearchedProvider[] {
     return this.all().filter(({ state }) => state !== 'covered' && state !== 'cached')
   }
@@ -81,25 +90,25 @@ export class CoverageTracker {
     return this.#public.get(peer)
   }
 
-  /** Public providers, this node included. */
+  /** The number of public providers, including this node. */
   get size(): number {
     return this.#public.size
   }
 
-  /** Adds the providers that are new. `usesCache`: the cache is about to be read from its start. */
+  /** Adds new providers. `usesCache` is true if the cache is about to be read from its start. */
   add(providers: readonly KnownProvider[], usesCache = false): void {
     for (const { listing, ...provider } of providers) {
       const known = this.#public.get(provider.peer)
       if (known?.state === 'covered' || (known !== undefined && !usesCache)) continue
       const source = known ?? sourceOf(provider, false)
       this.#public.set(provider.peer, source)
-      // The cache of a provider that is scanning lacks entries that the provider itself can find.
+      // While a provider is scanning, its cached catalog lacks entries that the provider itself can find.
       if (usesCache && provider.cacheStamp !== undefined && listing !== 'scanning')
         Object.assign(source, provider, { state: 'cached', isUnlisted: listing !== 'whole' })
     }
   }
 
-  /** A provider without a known head. */
+  /** Adds a provider whose head is unknown, or returns its existing state. */
   addUnknown(peer: PeerKey, nickname: string, isRestricted = false): SearchedProvider {
     const sources = isRestricted ? this.#restricted : this.#public
     const provider = {
@@ -121,7 +130,10 @@ export class CoverageTracker {
     ;(isRestricted ? this.#restricted : this.#public).delete(peer)
   }
 
-  /** The cache was read to its end. A provider whose entries were replaced meanwhile may have been missed. */
+  /**
+   * Marks cached providers as covered after a complete read of the cache. One whose entries were replaced during the read is
+   * reopened.
+   */
   onCacheRead(providers: readonly KnownProvider[]): void {
     const stamps = new Map(providers.map(({ peer, cacheStamp }) => [peer, cacheStamp]))
     for (const source of this.#public.values()) {
@@ -131,7 +143,7 @@ export class CoverageTracker {
     }
   }
 
-  /** Whether reading the cache again would cover further providers. If so, they are left to it. */
+  /** Whether reading the cache again would cover more providers. If so, marks them as `cached`. */
   beginRescan(providers: readonly KnownProvider[]): boolean {
     const cached = providers.filter(
       ({ peer, cacheStamp, listing }) =>
@@ -143,12 +155,12 @@ export class CoverageTracker {
     return true
   }
 
-  /** Its matches were not shown, so the next page asks it again. */
+  /** Resets a provider whose matches were not shown, so that the next page queries it again. */
   reopen(source: SearchedProvider): void {
     Object.assign(source, { state: 'open', answers: 0, cursor: undefined, hasMatches: true })
   }
 
-  /** A provider's own answer has arrived whole. */
+  /** Records a complete response from a provider. */
   onAnswer(source: SearchedProvider, { cursor, listing, files }: Omit<FoundPage, 'entries'>): void {
     source.answers++
     source.setback = undefined
@@ -159,30 +171,32 @@ export class CoverageTracker {
   }
 
   /**
+   * Returns the coverage totals and the gaps.
+   *
    * @param pending - senders of hits that are not shown yet
-   * @param unknown - reasons that hold for providers that this node may not know of
+   * @param unknown - gap reasons that apply to providers that this node may not know
    */
   report(
     pending: Iterable<PeerKey>,
     unknown: readonly GapReason[]
   ): { coverage: CoverageTotals; gaps: Gap[] } {
     const byReason = new Map(unknown.map(reason => [reason, new Map<PeerKey, string>()]))
-    const note = (reason: GapReason, peer: PeerKey, nickname: string): void =>
+    const addToGap = (reason: GapReason, peer: PeerKey, nickname: string): void =>
       void byReason.set(reason, (byReason.get(reason) ?? new Map()).set(peer, nickname))
     const isCovered = new Map<PeerKey, boolean>()
     const coverage = { providers: 0, covered: 0, files: 0, filesCovered: 0 }
     for (const { peer, nickname, files, state, isUnlisted, isRestricted } of this.all()) {
-      const isGone = state === 'timeout' && this.#public.get(peer)?.state === 'unreachable'
-      if (state !== 'covered' && !isGone)
-        note(state === 'open' || state === 'cached' ? 'more' : state, peer, nickname)
-      if (isUnlisted) note('unlisted', peer, nickname)
+      const isAlreadyUnreachable = state === 'timeout' && this.#public.get(peer)?.state === 'unreachable'
+      if (state !== 'covered' && !isAlreadyUnreachable)
+        addToGap(state === 'open' || state === 'cached' ? 'more' : state, peer, nickname)
+      if (isUnlisted) addToGap('unlisted', peer, nickname)
       if (files > 0 || isRestricted || isUnlisted || state !== 'covered')
         isCovered.set(peer, state === 'covered' && !isUnlisted && isCovered.get(peer) !== false)
       coverage.files += files
       if (state === 'covered') coverage.filesCovered += files
     }
     for (const peer of pending)
-      note('more', peer, (this.#public.get(peer) ?? this.#restricted.get(peer))?.nickname ?? '')
+      addToGap('more', peer, (this.#public.get(peer) ?? this.#restricted.get(peer))?.nickname ?? '')
     coverage.providers = isCovered.size
     coverage.covered = isCovered.values().reduce((sum, covered) => sum + Number(covered), 0)
     return { coverage, gaps: gapsOf(byReason) }
@@ -199,7 +213,7 @@ export class CoverageTracker {
   }
 }
 
-/** @param byReason - the nickname of each provider that a reason affects */
+/** Builds the list of gaps. @param byReason - for each reason, the nicknames of the affected providers */
 export function gapsOf(byReason: ReadonlyMap<GapReason, ReadonlyMap<PeerKey, string>>): Gap[] {
   return GAP_REASONS.flatMap(reason => {
     const peers = byReason.get(reason)

@@ -1,5 +1,6 @@
 /**
- * Queries that nothing matches. The words are invented: any combination of real ones occurs in some large library.
+ * Generates decoys: queries that match nothing. The words are invented, because any combination of real words occurs in some
+ * large library.
  */
 import type { Random } from '../../base/ports.ts'
 import { type ParsedQuery, parseQuery } from '../../catalog/index.ts'
@@ -7,7 +8,7 @@ import { type ParsedQuery, parseQuery } from '../../catalog/index.ts'
 const CONSONANTS = 'bcdfghjklmnprstvwz'
 const VOWELS = 'aeiou'
 
-/** Two words of four or five syllables: more than 50 bits. */
+/** Returns a query of two random words of four or five syllables, which gives more than 50 bits of entropy. */
 export function drawDecoy(random: Random): ParsedQuery {
   const pick = (letters: string): string => letters.charAt(Math.floor(random.next() * letters.length))
   const word = (): string =>

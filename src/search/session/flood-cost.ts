@@ -1,30 +1,30 @@
 /**
- * How far a flood went, as far as reports tell it.
+ * Derives the extent of a flood from its reports.
  */
 import type { FloodReport, Visit } from '../../wire/search-message.ts'
 import { withDrops } from '../flood/drops.ts'
 import type { StageReport } from './stages.ts'
 
-/** Records how far a flood to everybody went. */
+/** Records how many nodes a flood to all providers reached, and at which distances. */
 export function recordReach(flood: StageReport, report: FloodReport): void {
   const { nodes, queries, duplicates, truncated, visits } = report
   flood.nodes = nodes
   flood.duplicates = duplicates
   if (truncated) flood.truncated = true
-  // A copy that came is told of by a node that answers or as a duplicate.
-  const silent = queries - nodes - duplicates - (flood.droppedCopies?.['no-report'] ?? 0)
-  if (silent > 0) flood.droppedCopies = withDrops(flood.droppedCopies, 'no-report', silent)
+  // Every forwarded query that arrived is reported as either a responding node or a duplicate.
+  const unreported = queries - nodes - duplicates - (flood.droppedCopies?.['no-report'] ?? 0)
+  if (unreported > 0) flood.droppedCopies = withDrops(flood.droppedCopies, 'no-report', unreported)
 
-  let placed = flood.peersByHop?.[0] ?? 0
+  let peersWithHops = flood.peersByHop?.[0] ?? 0
   if (visits !== undefined) {
     flood.visits = visits
     flood.peersByHop = peersByHop(visits)
-    placed = new Set(visits.filter(({ again }) => !again).map(({ peer }) => peer)).size
+    peersWithHops = new Set(visits.filter(({ again }) => !again).map(({ peer }) => peer)).size
   }
-  if (nodes > placed) flood.peersUntold = nodes - placed
+  if (nodes > peersWithHops) flood.peersUntold = nodes - peersWithHops
 }
 
-/** How many peers are 1, 2, ... links away, each counted where a copy came to it first. */
+/** Counts the peers that are 1, 2, ... hops away, each at the lowest hop count at which the query reached it. */
 export function peersByHop(visits: readonly Visit[]): number[] {
   const nearest = new Map<string, number>()
   for (const { peer, hops } of visits) nearest.set(peer, Math.min(hops, nearest.get(peer) ?? hops))

@@ -7,14 +7,14 @@ import type { StageHit } from './hit-trust.ts'
 import { isOwn, mergeProviders } from './results.ts'
 
 export class HitPool {
-  /** By cid, in the order in which they came. */
+  /** The hits by cid, in order of arrival. */
   #hits = new Map<string, StageHit>()
 
   get size(): number {
     return this.#hits.size
   }
 
-  /** Senders that have hits here. */
+  /** The senders of the pooled hits. */
   get senders(): Set<PeerKey> {
     return new Set(this.values().map(({ from }) => from))
   }
@@ -23,7 +23,7 @@ export class HitPool {
     return this.#hits.values()
   }
 
-  /** A public hit replaces a restricted one: a private name must not appear in it. */
+  /** Adds or merges a hit. A public hit replaces a restricted one, because a private name must not appear in a public hit. */
   add(hit: StageHit): void {
     const known = this.#hits.get(hit.entry.cid)
     if (known === undefined || (known.restricted && !hit.restricted)) this.#hits.set(hit.entry.cid, hit)
@@ -41,7 +41,7 @@ export class HitPool {
   }
 }
 
-/** It has this node's name for the file, or else the name that fits the query best. */
+/** Merges two hits for one cid. The result uses this node's name for the file, or else the name that best matches the query. */
 function merged(known: StageHit, hit: StageHit): StageHit {
   const isBetter = !isOwn(known) && (isOwn(hit) || (hit.score ?? 0) > (known.score ?? 0))
   const [named, other] = isBetter ? [hit, known] : [known, hit]

@@ -1,15 +1,15 @@
 /**
- * Which hits a search believes. A file that two peers name, or one that passed a test, is shown at once. A file that one
- * peer alone names is held back until that peer was sent a decoy: a query that nothing can match. A peer that invents hits
- * for every query answers the decoy, too.
- * A node that met a liar lately does not believe two strangers either, who may be accomplices.
+ * Decides which hits a search trusts. A file reported by two peers, or by a peer that has passed a test, is shown immediately. A
+ * file reported by only one peer is held back until that peer has been tested with a decoy: a query that matches nothing. A peer
+ * that fabricates hits for every query also returns hits for the decoy.
+ * After a liar was recently detected, agreement between two untested peers is not enough, because they may be colluding.
  *
  *   unknown ──has sent hits for a while──▶ tested ──no hits──▶ passed: its hits are shown
- *                                            │ └─no answer──▶ silent: its hits are shown last
+ *                                            │ └─no response──▶ silent: its hits are shown last
  *                                            └─hits──▶ liar: its hits are never shown
  *
- * A probed neighbour that has nothing stays silent by protocol, so its silence is an answer; everybody else always answers.
- * The hits of a flood are held against their provider, never against a relay.
+ * By protocol, a probed neighbour without matches sends nothing, so its silence counts as a response. All other peers always
+ * respond. Flood hits are attributed to their provider, never to a relay.
  *
  * Pure. The caller sends the decoys.
  */
@@ -31,10 +31,10 @@ export interface StageHit extends Hit {
   stage: SearchStage
 }
 
-/** How a sender is asked: as a neighbour, as a server of the index, or as a provider. */
+/** How a decoy is sent to a peer: as a neighbour probe, an index query or a `find` request. */
 export type DecoyChannel = 'probe' | 'index' | 'find'
 
-/** Ask this peer alone for what cannot exist. `stage` is charged for it. */
+/** A request to send a decoy to this peer only. Its cost is charged to `stage`. */
 export interface DecoyRequest {
   peer: PeerKey
   way: DecoyChannel
@@ -45,70 +45,72 @@ interface Sender {
   state: 'unknown' | 'tested' | 'passed' | 'liar' | 'silent'
   readonly way: DecoyChannel
   readonly stage: SearchStage
-  /** When its first hit came, and how long after the question, ms. */
+  /** The arrival time of the sender's first hit and, in `answerMs`, its delay after the query, in ms. */
   readonly firstHitAt: number
   readonly answerMs: number
-  /** While tested: when its time is over. */
+  /** The deadline for the decoy response, while the state is `tested`. */
   endsAt: number
-  /** Its hits that are held back, by cid. */
+  /** The sender's held hits, by cid. */
   readonly held: Map<string, StageHit>
 }
 
 export interface HitTrustOptions {
   reputation: Reputation
-  /** A liar's hit of this stage is never shown. */
+  /** Called with the stage of each hit that is dropped because it came from a liar. */
   onLie?: (stage: SearchStage) => void
 }
 
 export class HitTrust {
   readonly #options: HitTrustOptions
   readonly #senders = new Map<PeerKey, Sender>()
-  /** Senders of each cid that is held, first one first. */
+  /** The senders of each held cid, in order of arrival. */
   readonly #sendersOf = new Map<string, Set<Sender>>()
   readonly #shown = new Set<string>()
   #decoys = 0
-  #lies = 0
+  #fakeHitCount = 0
 
   constructor(options: HitTrustOptions) {
     this.#options = options
   }
 
-  /** A decoy is not answered yet. */
+  /** Whether a decoy response is pending. */
   get isWaiting(): boolean {
     return this.#inState('tested').length > 0
   }
 
-  /** A sender with held hits can still be sent a decoy. */
+  /** Whether a sender with held hits can still be sent a decoy. */
   get hasUntested(): boolean {
     return this.#decoys < this.#maxDecoys && this.#inState('unknown').some(({ held }) => held.size > 0)
   }
 
-  /** Files that are held back. The protocols limit what one sender can add. */
+  /** The number of files that are held back. The protocols limit how many one sender can add. */
   get held(): number {
     return this.#sendersOf.size
   }
 
-  /** Senders whose hits are held back, and that may still pass. */
+  /** The senders that have held hits and may still pass the test. */
   get undecided(): PeerKey[] {
     return [...this.#senders].flatMap(([peer, { state, held }]) =>
       held.size > 0 && state !== 'silent' ? peer : []
     )
   }
 
-  /** Hits of liars that were not shown. */
+  /** The number of hits dropped because they came from liars. */
   get lies(): number {
-    return this.#lies
+    return this.#fakeHitCount
   }
 
   /**
-   * @param way - how its sender can be tested; undefined: it cannot, or need not
-   * @param askedAt - when its sender was asked
-   * @returns what is to be shown now
+   * Accepts, holds back or drops a hit.
+   *
+   * @param channel - how its sender can be tested; undefined if a test is impossible or unnecessary
+   * @param requestedAt - when the query was sent to its sender
+   * @returns the hits to show now
    */
-  onHit(hit: StageHit, way: DecoyChannel | undefined, askedAt: number, now: number): StageHit[] {
+  onHit(hit: StageHit, channel: DecoyChannel | undefined, requestedAt: number, now: number): StageHit[] {
     const { cid } = hit.entry
-    if (way === undefined) return [...this.#release([cid]), hit]
-    const sender = this.#senderOf(hit, way, askedAt, now)
+    if (channel === undefined) return [...this.#release([cid]), hit]
+    const sender = this.#senderOf(hit, channel, requestedAt, now)
     if (sender.state === 'liar') {
       this.#drop(hit)
       return []
@@ -116,53 +118,56 @@ export class HitTrust {
     if (this.#shown.has(cid)) return [hit]
     if (sender.state === 'passed') return [...this.#release([cid]), hit]
     this.#hold(sender, hit)
-    return (this.#sendersOf.get(cid)?.size ?? 0) > 1 && !this.#isWary(now) ? this.#release([cid]) : []
+    return (this.#sendersOf.get(cid)?.size ?? 0) > 1 && !this.#suspectsCollusion(now)
+      ? this.#release([cid])
+      : []
   }
 
   /**
-   * Whom to send a decoy now.
+   * Returns the decoys to send now, and marks their recipients as being tested.
    *
-   * @param isFinalRound - no more hits will come
-   * @param takeTurns - every sender is tested, since the best hit may come from any of them
+   * @param isFinalRound - no more hits will arrive
+   * @param testsAll - tests every sender, because the best hit may come from any of them
    */
-  due(now: number, isFinalRound: boolean, takeTurns = false): DecoyRequest[] {
-    const asks: DecoyRequest[] = []
-    if (this.held === 0) return asks
-    const isWary = this.#isWary(now)
+  due(now: number, isFinalRound: boolean, testsAll = false): DecoyRequest[] {
+    const requests: DecoyRequest[] = []
+    if (this.held === 0) return requests
+    const suspectsCollusion = this.#suspectsCollusion(now)
     const tested = this.#inState('tested')
     const expected = new Set([...this.#shown, ...tested.flatMap(({ held }) => [...held.keys()])])
-    const room = Math.min(this.#maxDecoys - this.#decoys, MAX_DECOYS - tested.length)
+    const capacity = Math.min(this.#maxDecoys - this.#decoys, MAX_DECOYS - tested.length)
     for (const [peer, sender] of this.#senders) {
-      const { state, way, stage, firstHitAt, held } = sender
-      if ((expected.size >= CONFIRMED_ROWS && !takeTurns) || asks.length >= room) break
-      // Only a provider itself names its files, so no second sender is worth waiting for.
-      const hasWaited = way === 'find' || isFinalRound || isWary || now >= firstHitAt + DECOY_DELAY_MS
-      const news = [...held.keys()].filter(cid => !expected.has(cid))
-      // The members of a gang name the same files. Testing them one after another would take until the timeout.
-      const isWorthTesting = news.length > 0 || (takeTurns && this.#lies > 0 && held.size > 0)
+      const { state, way: channel, stage, firstHitAt, held } = sender
+      if ((expected.size >= CONFIRMED_ROWS && !testsAll) || requests.length >= capacity) break
+      // In `find` responses a provider reports only its own files, so waiting for a second sender is pointless.
+      const hasWaited =
+        channel === 'find' || isFinalRound || suspectsCollusion || now >= firstHitAt + DECOY_DELAY_MS
+      const newCids = [...held.keys()].filter(cid => !expected.has(cid))
+      // Colluding peers report the same files. Testing them one at a time would last until the timeout.
+      const isWorthTesting = newCids.length > 0 || (testsAll && this.#fakeHitCount > 0 && held.size > 0)
       if (state !== 'unknown' || !isWorthTesting || !hasWaited) continue
       this.#decoys++
       sender.state = 'tested'
-      sender.endsAt = now + patienceMs(sender)
-      for (const cid of news) expected.add(cid)
-      asks.push({ peer, way, stage })
+      sender.endsAt = now + decoyTimeoutMs(sender)
+      for (const cid of newCids) expected.add(cid)
+      requests.push({ peer, way: channel, stage })
     }
-    return asks
+    return requests
   }
 
   /**
-   * A decoy was answered with so many hits; null: it could not be sent, or got no answer.
+   * Handles the response to a decoy.
    *
-   * @returns what is to be shown now
+   * @param hits - the number of hits in the response; null if the decoy could not be sent or got no response
+   * @returns the hits to show now
    */
   onAnswer(peer: PeerKey, hits: number | null, now: number): StageHit[] {
     const sender = this.#senders.get(peer)
     if (sender === undefined) return []
     const { state } = sender
     if (hits !== null && hits > 0) {
-      // Also after its time: a peer that was taken for honest by its silence is not any more.
-      if (state === 'tested' || state === 'passed' || state === 'silent')
-        this.#onDecoyAnswered(peer, sender, now)
+      // A late response also counts: it exposes a peer that had passed by staying silent.
+      if (state === 'tested' || state === 'passed' || state === 'silent') this.#markAsLiar(peer, sender, now)
       return []
     }
     if (state !== 'tested' && state !== 'silent') return []
@@ -172,14 +177,14 @@ export class HitTrust {
   }
 
   /**
-   * Ends the waits for answers that take too long.
+   * Times out overdue decoys.
    *
-   * @returns what is to be shown now
+   * @returns the hits to show now
    */
   expire(now: number): StageHit[] {
     const shown: StageHit[] = []
     for (const [peer, sender] of this.#senders) {
-      const graceMs = this.#lies > 0 && sender.way === 'find' ? DECOY_GRACE_MS : 0
+      const graceMs = this.#fakeHitCount > 0 && sender.way === 'find' ? DECOY_GRACE_MS : 0
       if (sender.state !== 'tested' || now < sender.endsAt + graceMs) continue
       if (sender.way === 'probe') shown.push(...this.#pass(peer, sender, now))
       else sender.state = 'silent'
@@ -187,33 +192,38 @@ export class HitTrust {
     return shown
   }
 
-  /** The hits of the senders that there were no decoys left for. */
+  /** Releases and returns the hits of senders that were not tested because no decoys were left. */
   untested(): StageHit[] {
     return this.#release(this.#inState('unknown').flatMap(({ held }) => [...held.keys()]))
   }
 
-  /** What is still held back, to be shown after everything else. */
+  /** Releases and returns all hits that are still held, to be shown last. */
   rest(): StageHit[] {
     return this.#release([...this.#sendersOf.keys()])
   }
 
   get #maxDecoys(): number {
-    return this.#lies > 0 && this.#shown.size < DEFAULT_LIMIT ? MAX_DECOYS_AMONG_LIARS : MAX_DECOYS
+    return this.#fakeHitCount > 0 && this.#shown.size < DEFAULT_LIMIT ? MAX_DECOYS_AMONG_LIARS : MAX_DECOYS
   }
 
   #inState(state: Sender['state']): Sender[] {
     return [...this.#senders.values()].filter(sender => sender.state === state)
   }
 
-  #senderOf({ from: peer, stage }: StageHit, way: DecoyChannel, askedAt: number, now: number): Sender {
+  #senderOf(
+    { from: peer, stage }: StageHit,
+    channel: DecoyChannel,
+    requestedAt: number,
+    now: number
+  ): Sender {
     let sender = this.#senders.get(peer)
     if (sender === undefined) {
       sender = {
         state: this.#options.reputation.of(peer, now) ?? 'unknown',
-        way,
+        way: channel,
         stage,
         firstHitAt: now,
-        answerMs: now - askedAt,
+        answerMs: now - requestedAt,
         endsAt: Number.POSITIVE_INFINITY,
         held: new Map()
       }
@@ -230,11 +240,11 @@ export class HitTrust {
   }
 
   #drop({ stage }: StageHit): void {
-    this.#lies++
+    this.#fakeHitCount++
     this.#options.onLie?.(stage)
   }
 
-  /** These cids are shown from now on. Returns their hits so far. */
+  /** Marks these cids as shown, and returns their held hits. */
   #release(cids: readonly string[]): StageHit[] {
     return cids.flatMap(cid => {
       const senders = [...(this.#sendersOf.get(cid) ?? [])]
@@ -248,8 +258,8 @@ export class HitTrust {
     })
   }
 
-  /** A liar may have accomplices, which send the same hits. */
-  #isWary(now: number): boolean {
+  /** Whether a liar was detected recently. Colluding peers may then send the same hits. */
+  #suspectsCollusion(now: number): boolean {
     return this.#options.reputation.hasLiars(now)
   }
 
@@ -259,7 +269,7 @@ export class HitTrust {
     return this.#release([...sender.held.keys()])
   }
 
-  #onDecoyAnswered(peer: PeerKey, sender: Sender, now: number): void {
+  #markAsLiar(peer: PeerKey, sender: Sender, now: number): void {
     this.#options.reputation.note(peer, 'liar', now)
     sender.state = 'liar'
     for (const [cid, hit] of sender.held) {
@@ -272,10 +282,13 @@ export class HitTrust {
   }
 }
 
-/** A neighbour has twice the time that it took for the true query: silence for so long is an answer. */
-function patienceMs({ way, answerMs }: Sender): number {
-  // A provider on a slow line must not lose its rank.
-  if (way === 'find') return Math.max(DECOY_MS, 1.5 * answerMs)
-  if (way === 'index') return DECOY_MS
+/**
+ * Returns the decoy timeout. A neighbour gets twice its response time for the real query; silence for that long counts as a
+ * response.
+ */
+function decoyTimeoutMs({ way: channel, answerMs }: Sender): number {
+  // A provider on a slow connection must not lose its rank.
+  if (channel === 'find') return Math.max(DECOY_MS, 1.5 * answerMs)
+  if (channel === 'index') return DECOY_MS
   return Math.min(DECOY_MS, Math.max(MIN_PROBE_MS, 2 * answerMs))
 }

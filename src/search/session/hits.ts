@@ -1,5 +1,5 @@
 /**
- * Hits as other peers sent them, turned into those that a search works with: they fit the query and name somebody else.
+ * Validates hits received from other peers, keeping those that match the query and name a provider other than this node.
  */
 import type { PeerKey } from '../../base/ports.ts'
 import { matches, type ParsedQuery } from '../../catalog/index.ts'
@@ -13,20 +13,20 @@ export interface HitContext {
   query: ParsedQuery
   /** The peer that sent the hits. It may be a provider itself. */
   from: PeerKey
-  /** They came by a flood. */
+  /** Whether the hits arrived through a flood. */
   isRelayed?: boolean
-  /** Nickname of a peer, when it is known better than from the hit. */
+  /** Returns a peer's nickname if a more reliable source than the hit knows it. */
   nicknameOf(peer: PeerKey): string | undefined
 }
 
-/** As a neighbour sends it, or without `how` as a holder of the word index does. */
+/** A provider as received from a neighbour or, without `how`, from a word index holder. */
 type Provider = IndexHit['providers'][number] & Partial<WireHit['providers'][number]>
 
 export interface CheckedHits {
   hits: Hit[]
-  /** How many do not fit the query. */
+  /** The number of hits that do not match the query. */
   misfits: number
-  /** How many name nobody but ourselves: we know better what we have. */
+  /** The number of hits whose only provider is this node. They are dropped, because local state is authoritative. */
   own: number
 }
 
@@ -34,20 +34,20 @@ export function checkHits(
   sent: ReadonlyArray<{ entry: Entry; providers: readonly Provider[] }>,
   { self, query, from, nicknameOf, isRelayed = false }: HitContext
 ): CheckedHits {
-  const fitting = sent.filter(({ entry }) => matches(query, entry))
-  const hits = fitting.flatMap(({ entry, providers }) => {
+  const matching = sent.filter(({ entry }) => matches(query, entry))
+  const hits = matching.flatMap(({ entry, providers }) => {
     const others = providers
       .filter(({ peer }) => peer !== self)
       .map(provider => ({
         ...toRowProvider(provider, from, nicknameOf),
-        // Of several providers, only the sender is known to have it at this path.
+        // If a hit has several providers, only the sender is known to have the file at this path.
         ...((providers.length === 1 || provider.how === 'own') && { path: entry.path })
       }))
-    // A relay only carries what a provider says of itself.
+    // A relay only forwards a provider's own hit, so the hit is attributed to the provider.
     const [author] = isRelayed && providers.length === 1 && providers[0]?.how === 'own' ? others : []
     return others.length === 0 ? [] : [{ entry, providers: others, from: author?.peerId ?? from }]
   })
-  return { hits, misfits: sent.length - fitting.length, own: fitting.length - hits.length }
+  return { hits, misfits: sent.length - matching.length, own: matching.length - hits.length }
 }
 
 function toRowProvider(

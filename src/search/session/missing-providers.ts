@@ -1,5 +1,5 @@
 /**
- * Providers that did not answer. Later searches report them at once instead of waiting again. Pure.
+ * Remembers providers that did not respond, so that later searches report them immediately instead of waiting again. Pure.
  */
 import { backoffMs } from '../../base/backoff.ts'
 import type { PeerKey } from '../../base/ports.ts'
@@ -7,12 +7,12 @@ import { setMostRecent } from '../../base/set-most-recent.ts'
 
 const MAX_PEERS = 1_024
 const FAILED_DIAL_MS = 60_000
-/** Pauses between retries in the background: the first and the longest, ms. */
+/** The initial and the maximum backoff between background retries, in ms. */
 const FIRST_RETRY_MS = 5_000
 const LONGEST_RETRY_MS = 5 * 60_000
 
 export interface MissingProvider {
-  /** Of the provider's head at the time. A later head shows that it is back. */
+  /** The sequence number of the provider's head when it failed to respond. A newer head shows that it is back online. */
   seq: number
   reason: 'unreachable' | 'horizon'
 }
@@ -44,17 +44,17 @@ export class MissingProviders {
     return now < (this.#failedDials.get(peer) ?? Number.NEGATIVE_INFINITY) + FAILED_DIAL_MS
   }
 
-  /** It has answered, or is no provider any more. */
+  /** Removes a peer that has responded or is no longer a provider. */
   forget(peer: PeerKey): void {
     this.#absent.delete(peer)
   }
 
-  /** A neighbour has come or recovered, and may lead to any of them. */
+  /** Removes all missing providers, because a new or recovered neighbour may have a route to any of them. */
   forgetAll(): void {
     this.#absent.clear()
   }
 
-  /** The provider that has waited longest for its retry, if one is due. Its next retry is scheduled. */
+  /** Returns the provider whose retry is most overdue, if any, and schedules its next retry. */
   takeDue(now: number): (MissingProvider & { peer: PeerKey; since: number }) | undefined {
     const [peer, due] = [...this.#absent].sort(([, a], [, b]) => a.retryAt - b.retryAt)[0] ?? []
     if (peer === undefined || due === undefined || due.retryAt > now) return undefined

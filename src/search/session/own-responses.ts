@@ -1,5 +1,5 @@
 /**
- * What a provider answers about its own public files: to `find`, and to a flood that asks for receipts. Pure.
+ * Builds this node's responses about its own public files: to `find` requests, and to floods that request receipts. Pure.
  */
 import type { PeerKey } from '../../base/ports.ts'
 import { bytesOf, leadingEntries, matches, type ParsedQuery } from '../../catalog/index.ts'
@@ -13,12 +13,15 @@ import type { ReceiptQuery } from '../flood/actions.ts'
 import type { Census } from './coverage.ts'
 import type { StoreSearch } from './store-search.ts'
 
-/** Bytes that an entry may take beyond `bytesOf`: in a list, and as a hit that a relay measures in a frame of its own. */
+/**
+ * The maximum overhead of an entry beyond `bytesOf`, in bytes: in a list, and as a hit, which a relay measures as a separate
+ * frame.
+ */
 const LISTED_BYTES = 48
 const HIT_BYTES = LISTED_BYTES + 72
-/** Of a frame, for its other fields. */
+/** The bytes reserved for the other fields of a frame. */
 const RESERVED_BYTES = 512
-/** After an answer that chose the best matches. A store reads a cursor that it does not know as the start. */
+/** The cursor of a response that contains only the best matches. A store treats an unknown cursor as the start. */
 const FROM_THE_START = 'start'
 
 export interface OwnResponsesOptions {
@@ -27,9 +30,9 @@ export interface OwnResponsesOptions {
   store: Pick<StoreSearch, 'read' | 'parse'>
   own(): Census['own']
   hasEntries(): boolean
-  /** A public folder that has this cid and no entry. */
+  /** Returns a public folder that has this cid but no catalog entry. */
   subfolder?: ((cid: string) => Entry | undefined) | undefined
-  /** Undefined: this node's key cannot sign receipts. */
+  /** Signs a receipt. Returns undefined if this node's key cannot sign receipts. */
   sign(payload: Uint8Array): Uint8Array | undefined
 }
 
@@ -40,12 +43,16 @@ export class OwnResponses {
     this.#options = options
   }
 
-  /** `failed`: the store could not be read. */
+  /** Responds to a `find` request. Returns `failed` if the store could not be read. */
   find(request: FindRequest): FoundPage | 'unreadable' | 'failed' {
     return this.#page(request, MAX_LIBRARY_FRAME_BYTES, LISTED_BYTES)
   }
 
-  /** A node that shares nothing signs a receipt only if it alone is asked. @param isBusy - it has no time to search */
+  /**
+   * Responds to a flooded query. A node that shares nothing signs a receipt only if the query is addressed to it.
+   *
+   * @param isBusy - this node has no time to search
+   */
   flooded(query: ReceiptQuery, isBusy: boolean): { hits: WireHit[]; receipt?: SearchReceipt } {
     const { self, nickname, own, hasEntries, sign } = this.#options
     const { id, only, cursor, text, wholeText = text, sweep = 0 } = query
@@ -59,18 +66,18 @@ export class OwnResponses {
       : this.#page({ text: wholeText, cursor, limit }, MAX_QUERY_HIT_BYTES, hitBytes)
     if (page === 'unreadable') return { hits: [] }
     const { entries, ...rest } = page === 'failed' ? { ...state, entries: [] } : page
-    const hasNews = entries.length > 0 || (page !== 'failed' && page.cursor !== undefined)
-    if (!hasNews && only === undefined && state.files < sweep) return { hits: [] }
-    const said = {
+    const hasResults = entries.length > 0 || (page !== 'failed' && page.cursor !== undefined)
+    if (!hasResults && only === undefined && state.files < sweep) return { hits: [] }
+    const unsigned = {
       provider: self,
       count: entries.length,
       digest: entriesDigest(entries),
       busy: page === 'failed',
       ...rest
     }
-    const signature = sign(receiptPayload(id, query, said))
+    const signature = sign(receiptPayload(id, query, unsigned))
     const hits = entries.map(entry => ({ entry, providers: [{ peer: self, nickname, how: 'own' as const }] }))
-    return signature === undefined ? { hits } : { hits, receipt: { ...said, signature } }
+    return signature === undefined ? { hits } : { hits, receipt: { ...unsigned, signature } }
   }
 
   #page(
@@ -81,26 +88,28 @@ export class OwnResponses {
     const { self, store, own } = this.#options
     const query = store.parse(text)
     if (query === undefined) return 'unreadable'
-    for (let most = limit; ; ) {
-      const found = store.read(query, { limit: most, provider: self, cursor, usesTags: true })
+    for (let maxEntries = limit; ; ) {
+      const found = store.read(query, { limit: maxEntries, provider: self, cursor, usesTags: true })
       if (found.isFailed) return 'failed'
       const isRanked = cursor === undefined && query.pieces.length > 0
       const all = isRanked
-        ? leadingEntries(query, found.offers, most)
+        ? leadingEntries(query, found.offers, maxEntries)
         : found.offers.map(({ entry }) => entry)
-      const entries = isRanked ? all.slice(0, fitting(all.slice(0, most), maxBytes, entryBytes)) : all
+      const entries = isRanked
+        ? all.slice(0, countFitting(all.slice(0, maxEntries), maxBytes, entryBytes))
+        : all
       const bytes = bytesOf(entries) + entries.length * entryBytes + RESERVED_BYTES
       if (bytes > maxBytes) {
-        most = Math.max(1, Math.floor((0.95 * entries.length * maxBytes) / bytes))
+        maxEntries = Math.max(1, Math.floor((0.95 * entries.length * maxBytes) / bytes))
         continue
       }
-      // One path of a cid is enough, however many copies there are.
-      const isWhole = query.cids.length === 1 && entries.length > 0
+      // One path is enough for a cid query, however many files have that cid.
+      const isComplete = query.cids.length === 1 && entries.length > 0
       if (entries.length === 0 && cursor === undefined)
         entries.push(...this.#subfolders(query).slice(0, limit))
       return {
         entries,
-        cursor: isWhole ? undefined : entries.length < found.offers.length ? FROM_THE_START : found.cursor,
+        cursor: isComplete ? undefined : entries.length < found.offers.length ? FROM_THE_START : found.cursor,
         ...own()
       }
     }
@@ -113,8 +122,8 @@ export class OwnResponses {
   }
 }
 
-/** How many of the first entries fit. */
-function fitting(entries: readonly Entry[], maxBytes: number, entryBytes: number): number {
+/** Returns how many of the leading entries fit in `maxBytes`. */
+function countFitting(entries: readonly Entry[], maxBytes: number, entryBytes: number): number {
   let bytes = RESERVED_BYTES
   const over = entries.findIndex(entry => {
     bytes += bytesOf([entry]) + entryBytes

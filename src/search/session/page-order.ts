@@ -7,8 +7,8 @@ import { withEqualFolderFirst } from '../../catalog/index.ts'
 import { type Hit, isOwn } from './results.ts'
 
 /**
- * The best class of scores first. Within a class, what can be downloaded now precedes own and offline files, and the senders take
- * turns.
+ * Sorts results by score class, best first. Within a class, files that can be downloaded now precede own and offline files, and
+ * senders are interleaved round-robin.
  *
  * @param results - each is a file, or the files of one folder with the best first
  */
@@ -16,7 +16,7 @@ export function inPageOrder<Result extends readonly Hit[]>(
   results: readonly Result[],
   isOnline: (peer: PeerKey) => boolean
 ): Result[] {
-  const turns = new Map<string, number>()
+  const roundsBySender = new Map<string, number>()
   const ranked = results
     .map(result => {
       const hit = result[0] as Hit
@@ -35,8 +35,8 @@ export function inPageOrder<Result extends readonly Hit[]>(
     .sort((a, b) => b.score - a.score)
     .map(each => {
       const key = `${each.tier} ${each.from}`
-      each.turn = turns.get(key) ?? 0
-      turns.set(key, each.turn + 1)
+      each.turn = roundsBySender.get(key) ?? 0
+      roundsBySender.set(key, each.turn + 1)
       return each
     })
     .sort((a, b) => b.tier - a.tier || a.turn - b.turn)

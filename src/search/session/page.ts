@@ -1,5 +1,5 @@
 /**
- * The rows of one page: which of the hits that were found are shown, and in what order. Pure.
+ * Selects and orders the hits that are shown on one page. Pure.
  */
 import {
   albumOfExtras,
@@ -17,9 +17,9 @@ import { type HitRow, SearchResults, withHit } from './results.ts'
 import type { SearchSessionOptions } from './session-steps.ts'
 import type { Stages } from './stages.ts'
 
-/** Of one folder on a grouped page, unless its limit is higher. */
+/** The maximum number of hits from one folder on a grouped page, unless the page limit is higher. */
 const FOLDER_HITS = 100
-/** A grouped page stops looking for further folders after so many hits. */
+/** A grouped page stops searching for more folders after this many hits. */
 const MAX_GROUPED_HITS = 2_000
 
 export interface PagePorts {
@@ -28,8 +28,8 @@ export interface PagePorts {
   onRow(type: 'hit' | 'hit-updated', row: HitRow): void
 }
 
-/** What takes one place on the page: a file, or if the page is grouped, a folder and its copies. */
-interface Place {
+/** One slot on the page. It holds a file or, on a grouped page, a folder and its duplicates. */
+interface Slot {
   rows: number
 }
 
@@ -38,38 +38,38 @@ export class Page {
   readonly #options: SearchSessionOptions
   readonly #progress: SearchProgress
   readonly #ports: PagePorts
-  /** Rows that each sender has contributed. */
+  /** The number of slots that each sender has filled. */
   readonly #rowsOf = new Map<PeerKey, number>()
-  /** By `PEER/FOLDER`. */
-  readonly #places = new Map<string, Place>()
-  #room: number
+  /** The slot of each folder, by `PEER/FOLDER`. */
+  readonly #slots = new Map<string, Slot>()
+  #freeSlots: number
 
   constructor(options: SearchSessionOptions, progress: SearchProgress, ports: PagePorts) {
     this.results = new SearchResults({ self: options.self, firstRow: progress.nextRow })
     this.#options = options
     this.#progress = progress
     this.#ports = ports
-    this.#room = options.limit
+    this.#freeSlots = options.limit
   }
 
-  /** Places that are free. */
+  /** The number of free slots. */
   get room(): number {
-    return this.#room
+    return this.#freeSlots
   }
 
   /**
-   * Hits that the page lacks.
+   * Returns how many more hits the page needs.
    *
-   * @param pending - hits that are found but not believed yet
-   * @param isFilled - the waiting hits have had their chance
+   * @param pending - the number of hits that are found but not trusted yet
+   * @param isFilled - the page has already been filled from the pooled hits
    */
   wanted(pending: number, isFilled: boolean): number {
     const waiting = this.#progress.pool.size + pending
-    if (!this.#options.isGrouped || !isFilled) return this.#room - waiting
-    return this.results.size + waiting < MAX_GROUPED_HITS ? this.#room : 0
+    if (!this.#options.isGrouped || !isFilled) return this.#freeSlots - waiting
+    return this.results.size + waiting < MAX_GROUPED_HITS ? this.#freeSlots : 0
   }
 
-  /** Believed hits. One for a row that is shown updates it at once; a new one waits for `fill`. */
+  /** Adds trusted hits. A hit for a row that is already shown updates it immediately; a new hit is pooled until `fill`. */
   add(hits: readonly StageHit[], elapsedMs: number): void {
     const { shown, pool } = this.#progress
     for (const hit of hits) {
@@ -79,51 +79,53 @@ export class Page {
     }
   }
 
-  /** Shows the best waiting hits. @param awaited - providers that may still answer; each keeps an equal part of the page */
+  /**
+   * Shows the best pooled hits. @param awaited - providers that may still respond; an equal part of the page is reserved for each
+   */
   fill(awaited: readonly PeerKey[], elapsedMs: number): void {
     const { pool } = this.#progress
     const { limit } = this.#options
     if (pool.size === 0) return
     const senders = new Set([...awaited, ...pool.senders, ...this.#rowsOf.keys()])
-    const share = awaited.length === 0 ? Infinity : Math.ceil(limit / senders.size)
+    const quota = awaited.length === 0 ? Infinity : Math.ceil(limit / senders.size)
     for (const hits of inPageOrder(this.#waitingResults(), this.#ports.isOnline)) {
       const { from } = hits[0] as StageHit
       const folders = hits.flatMap(hit => this.#foldersOf(hit))
       const taken = folders
         .values()
-        .map(folder => this.#places.get(folder))
+        .map(folder => this.#slots.get(folder))
         .find(Boolean)
-      if (taken === undefined && (this.#room === 0 || (this.#rowsOf.get(from) ?? 0) >= share)) continue
-      const place = taken ?? { rows: 0 }
+      if (taken === undefined && (this.#freeSlots === 0 || (this.#rowsOf.get(from) ?? 0) >= quota)) continue
+      const slot = taken ?? { rows: 0 }
       if (taken === undefined) {
-        this.#room--
+        this.#freeSlots--
         this.#rowsOf.set(from, (this.#rowsOf.get(from) ?? 0) + 1)
       }
-      for (const folder of folders) this.#places.set(folder, place)
-      for (const hit of hits.slice(0, Math.max(FOLDER_HITS, limit) - place.rows)) {
-        place.rows++
+      for (const folder of folders) this.#slots.set(folder, slot)
+      for (const hit of hits.slice(0, Math.max(FOLDER_HITS, limit) - slot.rows)) {
+        slot.rows++
         pool.delete(hit.entry.cid)
         this.#show(hit, elapsedMs)
       }
     }
   }
 
-  /** Fills the rest of the page, last with `doubtful` hits, which no test has confirmed. */
-  close(doubtful: readonly StageHit[], elapsedMs: number): void {
+  /** Fills the rest of the page, using the `unverified` hits, whose senders have passed no test, last. */
+  close(unverified: readonly StageHit[], elapsedMs: number): void {
     this.fill([], elapsedMs)
-    this.add(doubtful, elapsedMs)
-    if (doubtful.length > 0) this.fill([], elapsedMs)
+    this.add(unverified, elapsedMs)
+    if (unverified.length > 0) this.fill([], elapsedMs)
     for (const { stage } of this.#progress.pool.values()) this.#ports.stages.dropHits(stage, 'limit', 1)
   }
 
-  /** Keeps the rows that one of `unfinished` may still add itself to. */
+  /** Retains for later pages the rows that may still gain one of the `unfinished` peers as a provider. */
   keepRows(unfinished: readonly PeerKey[]): void {
     for (const row of this.results.first(this.results.size))
       if (unfinished.some(peer => !row.providers.some(({ peerId }) => peerId === peer)))
         this.#progress.shown.set(row.cid, row)
   }
 
-  /** Hits that have a folder in common are one result, with the best first. */
+  /** Groups the pooled hits into results. On a grouped page, hits that share a folder form one result, best first. */
   #waitingResults(): StageHit[][] {
     const hits = [...this.#progress.pool.values()]
     if (!this.#options.isGrouped) return hits.map(hit => [hit])

@@ -1,12 +1,12 @@
 /**
- * What one page of a search leaves for the next.
+ * The state that one page of a search passes to the next.
  */
 
 import { CoverageTracker } from './coverage.ts'
 import { HitPool } from './hit-pool.ts'
 import type { HitRow } from './results.ts'
 
-/** Estimated heap of a shown cid, a provider, and a hit without its path, bytes. */
+/** The estimated heap size of a shown cid, a provider, and a hit without its path, in bytes. */
 const SHOWN_BYTES = 120
 const SOURCE_BYTES = 300
 const HIT_BYTES = 500
@@ -14,23 +14,23 @@ const MAX_IDLE_PAGES = 3
 
 export class SearchProgress {
   coverage = new CoverageTracker()
-  /** The cids of all pages, with the rows that may still gain a provider. */
+  /** The cids shown on any page so far. The row is retained only if it may still gain a provider. */
   shown = new Map<string, HitRow | undefined>()
   pool = new HitPool()
   nextRow = 1
-  /** Where the local catalog is read next. Undefined: it was read to its end. */
+  /** The position of the next read of the local catalog. Undefined once it has been read to its end. */
   local: { cursor?: string | undefined } | undefined = {}
-  /** The neighbours were probed, and the word index was asked. */
+  /** Whether the neighbour probe and the word index lookup have finished. */
   hasLookedUp = false
-  /** In a large network, it has gone on as `wide` does. */
+  /** Whether a search of a large network has been widened to behave as with `wide`. */
   isWidened = false
-  /** A flood to everybody has ended, with this outcome. */
+  /** The outcome of the flood to all providers, once it has ended. */
   flood: { truncated: boolean; busy: boolean; released: boolean; isSweep: boolean } | undefined
   pages = 0
-  /** Pages in a row that brought no answer and no row. */
+  /** The number of consecutive pages with no response and no row. */
   idlePages = 0
 
-  /** Further pages would bring nothing for now. */
+  /** Whether further pages would currently return nothing. */
   get isStuck(): boolean {
     return this.idlePages >= MAX_IDLE_PAGES && this.local === undefined
   }
@@ -46,7 +46,7 @@ export class SearchProgress {
     )
   }
 
-  /** A page that is interrupted must not change the original. */
+  /** Returns a copy for the next page to modify, so that an interrupted page leaves the original unchanged. */
   copy(): SearchProgress {
     return Object.assign(new SearchProgress(), this, {
       coverage: this.coverage.copy(),

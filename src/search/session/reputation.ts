@@ -1,6 +1,6 @@
 /**
- * Which peers answered decoys lately, and which passed. Kept over searches, in bounded space: a verdict holds for a while,
- * then its peer is tested again.
+ * Remembers across searches, in bounded memory, which peers recently returned hits for a decoy and which passed the test. A
+ * verdict expires after a while, and the peer is then tested again.
  */
 import type { PeerKey } from '../../base/ports.ts'
 import { SeenTable } from '../../base/seen-table.ts'
@@ -9,23 +9,26 @@ import { LIAR_MS, PASSED_MS, REMEMBERED_VERDICTS } from '../constants.ts'
 export type DecoyVerdict = 'passed' | 'liar'
 
 export class Reputation {
-  /** When somebody was found lying last. */
+  /** The time at which a liar was last detected. */
   #lastLieAt = Number.NEGATIVE_INFINITY
   readonly #verdicts: Record<DecoyVerdict, SeenTable<PeerKey, number>>
 
   constructor(now: number) {
     const table = (lifetimeMs: number): SeenTable<PeerKey, number> =>
       new SeenTable({ lifetimeMs, capacity: REMEMBERED_VERDICTS }, now)
-    // Apart: those who pass must not push out those who lied.
+    // Separate tables, so that peers that pass cannot evict liars.
     this.#verdicts = { passed: table(PASSED_MS), liar: table(LIAR_MS) }
   }
 
-  /** Peers remembered. */
+  /** The number of stored verdicts. */
   get size(): number {
     return this.#verdicts.passed.size + this.#verdicts.liar.size
   }
 
-  /** Undefined: not tested, or too long ago. A liar stays one although it passed since. */
+  /**
+   * Returns the peer's verdict, or undefined if it is untested or the verdict has expired. A `liar` verdict overrides a later
+   * pass.
+   */
   of(peer: PeerKey, now: number): DecoyVerdict | undefined {
     if (this.isLiar(peer, now)) return 'liar'
     const at = this.#verdicts.passed.get(peer) ?? Number.NEGATIVE_INFINITY
@@ -36,7 +39,7 @@ export class Reputation {
     return now - (this.#verdicts.liar.get(peer) ?? Number.NEGATIVE_INFINITY) < LIAR_MS
   }
 
-  /** Somebody was found lying lately. */
+  /** Whether a liar was detected recently. */
   hasLiars(now: number): boolean {
     return now - this.#lastLieAt < LIAR_MS
   }

@@ -12,46 +12,49 @@ export interface RowProvider {
   peerId: PeerKey
   nickname: string
   how: 'own' | 'known' | 'index'
-  /** It said so itself, just now or in its own announcement from a live connection. */
+  /** Whether the provider itself reported the file, during this search or in its own announcement over a live connection. */
   confirmed: boolean
-  /** It was asked and does not have it. */
+  /** Set if the provider responded that it does not have the file. */
   denied?: true | undefined
-  /** Where it has the file. Absent if only a third party named it, and for this node, whose path is usually that of the hit. */
+  /**
+   * The file's path at this provider. Absent if only a third party named the provider, and usually for this node, whose path is
+   * that of the hit.
+   */
   path?: string | undefined
 }
 
-/** An entry that fits the query, as a peer sent it or as the catalog has it. */
+/** An entry that matches the query, from a peer or from the catalog. */
 export interface Hit {
   entry: TaggedEntry
   providers: RowProvider[]
-  /** The peer that sent it; for the catalog the provider, who signed it. */
+  /** The peer that sent the hit or, for a catalog hit, the provider that signed it. */
   from: PeerKey
-  /** How well its best name fits the query; see catalog/ranking.ts. */
+  /** How well the file's best name matches the query; see catalog/ranking.ts. */
   score?: number | undefined
-  /** From a restricted share. */
+  /** Set if the hit is from a restricted share. */
   restricted?: true | undefined
 }
 
 export interface HitRow extends AudioProperties {
-  /** From 1; what `get N` means. */
+  /** The 1-based row number, as used by `get N`. */
   row: number
   cid: string
   name: string
   path: string
   size: number
   mime: string
-  /** As the first provider that shares them claims. */
+  /** The unverified tags from the first provider that shares any. */
   tags?: Tags | undefined
-  /** The topmost folder above it that matches the query by itself. */
+  /** The topmost ancestor folder that matches the query by itself. */
   matchingFolder?: string | undefined
   providers: RowProvider[]
   stage: SearchStage
   elapsedMs: number
-  /** From a share for some peers only, which its provider listed to this node. */
+  /** Set if the file is in a restricted share that its provider listed to this node. */
   restricted?: true | undefined
 }
 
-/** `row`: a copy. */
+/** The result of adding a hit. `row` is a copy of the stored row. */
 export type AddHitResult =
   | { kind: 'new' | 'changed'; row: HitRow }
   | { kind: 'dropped'; reason: Extract<HitDrop, 'repeated' | 'row-full'> }
@@ -60,7 +63,7 @@ export class SearchResults {
   readonly #self: PeerKey
   readonly #firstRow: number
   readonly #rows = new Map<string, HitRow>()
-  /** Rows that count towards enough, by cid, and how many each peer contributed. */
+  /** The cids of the rows that count towards having enough results, and how many each peer contributed. */
   readonly #counted = new Set<string>()
   readonly #contributed = new Map<PeerKey, number>()
 
@@ -77,7 +80,10 @@ export class SearchResults {
     return this.#rows.has(cid)
   }
 
-  /** Results that count: our own, and a few of every peer, since the others are only claims so far. */
+  /**
+   * The number of rows that count towards having enough results: all of this node's, but only a few per peer, because those are
+   * unverified.
+   */
   get counted(): number {
     return this.#counted.size
   }
@@ -109,21 +115,21 @@ export class SearchResults {
     return { kind: 'dropped', reason: isKnown ? 'repeated' : 'row-full' }
   }
 
-  /** The row of a cid as it is now: a copy. */
+  /** Returns a copy of the current row for a cid. */
   row(cid: string): HitRow | undefined {
     const row = this.#rows.get(cid)
     return row && copyOf(row)
   }
 
-  /** The first rows: copies. */
+  /** Returns copies of the first `count` rows. */
   first(count: number): HitRow[] {
     return [...this.#rows.values().take(count)].map(copyOf)
   }
 
   /**
-   * A provider was asked whether it has a cid: this holds, whatever anybody claimed before.
+   * Records a provider's own response on whether it has a cid, which overrides all earlier claims.
    *
-   * @returns a copy of the row when that changes it
+   * @returns a copy of the row if it changed
    */
   confirm(cid: string, peer: PeerKey, has: boolean): HitRow | undefined {
     const row = this.#rows.get(cid)
@@ -131,10 +137,10 @@ export class SearchResults {
     if (row === undefined || provider === undefined) return undefined
     if (has ? provider.confirmed : provider.denied) return undefined
     const { denied: _, ...claimed } = provider
-    const asked = has
+    const updated = has
       ? { ...claimed, confirmed: true }
       : { ...claimed, confirmed: false, denied: true as const }
-    row.providers = inOrder(row.providers.map(each => (each === provider ? asked : each)))
+    row.providers = inOrder(row.providers.map(each => (each === provider ? updated : each)))
     return copyOf(row)
   }
 
@@ -152,13 +158,16 @@ export function isOwn({ providers }: Pick<Hit, 'providers'>): boolean {
   return providers.some(({ how }) => how === 'own')
 }
 
-/** The row with the providers and tags of another hit. Undefined if that adds nothing, or would put a private name into a public row. */
-export function withHit(row: HitRow, { entry, providers: news, restricted }: Hit): HitRow | undefined {
+/**
+ * Returns the row merged with the providers and tags of another hit. Undefined if that adds nothing, or would put a private name
+ * into a public row.
+ */
+export function withHit(row: HitRow, { entry, providers: incoming, restricted }: Hit): HitRow | undefined {
   if (restricted && !row.restricted) return undefined
-  const placed = news.map(each =>
+  const withPaths = incoming.map(each =>
     each.how === 'own' && entry.path !== row.path ? { ...each, path: entry.path } : each
   )
-  const providers = mergeProviders(row.providers, placed)
+  const providers = mergeProviders(row.providers, withPaths)
   const next = withTags({ ...row, providers }, musicOf(entry))
   return providers !== row.providers || Object.keys(next).length > Object.keys(row).length ? next : undefined
 }
@@ -167,19 +176,22 @@ function copyOf(row: HitRow): HitRow {
   return { ...row, providers: row.providers.map(provider => ({ ...provider })) }
 }
 
-/** `known` itself when `news` adds nothing. Who denies takes no room. */
-export function mergeProviders(known: RowProvider[], news: readonly RowProvider[]): RowProvider[] {
+/**
+ * Merges two provider lists. Returns `known` itself if `incoming` adds nothing. Providers that denied having the file do not
+ * count towards the limit.
+ */
+export function mergeProviders(known: RowProvider[], incoming: readonly RowProvider[]): RowProvider[] {
   const merged = new Map(known.map(provider => [provider.peerId, provider]))
   let changed = false
-  for (const provider of news) {
+  for (const provider of incoming) {
     const earlier = merged.get(provider.peerId)
-    const room = MAX_ROW_PROVIDERS + known.filter(({ denied }) => denied).length
-    const isNews =
+    const capacity = MAX_ROW_PROVIDERS + known.filter(({ denied }) => denied).length
+    const isNewOrConfirmed =
       earlier === undefined
-        ? merged.size < room
+        ? merged.size < capacity
         : provider.confirmed && !earlier.confirmed && earlier.denied === undefined
     const gainsPath = earlier?.path === undefined && provider.path !== undefined && earlier?.how !== 'own'
-    if (isNews) merged.set(provider.peerId, provider)
+    if (isNewOrConfirmed) merged.set(provider.peerId, provider)
     else if (earlier !== undefined && gainsPath)
       merged.set(provider.peerId, { ...earlier, path: provider.path })
     else continue
@@ -188,7 +200,7 @@ export function mergeProviders(known: RowProvider[], news: readonly RowProvider[
   return changed ? inOrder([...merged.values()]) : known
 }
 
-/** Confirmed ones first, those that deny last, else in the order they came. */
+/** Sorts confirmed providers first and those that denied having the file last, otherwise keeping their order of arrival. */
 function inOrder(providers: RowProvider[]): RowProvider[] {
   const rank = ({ confirmed, denied }: RowProvider): number => (confirmed ? 0 : denied ? 2 : 1)
   return providers.sort((a, b) => rank(a) - rank(b))

@@ -1,7 +1,7 @@
 /**
- * One page of a search under way: carries out what its session decides, and hands back the answers.
+ * Runs one page of a search: executes the commands of its session and passes the responses back to it.
  *
- * The node and the simulator drive this same class. They differ in the functions by which it reaches other peers.
+ * The node and the simulator both use this class. They differ only in the ports through which it reaches other peers.
  */
 import type { Counters } from '../../base/counters.ts'
 import { displayLocationOf } from '../../base/hit-folders.ts'
@@ -41,30 +41,33 @@ import type {
 } from './session-steps.ts'
 import type { StoreSearch } from './store-search.ts'
 
-/** Reaches the neighbours, the word index and the providers, and shows the results. */
+/** The ports through which a search reaches the neighbours, the word index and the providers, and emits its results. */
 export interface SearchPorts
   extends Pick<
     NetworkView,
     'census' | 'neighbours' | 'restrictedProviders' | 'isConnected' | 'mayFlood' | 'canDial' | 'isBackground'
   > {
-  /** ms, of the clock by which answers are waited for. */
+  /** Returns the current time of the clock used for response timeouts, in ms. */
   now(): number
   random: Random
-  /** Nodes that this one has heard of by other means than their heads. */
+  /** Returns the number of nodes that this node has discovered by other means than their heads. */
   knownNodes(): number
-  /** Prepares a query to those neighbours that `isAsked` names; `send` lets it go. */
-  ask(ask: Omit<FloodRequest<PeerKey>, 'exclude'>, isAsked: (peer: PeerKey) => boolean): PreparedQuery
+  /** Prepares a query to the neighbours for which `isRecipient` returns true. Call `send` on the result to send it. */
+  ask(ask: Omit<FloodRequest<PeerKey>, 'exclude'>, isRecipient: (peer: PeerKey) => boolean): PreparedQuery
   cancel(id: string): void
-  /** Asks one provider for its public or its restricted matches, dialling if necessary. */
+  /** Requests a provider's public or restricted matches, dialling it if necessary. */
   find(provider: { peer: PeerKey; isRestricted: boolean }, request: FindRequest, handlers: FindHandlers): void
   verify(provider: PeerKey, payload: Uint8Array, signature: Uint8Array): boolean
-  /** The word index. Undefined: there is none. */
+  /** The word index, or undefined if there is none. */
   index: SearchIndex | undefined
-  /** Asks one server of the index for a decoy. */
+  /** Sends a decoy to one index server. */
   askServer(peer: PeerKey, decoy: ParsedQuery, handlers: ServerHandlers): void
-  /** Asks a provider whether it has a cid now; null: it does not say. Undefined: providers cannot be asked. */
+  /**
+   * Asks a provider whether it currently has a cid; `has` is null if it does not respond. Undefined if confirmations are
+   * unavailable.
+   */
   confirm:
-    | ((ask: ConfirmRequest, signal: AbortSignal, onAnswered: (has: boolean | null) => void) => void)
+    | ((ask: ConfirmRequest, signal: AbortSignal, onResponse: (has: boolean | null) => void) => void)
     | undefined
   onEvent(event: SessionEvent): void
 }
@@ -73,7 +76,7 @@ export interface FindHandlers {
   signal: AbortSignal
   onSent(bytes: number): void
   /** Never called before `find` has returned. */
-  onAnswered(answer: FindResponse): void
+  onAnswered(response: FindResponse): void
 }
 
 export interface PreparedQuery extends Pick<StartedFlood<PeerKey>, 'id' | 'queries' | 'bytes'> {
@@ -81,59 +84,61 @@ export interface PreparedQuery extends Pick<StartedFlood<PeerKey>, 'id' | 'queri
 }
 
 export interface SearchIndex {
-  /** This network is too large for every provider to be known and asked. */
+  /** Whether the network is too large to know and query every provider. */
   readonly isNeeded: boolean
-  /** Whether there is a word to look up and somebody to ask. `always`: also where the network needs no index. */
+  /**
+   * Whether there is a word to look up and a server to query. With `always`, this also applies in a network that needs no index.
+   */
   canLookUp(query: ParsedQuery, always: boolean): boolean
-  /** Records of others that this node keeps itself. */
+  /** Returns the matching index records that this node stores for other peers. */
   known(query: ParsedQuery): IndexHit[]
-  /** Asks the holders of the rarest words. `tick` of the result is to be called now and then. */
+  /** Queries the holders of the rarest words. The caller must call `tick` on the result periodically. */
   lookUp(query: ParsedQuery, handlers: LookupHandlers, signal: AbortSignal): { tick(): void }
 }
 
-/** What a lookup in the word index needs to know of its search, and reports to it. */
+/** The callbacks through which a word index lookup reads the state of its search and reports to it. */
 export interface LookupHandlers {
-  /** ms, of the clock by which answers are waited for. */
+  /** Returns the current time of the clock used for response timeouts, in ms. */
   now(): number
   hasEnough(): boolean
-  /** Servers that are not asked, since their answers are not believed. */
+  /** Whether a server is a known liar. Liars are not queried, because their responses are not trusted. */
   isLiar(peer: PeerKey): boolean
   onSent(bytes: number): void
-  /** Returns how many of the hits fit and can be relied on. */
+  /** Handles a server's hits. Returns how many of them match the query and can be trusted. */
   onHits(from: PeerKey, hits: IndexHit[], bytes: number): number
-  /** `holders`: of the nearest servers, those that answered and left nothing out. */
+  /** Called when the lookup ends. `holders` is the number of nearest servers that sent a complete response. */
   onDone(holders: number): void
 }
 
 export interface ServerHandlers {
   signal: AbortSignal
   onSent(bytes: number): void
-  /** Null: it could not be asked, or did not answer. */
-  onAnswered(answer: { hits: IndexHit[]; bytes: number } | null): void
+  /** Called with the server's response, or with null if the request could not be sent or got no response. */
+  onAnswered(response: { hits: IndexHit[]; bytes: number } | null): void
 }
 
 export interface SearchRunOptions extends Pick<HitContext, 'nicknameOf'> {
   query: ParsedQuery
   session: SearchSessionOptions
-  /** Of the earlier pages. This page adds to it. */
+  /** The state of the earlier pages, which this page updates. */
   progress: SearchProgress
-  /** Leaves out entries that match the query and are not wanted. */
+  /** An additional filter for entries that match the query. */
   accepts?: ((entry: Entry) => boolean) | undefined
-  /** Entries that this node knows. */
+  /** The local catalog. */
   store: Pick<StoreSearch, 'find'>
-  /** Counts answers that were dropped, by reason, and those to decoys and confirmations. */
+  /** Counters for dropped responses, by reason, and for the outcomes of decoys and confirmations. */
   counts: Counters
-  /** Takes a PeerId or a cid, which is then left out of the hits. */
+  /** Whether a PeerId or a cid is blocked, and so excluded from the hits. */
   isBlocked?: ((id: string) => boolean) | undefined
   ports: SearchPorts
 }
 
-type News = Exclude<SearchAction<PeerKey>, { kind: 'send' | 'strike' }>
+type FloodEvent = Exclude<SearchAction<PeerKey>, { kind: 'send' | 'strike' }>
 
-interface Sent {
+interface SentQuery {
   query: OpenQuery
   receipts: ReceiptMatcher
-  /** As the hits name their providers. */
+  /** The providers' nicknames, as given in the hits. */
   nicknames: Map<PeerKey, string>
   hasEnded: boolean
 }
@@ -142,21 +147,21 @@ export class SearchRun {
   readonly #options: SearchRunOptions
   readonly #session: SearchSession
   /** Queries to the neighbours, by id. */
-  readonly #sent = new Map<string, Sent>()
+  readonly #sent = new Map<string, SentQuery>()
   /** Decoys to neighbours, by the id of their query. */
   readonly #decoys = new Map<string, { ask: DecoyRequest; decoy: ParsedQuery }>()
   #lookup: { tick(): void } | undefined
-  /** Ends the requests for results. */
+  /** Aborts the requests for results. */
   readonly #closing = new AbortController()
-  /** First requests outlast their page, which shows whether their providers are offline. */
+  /** Aborts first requests to providers, only on interruption. They outlive their page, to detect offline providers. */
   readonly #interrupted = new AbortController()
-  /** Ends all other requests. */
+  /** Aborts all other requests. */
   readonly #ended = new AbortController()
 
   constructor(options: SearchRunOptions) {
     const { query, session, progress, ports, nicknameOf } = options
     const index = session.strategy === 'flood' ? undefined : ports.index
-    const around: NetworkView = {
+    const network: NetworkView = {
       ...ports,
       nicknameOf: peer => nicknameOf(peer) ?? '',
       census: () => {
@@ -171,29 +176,29 @@ export class SearchRun {
       hasIndex: index?.canLookUp(query, session.strategy === 'index') === true
     }
     this.#options = options
-    this.#session = new SearchSession(session, around, progress, ports.now())
+    this.#session = new SearchSession(session, network, progress, ports.now())
   }
 
   get isDone(): boolean {
     return this.#session.isDone
   }
 
-  /** Once it is done: another page may bring more. */
+  /** Whether another page may return more results. Valid once `isDone` is true. */
   get hasMore(): boolean {
     return this.#session.hasMore
   }
 
   start(): void {
-    this.#do(this.#session.start(this.#options.ports.now()))
+    this.#execute(this.#session.start(this.#options.ports.now()))
   }
 
-  /** Call it now and then: some waits end without an event. */
+  /** Checks the timeouts. The caller must call it periodically. */
   tick(): void {
-    this.#do(this.#session.tick(this.#options.ports.now()))
+    this.#execute(this.#session.tick(this.#options.ports.now()))
     this.#lookup?.tick()
   }
 
-  /** Nobody listens any more. Safe to call when the search is over. */
+  /** Stops the search and its events. Safe to call after the search has finished. */
   stop(): void {
     const isInterrupted = !this.isDone
     if (isInterrupted) this.#interrupted.abort()
@@ -202,29 +207,29 @@ export class SearchRun {
     this.#options.counts.add('liar', this.#session.lies)
   }
 
-  /** The neighbours' part in a query. False: it is none of this search. */
-  onNews(news: News): boolean {
-    const decoy = this.#decoys.get(news.id)
-    if (decoy !== undefined && news.kind === 'hits') {
-      this.#onDecoyAnswered(decoy.ask, countFitting(decoy.decoy, news.hits), news.bytes)
+  /** Handles an event of the flood engine. Returns false if its query does not belong to this search. */
+  onNews(event: FloodEvent): boolean {
+    const decoy = this.#decoys.get(event.id)
+    if (decoy !== undefined && event.kind === 'hits') {
+      this.#onDecoyResponse(decoy.ask, countMatching(decoy.decoy, event.hits), event.bytes)
     }
-    const sent = this.#sent.get(news.id)
+    const sent = this.#sent.get(event.id)
     if (sent === undefined) return decoy !== undefined
     const { stages } = this.#session
     const { stage, only } = sent.query
-    if (news.kind === 'hits') this.#onHits(sent, news)
-    else if (news.kind === 'hits-dropped') stages.dropHits(stage, news.reason, news.count)
-    else if (news.kind === 'ended') {
+    if (event.kind === 'hits') this.#onHits(sent, event)
+    else if (event.kind === 'hits-dropped') stages.dropHits(stage, event.reason, event.count)
+    else if (event.kind === 'ended') {
       sent.hasEnded = true
-      this.#do(this.#session.onEnded(sent.query, news.report, this.#options.ports.now()))
+      this.#execute(this.#session.onEnded(sent.query, event.report, this.#options.ports.now()))
     } else if (only === undefined) {
-      stages.dropCopies(stage, news.reason, news.count)
-      if (news.reason === 'send-failed' || news.reason === 'no-report') stages.reach(stage, -news.count)
+      stages.dropCopies(stage, event.reason, event.count)
+      if (event.reason === 'send-failed' || event.reason === 'no-report') stages.reach(stage, -event.count)
     }
     return true
   }
 
-  #do(step: SessionStep): void {
+  #execute(step: SessionStep): void {
     const { ports } = this.#options
     for (const event of step.events) ports.onEvent(this.#withFolder(event))
     if (this.#session.isClosing) this.#closing.abort()
@@ -232,7 +237,7 @@ export class SearchRun {
     for (const command of step.commands) {
       if (this.isDone) return
       if (command.kind === 'read') this.#read(command.cursor)
-      else if (command.kind === 'ask') this.#ask(command.query)
+      else if (command.kind === 'ask') this.#sendQuery(command.query)
       else if (command.kind === 'find') this.#find(command.ask)
       else if (command.kind === 'lookup') this.#lookUp()
       else if (command.kind === 'confirm') this.#confirm(command)
@@ -256,10 +261,10 @@ export class SearchRun {
       const uses = providers.map(({ peerId }) => this.#useOfCache(peerId))
       return uses.includes('shown') ? 'shown' : uses.includes('deferred') ? 'deferred' : 'dropped'
     })
-    this.#do(this.#session.onRead({ ...found, hits, standIns }, ports.now()))
+    this.#execute(this.#session.onRead({ ...found, hits, standIns }, ports.now()))
   }
 
-  /** The answer of a provider with tags replaces its cached hits, which lack them. */
+  /** Decides how to use a provider's cached hits. They lack tags, so the response of a provider with tags replaces them. */
   #useOfCache(peer: PeerKey): 'shown' | 'deferred' | 'dropped' {
     const { query, session, progress } = this.#options
     const source = progress.coverage.get(peer)
@@ -269,28 +274,36 @@ export class SearchRun {
     return query.excluded.length + query.tags.length > 0 ? 'dropped' : 'deferred'
   }
 
-  #ask(query: OpenQuery): void {
+  #sendQuery(query: OpenQuery): void {
     const { ask } = query
-    // A flood that asks only for own files goes to everybody: a liar may still relay it.
-    const asked = this.#options.ports.ask(ask, peer => ask.ownOnly || !this.#isLiar(peer))
-    this.#sent.set(asked.id, { query, receipts: new ReceiptMatcher(), nicknames: new Map(), hasEnded: false })
-    this.#session.onAsked(query, asked)
-    asked.send()
+    // An `ownOnly` flood goes to every neighbour, because even a liar may relay it.
+    const prepared = this.#options.ports.ask(ask, peer => ask.ownOnly || !this.#isLiar(peer))
+    this.#sent.set(prepared.id, {
+      query,
+      receipts: new ReceiptMatcher(),
+      nicknames: new Map(),
+      hasEnded: false
+    })
+    this.#session.onAsked(query, prepared)
+    prepared.send()
   }
 
-  #onHits(sent: Sent, { id, from, hits, bytes, receipt: given }: Extract<News, { kind: 'hits' }>): void {
+  #onHits(
+    sent: SentQuery,
+    { id, from, hits, bytes, receipt: given }: Extract<FloodEvent, { kind: 'hits' }>
+  ): void {
     const { ports, nicknameOf } = this.#options
     const { query, nicknames } = sent
     const receipt = given !== undefined && this.#isValid(id, query, given) ? given : undefined
-    const whole = query.ask.receipts === undefined ? [] : sent.receipts.onFrame(hits, receipt)
+    const completed = query.ask.receipts === undefined ? [] : sent.receipts.onFrame(hits, receipt)
     for (const { peer, nickname } of hits.flatMap(({ providers }) => providers)) nicknames.set(peer, nickname)
-    const receipts = [...new Set([...whole, ...(receipt ? [receipt] : [])])].map(each => ({
+    const receipts = [...new Set([...completed, ...(receipt ? [receipt] : [])])].map(each => ({
       receipt: each,
-      isWhole: whole.includes(each),
+      isWhole: completed.includes(each),
       nickname: nicknameOf(each.provider) ?? nicknames.get(each.provider) ?? ''
     }))
-    const fitting = rank(this.#options.query, this.#check(query.stage, from, hits))
-    this.#do(this.#session.onHits(query, { hits: fitting, bytes, receipts }, ports.now()))
+    const matching = rank(this.#options.query, this.#check(query.stage, from, hits))
+    this.#execute(this.#session.onHits(query, { hits: matching, bytes, receipts }, ports.now()))
   }
 
   #isValid(id: string, query: OpenQuery, receipt: SearchReceipt): boolean {
@@ -302,19 +315,19 @@ export class SearchRun {
     return isSigned
   }
 
-  #find(ask: ProviderFindRequest): void {
+  #find(findRequest: ProviderFindRequest): void {
     const { query, ports } = this.#options
-    const { source, ...request } = ask
+    const { source, ...request } = findRequest
     const { peer, nickname, isRestricted } = source
     const session = this.#session
-    const outlasts = request.cursor === undefined && !this.#options.session.isByCid
-    const { signal } = outlasts ? this.#interrupted : this.#closing
+    const outlivesPage = request.cursor === undefined && !this.#options.session.isByCid
+    const { signal } = outlivesPage ? this.#interrupted : this.#closing
     ports.find(source, request, {
       signal,
       onSent: bytes => session.stages.charge('neighbours', 1, bytes),
-      onAnswered: answer => {
+      onAnswered: response => {
         if (signal.aborted) return
-        const sent = answer.kind === 'found' ? answer.entries : []
+        const sent = response.kind === 'found' ? response.entries : []
         const providers = [{ peer, nickname, how: 'own' as const }]
         const hits = this.#check(
           'neighbours',
@@ -322,7 +335,7 @@ export class SearchRun {
           sent.map(entry => ({ entry, providers }))
         )
         const marked = isRestricted ? hits.map(hit => ({ ...hit, restricted: true as const })) : hits
-        this.#do(session.onFound(ask, answer, rank(query, marked), ports.now()))
+        this.#execute(session.onFound(findRequest, response, rank(query, marked), ports.now()))
       }
     })
   }
@@ -337,69 +350,76 @@ export class SearchRun {
       isLiar: peer => this.#isLiar(peer),
       onSent: bytes => session.stages.charge('index', 1, bytes),
       onHits: (from, hits, bytes) => {
-        const fitting = this.#check('index', from, hits)
-        this.#do(session.onIndexHits(rank(query, fitting), bytes, ports.now()))
+        const matching = this.#check('index', from, hits)
+        this.#execute(session.onIndexHits(rank(query, matching), bytes, ports.now()))
         return agreement.note(
           from,
-          fitting.map(({ entry }) => entry.cid)
+          matching.map(({ entry }) => entry.cid)
         )
       },
-      onDone: holders => this.#do(session.onIndexEnded(holders, ports.now()))
+      onDone: holders => this.#execute(session.onIndexEnded(holders, ports.now()))
     }
     this.#lookup = ports.index?.lookUp(query, handlers, this.#closing.signal)
     if (this.#lookup === undefined) handlers.onDone(0)
     else this.#lookup.tick()
   }
 
-  #confirm(ask: ConfirmRequest): void {
+  #confirm(request: ConfirmRequest): void {
     const { ports, counts } = this.#options
-    ports.confirm?.(ask, this.#ended.signal, has => {
+    ports.confirm?.(request, this.#ended.signal, has => {
       counts.add(has === true ? 'confirmed' : has === false ? 'denied' : 'not-confirmed')
-      this.#do(this.#session.onConfirmed(ask, has, ports.now()))
+      this.#execute(this.#session.onConfirmed(request, has, ports.now()))
     })
   }
 
-  #sendDecoy(ask: DecoyRequest): void {
+  #sendDecoy(request: DecoyRequest): void {
     const { ports } = this.#options
     const decoy = drawDecoy(ports.random)
-    const common = { signal: this.#ended.signal, onSent: (bytes: number) => this.#onDecoySent(ask, bytes) }
-    if (ask.way === 'probe') this.#askNeighbour(ask, decoy)
-    else if (ask.way === 'index')
-      ports.askServer(ask.peer, decoy, {
+    const common = {
+      signal: this.#ended.signal,
+      onSent: (bytes: number) => this.#onDecoySent(request, bytes)
+    }
+    if (request.way === 'probe') this.#sendDecoyProbe(request, decoy)
+    else if (request.way === 'index')
+      ports.askServer(request.peer, decoy, {
         ...common,
-        onAnswered: answer =>
-          this.#onDecoyAnswered(ask, answer && countFitting(decoy, answer.hits), answer?.bytes ?? 0)
+        onAnswered: response =>
+          this.#onDecoyResponse(
+            request,
+            response && countMatching(decoy, response.hits),
+            response?.bytes ?? 0
+          )
       })
     else
       ports.find(
-        { peer: ask.peer, isRestricted: false },
+        { peer: request.peer, isRestricted: false },
         { text: decoy.text, limit: MIN_FIND_LIMIT },
         {
           ...common,
-          onAnswered: answer =>
-            answer.kind === 'found'
-              ? this.#onDecoyAnswered(
-                  ask,
-                  answer.entries.filter(entry => matches(decoy, entry)).length,
-                  answer.bytes
+          onAnswered: response =>
+            response.kind === 'found'
+              ? this.#onDecoyResponse(
+                  request,
+                  response.entries.filter(entry => matches(decoy, entry)).length,
+                  response.bytes
                 )
-              : this.#onDecoyAnswered(ask, null, 0)
+              : this.#onDecoyResponse(request, null, 0)
         }
       )
   }
 
-  /** The decoy must look like any query to the neighbours. */
-  #askNeighbour(ask: DecoyRequest, decoy: ParsedQuery): void {
+  /** Sends a decoy to one neighbour. It must be indistinguishable from a normal probe. */
+  #sendDecoyProbe(request: DecoyRequest, decoy: ParsedQuery): void {
     const { ports } = this.#options
     const probe = { text: decoy.text, ttl: 1, budget: QUERY_BUDGET, ownOnly: false, report: false }
-    const asked = ports.ask(probe, peer => peer === ask.peer)
-    this.#decoys.set(asked.id, { ask, decoy })
-    if (asked.queries === 0) {
-      this.#onDecoyAnswered(ask, null, 0)
+    const prepared = ports.ask(probe, peer => peer === request.peer)
+    this.#decoys.set(prepared.id, { ask: request, decoy })
+    if (prepared.queries === 0) {
+      this.#onDecoyResponse(request, null, 0)
       return
     }
-    this.#onDecoySent(ask, asked.bytes)
-    asked.send()
+    this.#onDecoySent(request, prepared.bytes)
+    prepared.send()
   }
 
   #onDecoySent({ stage }: DecoyRequest, bytes: number): void {
@@ -409,15 +429,18 @@ export class SearchRun {
     if (cost !== undefined) cost.decoys = (cost.decoys ?? 0) + 1
   }
 
-  /** `hits`: that fit the decoy; null: the peer was not asked, or did not answer. */
-  #onDecoyAnswered(ask: DecoyRequest, hits: number | null, bytes: number): void {
+  /** Handles a decoy response. `hits` is the number that match the decoy, or null if it was not sent or got no response. */
+  #onDecoyResponse(request: DecoyRequest, hits: number | null, bytes: number): void {
     const { ports, counts } = this.#options
     counts.add(hits === null ? 'decoy-unanswered' : hits > 0 ? 'decoy-bitten' : 'decoy-passed')
-    if (hits !== null) this.#session.stages.charge(ask.stage, 1, bytes)
-    this.#do(this.#session.onDecoyAnswered(ask, hits, ports.now()))
+    if (hits !== null) this.#session.stages.charge(request.stage, 1, bytes)
+    this.#execute(this.#session.onDecoyAnswered(request, hits, ports.now()))
   }
 
-  /** A flood is left to finish, unless the user interrupts it: only its report refunds the budget that it did not use. */
+  /**
+   * Cancels all requests, but lets a flood finish unless the user interrupts it, because only its report refunds its unused
+   * budget.
+   */
   #end(isInterrupted: boolean): void {
     const { ports } = this.#options
     this.#closing.abort()
@@ -431,7 +454,7 @@ export class SearchRun {
     for (const id of ids) ports.cancel(id)
   }
 
-  /** The hits of one answer that fit the query; counts the others. */
+  /** Returns the hits of one response that match the query, and counts the others. */
   #check(stage: SearchStage, from: PeerKey, sent: Parameters<typeof checkHits>[0]): Hit[] {
     const { query, session, nicknameOf, counts, accepts, isBlocked } = this.#options
     const checked = checkHits(sent, {
@@ -441,9 +464,9 @@ export class SearchRun {
       nicknameOf,
       isRelayed: stage === 'flood'
     })
-    const isOfIndex = stage === 'index' || stage === 'catalogue'
+    const isFromIndex = stage === 'index' || stage === 'catalogue'
     if (checked.misfits > 0)
-      counts.add(isOfIndex ? 'index-hit-not-matching' : 'hit-not-matching', checked.misfits)
+      counts.add(isFromIndex ? 'index-hit-not-matching' : 'hit-not-matching', checked.misfits)
     this.#session.stages.dropHits(stage, 'not-matching', checked.misfits)
     this.#session.stages.dropHits(stage, 'own', checked.own)
     const hits = checked.hits.filter(
@@ -460,6 +483,6 @@ export class SearchRun {
   }
 }
 
-function countFitting(decoy: ParsedQuery, hits: readonly Pick<IndexHit, 'entry'>[]): number {
+function countMatching(decoy: ParsedQuery, hits: readonly Pick<IndexHit, 'entry'>[]): number {
   return hits.filter(({ entry }) => matches(decoy, entry)).length
 }

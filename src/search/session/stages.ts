@@ -1,5 +1,5 @@
 /**
- * The stages of a search: which are open, and what each cost.
+ * Tracks which stages of a search are open, and the cost of each.
  */
 import type { Visit } from '../../wire/search-message.ts'
 import { MAX_PROBE_MS, MIN_PROBE_MS, PROBE_RTTS, PROBE_SLACK_MS } from '../constants.ts'
@@ -8,40 +8,48 @@ import type { SearchStage } from './results.ts'
 
 export interface StageReport {
   stage: SearchStage
-  /** Messages over the whole network as far as it was reported: queries and answers. */
+  /** The number of queries and responses across the network, as far as they were reported. */
   messages: number
   bytes: number
   hits: number
   elapsedMs: number
-  /** Queries that nothing fits, sent to peers that alone named some file. Part of messages and bytes. */
+  /**
+   * The number of decoys (queries that match nothing) sent to peers that were the only source of a hit. Included in `messages`
+   * and `bytes`.
+   */
   decoys?: number
-  /** Flood only: nodes that answered for themselves, and copies that came twice. */
+  /**
+   * The number of nodes that handled a flood and, in `duplicates`, of queries that reached a node twice. Only set for a flood.
+   */
   nodes?: number
   duplicates?: number
   /**
-   * Of the catalog: the page ended before all entries were examined. Of a flood: some node did not send all its copies, left the
-   * query unanswered or did not report; reports tell no more.
+   * Set on the catalog stage if the page ended before all entries were examined. Set on a flood if some node did not forward the
+   * query to all recipients, did not respond or did not report; reports do not specify which.
    */
   truncated?: true
   /**
-   * Peers by links from here, from 1. Without `trace` only the neighbours that a copy went to, less those that owe a
-   * report; with it what `visits` say.
+   * The number of peers at each hop count, starting at 1. With `trace` it is derived from `visits`. Otherwise it counts only the
+   * neighbours that were sent the query, minus those whose report is missing.
    */
   peersByHop?: number[]
-  /** Flood only: peers that answered, and whose distance in links is not known. */
+  /** The number of responding peers whose hop count is unknown. Only set for a flood. */
   peersUntold?: number
-  /** What came and is not shown, and copies that did not go out or of which nothing was heard: how often, by reason. */
+  /**
+   * Counts, by reason, of received hits that are not shown and, in `droppedCopies`, of queries that were not sent or got no
+   * report.
+   */
   droppedHits?: DropCounts<HitDrop>
   droppedCopies?: DropCounts<CopyDrop>
-  /** With `trace`: each copy, as the node says that it came to. A long list is cut. */
+  /** Each delivery of the query, as reported by the receiving node. Only set with `trace`. A long list is truncated. */
   visits?: Visit[]
 }
 
-/** In the order of reports. */
+/** The stages in the order in which they are reported. */
 const STAGES: readonly SearchStage[] = ['catalogue', 'neighbours', 'index', 'flood']
 
 export class Stages {
-  /** Of all that began. */
+  /** The report of each stage that has begun. */
   readonly #costs = new Map<SearchStage, StageReport>()
   readonly #startedAt = new Map<SearchStage, number>()
   readonly #open = new Set<SearchStage>()
@@ -54,17 +62,17 @@ export class Stages {
     return this.#open.has(stage)
   }
 
-  /** Undefined: it never began. */
+  /** Returns the report of a stage, or undefined if it never began. */
   cost(stage: SearchStage | undefined): StageReport | undefined {
     return stage === undefined ? undefined : this.#costs.get(stage)
   }
 
-  /** 0 for one that never began. */
+  /** Returns the start time of a stage, or 0 if it never began. */
   startedAt(stage: SearchStage): number {
     return this.#startedAt.get(stage) ?? 0
   }
 
-  /** A stage that began before keeps its start and its costs. */
+  /** Opens a stage. A reopened stage keeps its start time and its costs. */
   begin(stage: SearchStage, now: number): void {
     this.#open.add(stage)
     if (this.#costs.has(stage)) return
@@ -79,7 +87,7 @@ export class Stages {
     cost.bytes += bytes
   }
 
-  /** `peers` more neighbours got the query; negative: fewer. */
+  /** Adds `peers`, which may be negative, to the number of neighbours that received the query. */
   reach(stage: SearchStage | undefined, peers: number): void {
     const cost = this.cost(stage)
     if (cost !== undefined) cost.peersByHop = [Math.max(0, (cost.peersByHop?.[0] ?? 0) + peers)]
@@ -105,7 +113,7 @@ export class Stages {
   }
 }
 
-/** The reports of two pages of one search, as one. */
+/** Merges the stage reports of two pages of one search. */
 export function addStages(earlier: readonly StageReport[], later: readonly StageReport[]): StageReport[] {
   return STAGES.flatMap(stage => {
     const [a, b] = [earlier, later].map(reports => reports.find(each => each.stage === stage))
@@ -116,7 +124,7 @@ export function addStages(earlier: readonly StageReport[], later: readonly Stage
   })
 }
 
-/** How long the neighbours have for their answer. */
+/** Returns how long to wait for the neighbours to respond to a probe, in ms. */
 export function probeMs(slowestRttMs: number | null): number {
   if (slowestRttMs === null) return MAX_PROBE_MS
   return Math.min(MAX_PROBE_MS, Math.max(MIN_PROBE_MS, PROBE_RTTS * slowestRttMs + PROBE_SLACK_MS))

@@ -1,5 +1,5 @@
 /**
- * Looks a query up among the entries that this node knows: for its own searches and for those of others.
+ * Searches the local catalog, both for this node's own searches and for queries from other peers.
  */
 
 import { folderOf } from '../../base/hit-folders.ts'
@@ -23,31 +23,37 @@ import { MAX_HIT_PROVIDERS } from '../../wire/limits.ts'
 import type { WireHit } from '../../wire/search-message.ts'
 import type { Hit, RowProvider } from './results.ts'
 
-/** Offers that are ranked together: a file that many have is one offer for each of them. */
-const MAX_OFFERS = 1_000
-/** Of a first step that lacks some matches: the best hits, and the first of further folders, get all their providers. */
+/** The maximum number of provider entries that are ranked together. A file has one such entry per provider. */
+const MAX_RANKED_ENTRIES = 1_000
+/**
+ * If the first read is incomplete, all providers are looked up for this many best hits, and for the best hit of this many
+ * folders.
+ */
 const COMPLETED_HITS = 50
 
 export interface StoreSearchOptions {
   self: PeerKey
-  /** This node's own. */
+  /** This node's nickname. */
   nickname: string
   store: Pick<EntryStore, 'search' | 'count'> & Partial<Pick<EntryStore, 'byCid'>>
-  /** Nickname of a peer, when it is known. */
+  /** Returns a peer's nickname, if it is known. */
   nicknameOf(peer: PeerKey): string | undefined
-  /** Peers with a live link: what they announce reaches us at once, so they still have it. */
+  /** Returns the peers with a live link. Their announcements arrive immediately, so their cached entries are current. */
   livePeers(): ReadonlySet<PeerKey>
-  /** The providers whose entries are cached. */
+  /** Returns the providers whose entries are cached. */
   cachedProviders?: (() => PeerKey[]) | undefined
-  /** Begins one read of the store, and returns a test for whether it may continue. Default: it always may. */
+  /**
+   * Starts the time slice for one read of the store, and returns a function that checks whether the read may continue. Default:
+   * no limit.
+   */
   beginSlice?: (() => () => boolean) | undefined
   clock: Pick<Clock, 'now'>
 }
 
-type ScoredOffer = ProviderEntry & { score: number }
+type ScoredEntry = ProviderEntry & { score: number }
 
 export interface LocalHits extends Omit<FoundEntries, 'offers'> {
-  /** Distinct cids, best first. */
+  /** One hit per cid, best first. */
   hits: Hit[]
 }
 
@@ -59,10 +65,12 @@ export class StoreSearch {
   }
 
   /**
-   * @param only - true for this node's entries, or the only provider
-   * @param cursor - null: the store is not read
-   * @param accepts - leaves out entries before those of one cid are merged
-   * @param isOwnSearch - tags are used, and every cached provider gets a part of the first step
+   * Searches the store, and merges the matching entries into ranked hits.
+   *
+   * @param only - true to search only this node's entries, or a peer to search only that provider's
+   * @param cursor - null to skip reading the store
+   * @param accepts - filters entries before those of one cid are merged
+   * @param isOwnSearch - if true, tags are used, and every cached provider gets a share of the first read
    */
   find(
     query: ParsedQuery,
@@ -74,7 +82,7 @@ export class StoreSearch {
   ): LocalHits {
     const provider = only === true ? this.#options.self : only || undefined
     const isFirst = cursor === undefined && query.pieces.length > 0
-    const range = { limit: MAX_OFFERS, provider, usesTags: isOwnSearch }
+    const range = { limit: MAX_RANKED_ENTRIES, provider, usesTags: isOwnSearch }
     const providers = isOwnSearch && !only ? this.#options.cachedProviders : undefined
     const { offers, ...rest }: FoundEntries =
       cursor === null ? { offers: [] } : this.read(query, { ...range, cursor }, providers)
@@ -85,18 +93,22 @@ export class StoreSearch {
       .filter(({ entry }) => accepts(entry))
       .sort((a, b) => b.entry.modified - a.entry.modified)
     const ranked = rank(query, newestFirst)
-    const lacksCopies = isFirst && providers !== undefined && rest.cursor !== undefined
-    const copies = lacksCopies ? this.#copiesOf(query, ranked).filter(({ entry }) => accepts(entry)) : []
-    return { hits: this.#group([...ranked, ...rank(query, copies)]), ...rest }
+    const lacksProviders = isFirst && providers !== undefined && rest.cursor !== undefined
+    const otherEntries = lacksProviders
+      ? this.#otherProviderEntries(query, ranked).filter(({ entry }) => accepts(entry))
+      : []
+    return { hits: this.#group([...ranked, ...rank(query, otherEntries)]), ...rest }
   }
 
-  /** The other matching offers of the hits that are likely to be on the page. */
-  #copiesOf(query: ParsedQuery, ranked: readonly ProviderEntry[]): ProviderEntry[] {
-    const ofFolders = Map.groupBy(ranked, ({ entry }) => folderOf(entry.path))
+  /** Returns the matching entries of further providers for the hits that are likely to be on the page. */
+  #otherProviderEntries(query: ParsedQuery, ranked: readonly ProviderEntry[]): ProviderEntry[] {
+    const bestPerFolder = Map.groupBy(ranked, ({ entry }) => folderOf(entry.path))
       .values()
       .flatMap(same => same.slice(0, 1))
     const cids = new Set(
-      [...ranked.slice(0, COMPLETED_HITS), ...ofFolders.take(COMPLETED_HITS)].map(({ entry }) => entry.cid)
+      [...ranked.slice(0, COMPLETED_HITS), ...bestPerFolder.take(COMPLETED_HITS)].map(
+        ({ entry }) => entry.cid
+      )
     )
     const known = new Set(
       ranked.flatMap(({ provider, entry }) => (cids.has(entry.cid) ? provider + entry.cid : []))
@@ -106,7 +118,7 @@ export class StoreSearch {
       .filter(({ provider, entry }) => !known.has(provider + entry.cid) && matches(query, entry))
   }
 
-  /** The matches that one slice of time finds. The first step includes the best, and may exceed the limit. */
+  /** Returns the matches found in one time slice. The first read includes the best matches, and may exceed the limit. */
   read(query: ParsedQuery, range: SearchRange, providers?: () => PeerKey[]): FoundEntries {
     const { store, beginSlice } = this.#options
     if (range.provider !== undefined && store.count(range.provider) === 0) return { offers: [] }
@@ -115,12 +127,17 @@ export class StoreSearch {
       : matchingEntries(store, query, range, beginSlice?.())
   }
 
-  /** The answer to a query without receipts, whose route may drop tags. Undefined: the text cannot be read. `onCut`: there may be more. */
-  answer(text: string, ownOnly: boolean, limit: number, onCut?: () => void): WireHit[] | undefined {
+  /**
+   * Responds to a query without receipts. Tags are not used, because relays may drop them.
+   *
+   * @param onTruncated - called if there may be more matches
+   * @returns undefined if the text cannot be parsed
+   */
+  answer(text: string, ownOnly: boolean, limit: number, onTruncated?: () => void): WireHit[] | undefined {
     const query = this.parse(text)
     if (query === undefined) return undefined
     const { hits, cursor, isFailed } = this.find(query, ownOnly, undefined, undefined, [], false)
-    if (hits.length > limit || cursor !== undefined || isFailed) onCut?.()
+    if (hits.length > limit || cursor !== undefined || isFailed) onTruncated?.()
     return hits.slice(0, limit).map(({ entry, providers }) => ({
       entry,
       providers: providers.slice(0, MAX_HIT_PROVIDERS).map(({ peerId, nickname }) => ({
@@ -131,20 +148,21 @@ export class StoreSearch {
     }))
   }
 
-  /** Undefined: the text cannot be read. */
+  /** Parses a query. Returns undefined if the text is invalid. */
   parse(text: string): ParsedQuery | undefined {
     return tryOrUndefined(QueryError, () => parseQuery(text, this.#options.clock.now()))
   }
 
-  /** @param offers - best first */
-  #group(offers: readonly ScoredOffer[]): Hit[] {
+  /** Merges provider entries into one hit per cid. @param entries - sorted best first */
+  #group(entries: readonly ScoredEntry[]): Hit[] {
     const { self } = this.#options
     const live = this.#options.livePeers()
     // A private name must not appear in a public hit.
     const keyOf = ({ cid, restricted }: ListedEntry): string => (restricted ? `private ${cid}` : cid)
-    return Array.from(Map.groupBy(offers, ({ entry }) => keyOf(entry)).values(), same => {
+    return Array.from(Map.groupBy(entries, ({ entry }) => keyOf(entry)).values(), same => {
       const named = bestNamed(same, self)
-      // A provider may have it under several names. This node comes first: an answer names at most a few.
+      // A provider may have the file under several names. This node is listed first, because a response includes only a few
+      // providers.
       const paths = new Map<PeerKey, string>()
       for (const { provider, entry } of [named, ...same])
         if (!paths.has(provider)) paths.set(provider, entry.path)
@@ -170,11 +188,11 @@ export class StoreSearch {
   }
 }
 
-/** This node's offer of a file, or else the one among the best whose name most providers use. */
-function bestNamed(offers: readonly ScoredOffer[], self: PeerKey): ScoredOffer {
-  const best = offers.filter(({ score }) => score === offers[0]?.score)
+/** Returns this node's entry for a file or, failing that, the top-scoring entry whose name most providers use. */
+function bestNamed(entries: readonly ScoredEntry[], self: PeerKey): ScoredEntry {
+  const best = entries.filter(({ score }) => score === entries[0]?.score)
   const byName = [...Map.groupBy(best, ({ entry }) => entry.name).values()]
   const votes = (same: readonly ProviderEntry[]): number => new Set(same.map(({ provider }) => provider)).size
   const [voted] = byName.reduce((most, same) => (votes(same) > votes(most) ? same : most))
-  return offers.find(({ provider }) => provider === self) ?? (voted as ScoredOffer)
+  return entries.find(({ provider }) => provider === self) ?? (voted as ScoredEntry)
 }

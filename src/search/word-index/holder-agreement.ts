@@ -1,25 +1,25 @@
 /**
- * Which results of a lookup two holders gave independently: what only one tells may be its invention, and what liars tell
- * does not count.
+ * Tracks which results of a lookup two holders returned independently. A result from only one holder may be fabricated, and
+ * results from known liars are ignored.
  */
 export class HolderAgreement<Peer> {
-  readonly #tellers = new Map<string, Set<Peer>>()
+  readonly #reporters = new Map<string, Set<Peer>>()
   readonly #isLiar: (peer: Peer) => boolean
 
   constructor(isLiar: (peer: Peer) => boolean = () => false) {
     this.#isLiar = isLiar
   }
 
-  /** Notes what a holder told, and says of how many of these results it is the second teller who is not known to lie. */
+  /** Records a holder's results. Returns how many of them it is the second holder to report, not counting known liars. */
   note(peer: Peer, cids: Iterable<string>): number {
     if (this.#isLiar(peer)) return 0
     let agreed = 0
     for (const cid of cids) {
-      const tellers = this.#tellers.get(cid) ?? new Set()
-      this.#tellers.set(cid, tellers)
-      const others = [...tellers].filter(other => other !== peer && !this.#isLiar(other))
-      if (others.length === 1 && !tellers.has(peer)) agreed++
-      tellers.add(peer)
+      const reporters = this.#reporters.get(cid) ?? new Set()
+      this.#reporters.set(cid, reporters)
+      const others = [...reporters].filter(other => other !== peer && !this.#isLiar(other))
+      if (others.length === 1 && !reporters.has(peer)) agreed++
+      reporters.add(peer)
     }
     return agreed
   }

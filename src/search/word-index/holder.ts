@@ -1,7 +1,7 @@
 /**
- * Keeping records for others: what a server takes, for how long, and what it tells of them.
+ * Stores index records for other peers: decides which records a server accepts, how long it stores them, and which it returns.
  *
- * Pure, and it does not know who is near: where records belong is asked of `rankOf`.
+ * Pure. It has no routing table, and calls `rankOf` to check whether a key belongs at this node.
  */
 
 import { Counters } from '../../base/counters.ts'
@@ -61,9 +61,9 @@ export const HOLDER_LIMITS: Readonly<HolderLimits> = {
 
 export interface HolderOptions<Peer extends string | number, Key, Item> {
   store: MemoryRecordStore<Peer, Key, Item>
-  /** Known servers nearer to `key` than this node. At most `most` are counted. */
-  rankOf(key: Key, most: number): number
-  /** A peer asks so much more than it may that it is no carelessness. */
+  /** Counts the known servers that are closer to `key` than this node, up to `max`. */
+  rankOf(key: Key, max: number): number
+  /** Called when a peer exceeds its rate limit by too much for it to be accidental. */
   onFlood?: ((peer: Peer) => void) | undefined
   limits?: Partial<HolderLimits> | undefined
 }
@@ -79,16 +79,16 @@ export class IndexHolder<Peer extends string | number, Key, Item> {
   readonly drops = new Counters<HolderDrop>()
   readonly #store: MemoryRecordStore<Peer, Key, Item>
   readonly #rankOf: HolderOptions<Peer, Key, Item>['rankOf']
-  readonly #onFlood: HolderOptions<Peer, Key, Item>['onFlood']
+  readonly #onRateAbuse: HolderOptions<Peer, Key, Item>['onFlood']
   readonly #limits: HolderLimits
   readonly #rates: PeerRates<Rates, Peer>
-  /** Keys of which something was refused for want of room, the last one last. */
+  /** The keys for which a record was refused for lack of capacity, most recent last. */
   readonly #full = new Map<Key, true>()
 
   constructor(options: HolderOptions<Peer, Key, Item>) {
     this.#store = options.store
     this.#rankOf = options.rankOf
-    this.#onFlood = options.onFlood
+    this.#onRateAbuse = options.onFlood
     this.#limits = { ...HOLDER_LIMITS, ...options.limits }
     const { findRate, storeRate } = this.#limits
     const ratesOfPeer = (now: number): Rates => ({
@@ -109,9 +109,9 @@ export class IndexHolder<Peer extends string | number, Key, Item> {
   }
 
   /**
-   * Records of a provider, from itself: `from` is proven by its connection.
+   * Stores a provider's own records. `from` is authenticated by the connection.
    *
-   * @param put.belongs - an item has what it is to be found by; what has not is refused
+   * @param put.belongs - whether an item contains the words of the key; other items are refused
    * @returns a verdict for each item
    */
   put(
@@ -137,7 +137,7 @@ export class IndexHolder<Peer extends string | number, Key, Item> {
     })
   }
 
-  /** What is kept under a key and fits a query; `full`: there is, or was, more than is told. */
+  /** Returns the items under a key that match a query. `full` is true if the key has more matches or records were refused. */
   find(
     {
       from,
@@ -148,7 +148,7 @@ export class IndexHolder<Peer extends string | number, Key, Item> {
     now: number
   ): { hits: FoundItem<Peer, Item>[]; full: boolean } | 'over-rate' {
     const { finds, manyFinds } = this.#rates.of(from, now)
-    if (manyFinds.note(1, now)) this.#onFlood?.(from)
+    if (manyFinds.note(1, now)) this.#onRateAbuse?.(from)
     if (!finds.take(1, now)) {
       this.drops.add('find-over-rate')
       return 'over-rate'
@@ -157,12 +157,12 @@ export class IndexHolder<Peer extends string | number, Key, Item> {
     return { hits, full: this.#full.has(key) || hits.length >= limit }
   }
 
-  /** The same for this node itself. */
+  /** Returns the matching items for a search by this node, without a rate limit. */
   found(key: Key, query: ParsedQuery, limit: number): FoundItem<Peer, Item>[] {
     return this.#store.find(key, query, limit)
   }
 
-  /** A provider takes back what it said: all of it, what is under a key, or some items there. */
+  /** Removes a provider's records: all of them, those under a key, or the given items under that key. */
   withdraw(
     { from, key, items }: { from: Peer; key?: Key | undefined; items?: readonly Item[] | undefined },
     now: number
@@ -179,7 +179,6 @@ export class IndexHolder<Peer extends string | number, Key, Item> {
     return expired
   }
 
-  /** Forgets everything. */
   clear(): void {
     this.#store.clear()
     this.#full.clear()
@@ -188,16 +187,16 @@ export class IndexHolder<Peer extends string | number, Key, Item> {
   #mayStore(from: Peer, records: number, now: number): boolean {
     const cost = Math.max(1, records)
     const { stores, manyStores } = this.#rates.of(from, now)
-    if (manyStores.note(cost, now)) this.#onFlood?.(from)
-    const isTaken = stores.take(cost, now)
-    if (!isTaken) this.drops.add('store-over-rate', cost)
-    return isTaken
+    if (manyStores.note(cost, now)) this.#onRateAbuse?.(from)
+    const isAllowed = stores.take(cost, now)
+    if (!isAllowed) this.drops.add('store-over-rate', cost)
+    return isAllowed
   }
 
   #putOne(key: Key, record: IndexRecord<Peer, Item>): StoreVerdict {
     const { provider, item } = record
     const isKnown = this.#store.has(key, provider, item)
-    const drop = isKnown ? undefined : this.#whyNot(key, provider, item)
+    const drop = isKnown ? undefined : this.#refusalReason(key, provider, item)
     if (drop === undefined) {
       this.#store.put(key, record)
       return 'stored'
@@ -209,23 +208,23 @@ export class IndexHolder<Peer extends string | number, Key, Item> {
     return 'full'
   }
 
-  #whyNot(key: Key, provider: Peer, item: Item): HolderDrop | undefined {
+  #refusalReason(key: Key, provider: Peer, item: Item): HolderDrop | undefined {
     const { perKey, perProvider, providersPerCid } = this.#limits
     if (this.#store.providersAt(key, item) >= providersPerCid) return 'enough'
     if (this.#store.countOf(provider) >= perProvider) return 'full-provider'
     if (this.#store.countAt(key) >= perKey) return 'full-word'
-    return this.#fill >= 1 ? 'full-store' : undefined
+    return this.#usage >= 1 ? 'full-store' : undefined
   }
 
-  /** How much of the room for all records is taken; 1: all. */
-  get #fill(): number {
+  /** The fraction of the store's capacity that is in use, where 1 means full. */
+  get #usage(): number {
     const { records, bytes } = this.#limits
     return Math.max(this.#store.count / records, this.#store.bytes / bytes)
   }
 
-  /** A word is full until it, or the whole, has lost a tenth of its records. */
+  /** Clears the full mark of a key once both the key and the store are below 90 % of their capacity. */
   #forgetFull(): void {
-    if (this.#fill >= 0.9) return
+    if (this.#usage >= 0.9) return
     for (const key of this.#full.keys()) {
       if (this.#store.countAt(key) < 0.9 * this.#limits.perKey) this.#full.delete(key)
     }

@@ -1,4 +1,4 @@
-/** The word index: what other parts may use of it. */
+/** The public interface of the word index. */
 
 export * from './constants.ts'
 export { HOLDER_LIMITS, type HolderLimits, IndexHolder } from './holder.ts'

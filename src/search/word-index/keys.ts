@@ -1,5 +1,5 @@
 /**
- * Places in the key space of the index: 32 bytes, the distance of two is their XOR.
+ * Positions in the key space of the index. A position has 32 bytes, and the distance between two is their XOR.
  */
 import { hash } from 'node:crypto'
 import type { PeerKey } from '../../base/ports.ts'
@@ -9,27 +9,27 @@ import type { IndexSpace } from './ports.ts'
 /** A key in hex. */
 export type WordKey = string
 
-/** Words of one key: one, or a pair. */
+/** The words of one key: a single word or a pair. */
 export type KeyWords = readonly string[]
 
-/** Peers whose place is remembered; more than a node knows servers. */
-const MAX_PLACES = 16_384
+/** The maximum number of cached peer positions, which is more than the number of servers that a node knows. */
+const MAX_CACHED_POSITIONS = 16_384
 const KEY_BYTES = 32
 
-/** Key of a word, or of a pair of words in either order. */
+/** Returns the key of a word, or of a pair of words in either order. */
 export function wordKey(words: KeyWords): WordKey {
   return hash('sha256', `p2pnode/1/${[...words].sort().join(' ')}`, 'hex')
 }
 
-/** Key at which a peer itself lies: as in Kademlia, sha2-256 of its multihash. */
+/** Returns a peer's position in the key space. As in Kademlia, it is the sha2-256 of its multihash. */
 export function peerPosition(peer: PeerKey): Uint8Array {
   return hash('sha256', peerToBytes(peer), 'buffer')
 }
 
-/** Distances between peers and keys of the daemon. */
+/** The XOR distance metric over real peer ids and word keys. */
 export class XorSpace implements IndexSpace<PeerKey, WordKey> {
   readonly #self: Uint8Array
-  readonly #places = new Map<PeerKey, Uint8Array>()
+  readonly #positions = new Map<PeerKey, Uint8Array>()
   #key: WordKey = ''
   #keyBytes: Uint8Array = new Uint8Array(KEY_BYTES)
 
@@ -37,14 +37,14 @@ export class XorSpace implements IndexSpace<PeerKey, WordKey> {
     this.#self = peerPosition(self)
   }
 
-  /** This node's own place. */
+  /** This node's position, as a key. */
   get selfKey(): WordKey {
     return Buffer.from(this.#self).toString('hex')
   }
 
   compare(key: WordKey, a: PeerKey, b: PeerKey): number {
     const target = this.#bytesOf(key)
-    const [x, y] = [this.#placeOf(a), this.#placeOf(b)]
+    const [x, y] = [this.#positionOf(a), this.#positionOf(b)]
     for (let i = 0; i < KEY_BYTES; i++) {
       const at = target[i] as number
       const difference = ((x[i] as number) ^ at) - ((y[i] as number) ^ at)
@@ -53,23 +53,23 @@ export class XorSpace implements IndexSpace<PeerKey, WordKey> {
     return 0
   }
 
-  /** Leading bits that a peer has in common with this node. */
+  /** Returns the number of leading bits that a peer's position shares with this node's. */
   sharedBits(peer: PeerKey): number {
-    const place = this.#placeOf(peer)
+    const position = this.#positionOf(peer)
     for (let i = 0; i < KEY_BYTES; i++) {
-      const difference = (place[i] as number) ^ (this.#self[i] as number)
+      const difference = (position[i] as number) ^ (this.#self[i] as number)
       if (difference !== 0) return i * 8 + Math.clz32(difference) - 24
     }
     return KEY_BYTES * 8
   }
 
-  #placeOf(peer: PeerKey): Uint8Array {
-    const known = this.#places.get(peer)
+  #positionOf(peer: PeerKey): Uint8Array {
+    const known = this.#positions.get(peer)
     if (known !== undefined) return known
-    if (this.#places.size >= MAX_PLACES) this.#places.clear()
-    const place = peerPosition(peer)
-    this.#places.set(peer, place)
-    return place
+    if (this.#positions.size >= MAX_CACHED_POSITIONS) this.#positions.clear()
+    const position = peerPosition(peer)
+    this.#positions.set(peer, position)
+    return position
   }
 
   #bytesOf(key: WordKey): Uint8Array {

@@ -1,40 +1,40 @@
 /**
- * Records kept for others, by key.
+ * An in-memory store for other peers' index records, by key.
  */
 import type { ParsedQuery } from '../../catalog/index.ts'
 import { MAX_PROVIDERS_PER_CID } from './constants.ts'
 import type { FoundItem, IndexRecord } from './ports.ts'
 
 export interface ItemRules<Item> {
-  /** What tells the items of one provider apart. */
+  /** Returns an id that is unique among the items of one provider. */
   idOf(item: Item): string
-  /** What is the same content at every provider. */
+  /** Returns the content id, which is the same at every provider. */
   cidOf(item: Item): string
-  /** Memory that it takes, bytes. */
+  /** Returns the memory size of an item, in bytes. */
   sizeOf(item: Item): number
   matches(query: ParsedQuery, item: Item): boolean
 }
 
-interface Shelf<Peer, Item> {
-  /** By provider and id, those renewed last at the end. */
+interface KeyRecords<Peer, Item> {
+  /** The records by provider and item id, most recently renewed last. */
   records: Map<string, IndexRecord<Peer, Item>>
-  /** Providers of each cid. */
+  /** The number of providers of each cid. */
   providers: Map<string, number>
 }
 
-/** What one provider has here: names of records by key. */
-interface Provided<Key> {
+/** The records of one provider: their count, and their names by key. */
+interface ProviderRecords<Key> {
   count: number
   names: Map<Key, Set<string>>
 }
 
-/** Maps and strings around one record, bytes: measured, rounded up. */
+/** The overhead of the maps and strings for one record, in bytes (measured and rounded up). */
 const RECORD_OVERHEAD_BYTES = 200
 
 export class MemoryRecordStore<Peer extends string | number, Key, Item> {
   readonly #rules: ItemRules<Item>
-  readonly #shelves = new Map<Key, Shelf<Peer, Item>>()
-  readonly #providers = new Map<Peer, Provided<Key>>()
+  readonly #byKey = new Map<Key, KeyRecords<Peer, Item>>()
+  readonly #providers = new Map<Peer, ProviderRecords<Key>>()
   #count = 0
   #bytes = 0
 
@@ -51,7 +51,7 @@ export class MemoryRecordStore<Peer extends string | number, Key, Item> {
   }
 
   countAt(key: Key): number {
-    return this.#shelves.get(key)?.records.size ?? 0
+    return this.#byKey.get(key)?.records.size ?? 0
   }
 
   countOf(provider: Peer): number {
@@ -59,46 +59,52 @@ export class MemoryRecordStore<Peer extends string | number, Key, Item> {
   }
 
   providersAt(key: Key, item: Item): number {
-    return this.#shelves.get(key)?.providers.get(this.#rules.cidOf(item)) ?? 0
+    return this.#byKey.get(key)?.providers.get(this.#rules.cidOf(item)) ?? 0
   }
 
   has(key: Key, provider: Peer, item: Item): boolean {
-    return this.#shelves.get(key)?.records.has(this.#nameOf(provider, item)) === true
+    return this.#byKey.get(key)?.records.has(this.#nameOf(provider, item)) === true
   }
 
-  /** Keeps a record, or renews it. */
+  /** Stores or renews a record. */
   put(key: Key, record: IndexRecord<Peer, Item>): void {
     const { provider, item } = record
     const name = this.#nameOf(provider, item)
-    this.#take(key, name)
-    const shelf: Shelf<Peer, Item> = this.#shelves.get(key) ?? { records: new Map(), providers: new Map() }
-    this.#shelves.set(key, shelf)
-    shelf.records.set(name, record)
-    bump(shelf.providers, this.#rules.cidOf(item), 1)
-    const provided: Provided<Key> = this.#providers.get(provider) ?? { count: 0, names: new Map() }
-    this.#providers.set(provider, provided)
-    provided.names.set(key, (provided.names.get(key) ?? new Set()).add(name))
-    provided.count++
+    this.#delete(key, name)
+    const keyRecords: KeyRecords<Peer, Item> = this.#byKey.get(key) ?? {
+      records: new Map(),
+      providers: new Map()
+    }
+    this.#byKey.set(key, keyRecords)
+    keyRecords.records.set(name, record)
+    bump(keyRecords.providers, this.#rules.cidOf(item), 1)
+    const providerRecords: ProviderRecords<Key> = this.#providers.get(provider) ?? {
+      count: 0,
+      names: new Map()
+    }
+    this.#providers.set(provider, providerRecords)
+    providerRecords.names.set(key, (providerRecords.names.get(key) ?? new Set()).add(name))
+    providerRecords.count++
     this.#count++
-    this.#bytes += this.#weigh(item)
+    this.#bytes += this.#recordBytes(item)
   }
 
-  /** Removes records of a provider: all, those of a key, or some of these. Says how many. */
+  /** Removes a provider's records: all of them, those under `key`, or only `items`. Returns the number removed. */
   remove(provider: Peer, key?: Key, items?: readonly Item[]): number {
     const before = this.#count
     const { names } = this.#providers.get(provider) ?? { names: new Map<Key, Set<string>>() }
     for (const each of key === undefined ? [...names.keys()] : [key]) {
-      const gone = items?.map(item => this.#nameOf(provider, item)) ?? [...(names.get(each) ?? [])]
-      for (const name of gone) this.#take(each, name)
+      const toRemove = items?.map(item => this.#nameOf(provider, item)) ?? [...(names.get(each) ?? [])]
+      for (const name of toRemove) this.#delete(each, name)
     }
     return before - this.#count
   }
 
-  /** Items that match, each once with its providers, those renewed last first; at most `limit`. */
+  /** Returns up to `limit` matching items, one per cid with its providers, most recently renewed first. */
   find(key: Key, query: ParsedQuery, limit: number): FoundItem<Peer, Item>[] {
     const { cidOf, matches } = this.#rules
     const found = new Map<string, FoundItem<Peer, Item>>()
-    for (const { provider, item } of [...(this.#shelves.get(key)?.records.values() ?? [])].reverse()) {
+    for (const { provider, item } of [...(this.#byKey.get(key)?.records.values() ?? [])].reverse()) {
       const cid = cidOf(item)
       const known = found.get(cid)
       if (known === undefined && found.size >= limit) continue
@@ -112,46 +118,46 @@ export class MemoryRecordStore<Peer extends string | number, Key, Item> {
 
   expire(now: number): number {
     const before = this.#count
-    for (const [key, { records }] of this.#shelves) {
-      for (const [name, { expiresAt }] of records) if (expiresAt <= now) this.#take(key, name)
+    for (const [key, { records }] of this.#byKey) {
+      for (const [name, { expiresAt }] of records) if (expiresAt <= now) this.#delete(key, name)
     }
     return before - this.#count
   }
 
   clear(): void {
-    this.#shelves.clear()
+    this.#byKey.clear()
     this.#providers.clear()
     this.#count = 0
     this.#bytes = 0
   }
 
-  #take(key: Key, name: string): void {
-    const shelf = this.#shelves.get(key)
-    const record = shelf?.records.get(name)
-    if (shelf === undefined || record === undefined) return
-    shelf.records.delete(name)
-    bump(shelf.providers, this.#rules.cidOf(record.item), -1)
-    if (shelf.records.size === 0) this.#shelves.delete(key)
+  #delete(key: Key, name: string): void {
+    const keyRecords = this.#byKey.get(key)
+    const record = keyRecords?.records.get(name)
+    if (keyRecords === undefined || record === undefined) return
+    keyRecords.records.delete(name)
+    bump(keyRecords.providers, this.#rules.cidOf(record.item), -1)
+    if (keyRecords.records.size === 0) this.#byKey.delete(key)
     this.#forget(record.provider, key, name)
     this.#count--
-    this.#bytes -= this.#weigh(record.item)
+    this.#bytes -= this.#recordBytes(record.item)
   }
 
   #forget(provider: Peer, key: Key, name: string): void {
-    const provided = this.#providers.get(provider)
-    const names = provided?.names.get(key)
-    if (provided === undefined || names === undefined) return
+    const providerRecords = this.#providers.get(provider)
+    const names = providerRecords?.names.get(key)
+    if (providerRecords === undefined || names === undefined) return
     names.delete(name)
-    if (names.size === 0) provided.names.delete(key)
-    provided.count--
-    if (provided.count === 0) this.#providers.delete(provider)
+    if (names.size === 0) providerRecords.names.delete(key)
+    providerRecords.count--
+    if (providerRecords.count === 0) this.#providers.delete(provider)
   }
 
   #nameOf(provider: Peer, item: Item): string {
     return `${provider} ${this.#rules.idOf(item)}`
   }
 
-  #weigh(item: Item): number {
+  #recordBytes(item: Item): number {
     return this.#rules.sizeOf(item) + RECORD_OVERHEAD_BYTES
   }
 }

@@ -1,18 +1,18 @@
 /**
- * What the word index needs to be told. Peers and keys are names only: the daemon uses PeerIds and digests, the simulator
- * numbers.
+ * The interfaces that the word index depends on. Peers and keys are opaque: the daemon uses PeerIds and digests, the simulator
+ * uses numbers.
  */
-/** Who is near what. */
+/** The distance metric between peers and keys. */
 export interface IndexSpace<Peer, Key> {
-  /** Below 0 when `a` is nearer to `key` than `b`, above when it is farther. */
+  /** Returns a negative number if `a` is closer to `key` than `b`, and a positive one if it is farther. */
   compare(key: Key, a: Peer, b: Peer): number
 }
 
-/** One provider's word that it has an item. */
+/** A provider's claim that it has an item. */
 export interface IndexRecord<Peer, Item> {
   provider: Peer
   item: Item
-  /** ms, of this node's clock. */
+  /** The expiry time on this node's clock, in ms. */
   expiresAt: number
 }
 

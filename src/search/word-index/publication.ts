@@ -1,8 +1,8 @@
 /**
- * One word, or pair of words, of this node's files: which files, who keeps them, when it is said again.
+ * The publication state of one word, or pair of words, of this node's files: the files, the holders, and the next refresh time.
  *
- *   due ──locate──▶ locating ──holders──▶ storing ──all have answered──▶ due, a period later
- *    └──holders of last time───────────────▶┘
+ *   due ──locate──▶ locating ──holders──▶ storing ──all have responded──▶ due, one interval later
+ *    └──previous holders───────────────────▶┘
  */
 import type { StoreVerdict } from '../../wire/index-message.ts'
 import type { KeyWords } from './keys.ts'
@@ -10,30 +10,33 @@ import type { KeyWords } from './keys.ts'
 export interface Publication<Peer, Key, Item> {
   readonly key: Key
   readonly words: KeyWords
-  /** By id. */
+  /** The items to publish, by id. */
   readonly items: Map<string, Item>
-  /** Items that are to be taken back. */
+  /** The items to withdraw. */
   readonly removed: Map<string, Item>
-  /** How rare it is among the words of an item, at its best: 0 is the rarest. */
+  /** The word's best rarity rank among the words of any of its items; 0 is the rarest. */
   rank: number
   state: 'due' | 'locating' | 'storing'
   dueAt: number
-  /** It was said at least once. */
+  /** Whether it has been published at least once. */
   isPublished: boolean
-  /** Items came since it was said last. */
+  /** Whether items were added or removed since the last publication. */
   hasChanged: boolean
-  /** Those of last time, nearest first. */
+  /** The holders from the last lookup, nearest first. */
   holders: Peer[]
-  /** Who took records of it, and until when they keep them, ms: also former holders. The last to take some is last. */
+  /**
+   * The servers that accepted records, including former holders, each with the records' expiry time in ms. The most recent is
+   * last.
+   */
   readonly takers: Map<Peer, number>
-  /** Somebody may be nearer than those. */
+  /** Whether the holders must be looked up again, e.g. because closer servers may exist. */
   mustLocate: boolean
-  /** How often in a row its holders were looked for early. */
+  /** The number of consecutive early holder lookups. */
   relocations: number
-  /** Requests to each holder that are not answered yet. */
+  /** The number of pending requests to each holder. */
   readonly waiting: Map<Peer, number>
   readonly verdicts: Record<StoreVerdict, number>
-  /** Some holder has no room under these words. */
+  /** Whether some holder has no capacity left for this key. */
   isFull: boolean
 }
 

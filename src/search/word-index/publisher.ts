@@ -1,8 +1,9 @@
 /**
- * What this node says to the index: which words of which files, to whom, and when again.
+ * Publishes this node's files to the index: decides which words of which files are sent to which holders, and when they are
+ * refreshed.
  *
- * Pure. The shell carries out what `tick` and the others decide, and hands back what comes of it. Holders are those of
- * last time: looking them up again costs more than telling them.
+ * Pure. The caller executes the commands that `tick` and the other methods return, and passes the results back. A refresh reuses
+ * the previous holders, because a new lookup costs more than the store requests.
  */
 
 import { backoffMs } from '../../base/backoff.ts'
@@ -32,38 +33,38 @@ import { newPublication, type Publication } from './publication.ts'
 import { rarestFirst } from './words.ts'
 
 export type PublishCommand<Peer, Key, Item> =
-  /** Find the servers nearest to the key. Answer with `onLocated`. */
+  /** Find the servers nearest to the key, then call `onLocated`. */
   | { kind: 'locate'; key: Key; words: KeyWords; known: readonly Peer[] }
-  /** Answer with `onStored` or `onFailed`. */
+  /** Send records to a holder, then call `onStored` or `onFailed`. */
   | { kind: 'store'; to: Peer; key: Key; words: KeyWords; items: Item[]; lifeMs: number }
-  /** No answer is waited for. */
+  /** Withdraw records from a holder. No response is awaited. */
   | { kind: 'withdraw'; to: Peer; key: Key; words: KeyWords; items: Item[] }
 
 export interface PublisherOptions<Peer, Key, Item> {
   keyOf(words: KeyWords): Key
-  /** All words by which an item can be found. */
+  /** Returns all words by which an item can be found. */
   wordsOf(item: Item): readonly string[]
   idOf(item: Item): string
-  /** The newest items are published when there are too many, ms. */
+  /** Returns an item's modification time, in ms. If there are too many items, the newest are published. */
   modifiedOf(item: Item): number
-  /** In a request, bytes. */
+  /** Returns an item's size in a request, in bytes. */
   sizeOf(item: Item): number
   space: IndexSpace<Peer, Key>
   random: Random
 }
 
 export interface PublishConditions {
-  /** False: this network needs no index. */
+  /** Whether the network is large enough to need the index. */
   isIndexed: boolean
-  /** Time between two publications of a word. */
+  /** The interval between publications of a word. */
   refreshMs: number
 }
 
 export class IndexPublisher<Peer extends string | number, Key, Item> {
   readonly #options: PublisherOptions<Peer, Key, Item>
-  /** What is published, and the words that were chosen for it. */
+  /** The published items by id, with the words chosen for each. */
   readonly #chosen = new Map<string, { item: Item; words: string[] }>()
-  /** Items with each word, for what is rare. */
+  /** The number of items that contain each word, used to rank words by rarity. */
   readonly #counts = new Map<string, number>()
   readonly #publications = new Map<Key, Publication<Peer, Key, Item>>()
   readonly #bucket: TokenBucket
@@ -77,21 +78,23 @@ export class IndexPublisher<Peer extends string | number, Key, Item> {
     this.#bucket = new TokenBucket(PUBLISH_RATE, now)
   }
 
-  /** Words and pairs that are published, and files in the index. */
+  /** The numbers of published words, pairs and files, and of keys whose holders are full. */
   get sizes(): { words: number; pairs: number; items: number; full: number } {
     const full = [...this.#publications.values()].filter(({ isFull }) => isFull).length
     return { words: this.#words, pairs: this.#pairs, items: this.#chosen.size, full }
   }
 
-  /** Who has something that was said. */
+  /** Returns the servers that still store records from this node. */
   takers(now: number): Set<Peer> {
-    return new Set([...this.#publications.values()].flatMap(publication => takersOf(publication, now)))
+    return new Set(
+      [...this.#publications.values()].flatMap(publication => storingServersOf(publication, now))
+    )
   }
 
-  /** Files came or went. When there are too many the oldest are left out. */
+  /** Applies added and removed files. If there are too many, the oldest are left out. */
   change(added: readonly Item[], removed: readonly Item[], now: number): void {
     for (const item of removed) this.#remove(item, now)
-    const fresh = this.#makeRoom(
+    const fresh = this.#evictOldest(
       added.filter(item => !this.#chosen.has(this.#options.idOf(item))),
       now
     )
@@ -100,7 +103,7 @@ export class IndexPublisher<Peer extends string | number, Key, Item> {
     const chosen = words.map(list =>
       rarestFirst(list, word => this.#countOf(word)).slice(0, MAX_WORDS_PER_ENTRY)
     )
-    // The rarest word of every file first: there may not be room for all words of all files.
+    // Add the rarest word of every file first, because the limit may not allow all words of all files.
     for (let rank = 0; rank < MAX_WORDS_PER_ENTRY; rank++) {
       fresh.forEach((item, i) => {
         const word = chosen[i]?.[rank]
@@ -112,8 +115,10 @@ export class IndexPublisher<Peer extends string | number, Key, Item> {
     })
   }
 
-  /** Takes out what is too old to stay beside `added`, and gives those of `added` that are new enough. */
-  #makeRoom(added: readonly Item[], now: number): readonly Item[] {
+  /**
+   * Evicts the oldest items to stay within `MAX_PUBLISHED_ITEMS`. Returns the items of `added` that are new enough to publish.
+   */
+  #evictOldest(added: readonly Item[], now: number): readonly Item[] {
     if (this.#chosen.size + added.length <= MAX_PUBLISHED_ITEMS) return added
     const { modifiedOf } = this.#options
     const known = Array.from(this.#chosen.values(), ({ item }) => item)
@@ -123,13 +128,13 @@ export class IndexPublisher<Peer extends string | number, Key, Item> {
     return added.filter(item => kept.has(item))
   }
 
-  /** What to do now. Call it once in a while, such as every second. */
+  /** Returns the commands to execute now. Call it periodically, e.g. every second. */
   tick(now: number, { isIndexed, refreshMs }: PublishConditions): PublishCommand<Peer, Key, Item>[] {
     this.#refreshMs = refreshMs
     this.#isIndexed = isIndexed
     const commands: PublishCommand<Peer, Key, Item>[] = []
     for (const publication of this.#due(now)) {
-      // What was said before is taken back in any network.
+      // Withdrawals are sent even if the network no longer needs the index.
       if (!isIndexed && publication.removed.size === 0) continue
       if (!this.#bucket.take(1, now)) break
       commands.push(...this.#publish(publication))
@@ -137,35 +142,39 @@ export class IndexPublisher<Peer extends string | number, Key, Item> {
     return commands
   }
 
-  /** Servers nearest to a key, nearest first. */
+  /** Handles the result of a `locate` command: the servers nearest to the key, nearest first. */
   onLocated(key: Key, nearest: readonly Peer[], now: number): PublishCommand<Peer, Key, Item>[] {
     const publication = this.#publications.get(key)
     if (publication?.state !== 'locating') return []
     publication.holders = nearest.slice(0, HOLDERS_PER_KEY)
     publication.mustLocate = false
-    const told = new Set([...takersOf(publication, now), ...publication.holders])
-    const withdrawals = this.#withdraw(publication, told)
+    const recipients = new Set([...storingServersOf(publication, now), ...publication.holders])
+    const withdrawals = this.#withdraw(publication, recipients)
     if (this.#isIndexed && publication.items.size > 0 && publication.holders.length > 0) {
       return [...withdrawals, ...this.#store(publication)]
     }
-    this.#rest(publication, now + this.#soonerIfLost(publication, this.#refreshMs))
+    this.#schedule(publication, now + this.#nextDelayMs(publication, this.#refreshMs))
     return withdrawals
   }
 
-  /** @param answer.closer - servers that the holder thinks are nearer to the key than itself */
+  /**
+   * Handles a holder's response to a `store` command.
+   *
+   * @param response.closer - servers that the holder considers closer to the key than itself
+   */
   onStored(
     key: Key,
     from: Peer,
-    answer: { verdicts: readonly StoreVerdict[]; closer: readonly Peer[] },
+    response: { verdicts: readonly StoreVerdict[]; closer: readonly Peer[] },
     now: number
   ): void {
     const publication = this.#publications.get(key)
     if (publication?.state !== 'storing' || !publication.waiting.has(from)) return
-    for (const verdict of answer.verdicts) publication.verdicts[verdict]++
-    if (answer.verdicts.includes('stored'))
+    for (const verdict of response.verdicts) publication.verdicts[verdict]++
+    if (response.verdicts.includes('stored'))
       setMostRecent(publication.takers, from, now + this.#lifeMs, MAX_REMEMBERED_HOLDERS)
-    publication.mustLocate ||= this.#isNews(publication, answer.closer)
-    this.#answered(publication, from, now)
+    publication.mustLocate ||= this.#hasNewHolder(publication, response.closer)
+    this.#onRequestFinished(publication, from, now)
   }
 
   onFailed(key: Key, from: Peer, now: number): void {
@@ -174,7 +183,7 @@ export class IndexPublisher<Peer extends string | number, Key, Item> {
     publication.holders = publication.holders.filter(holder => holder !== from)
     publication.mustLocate = true
     publication.waiting.set(from, 1)
-    this.#answered(publication, from, now)
+    this.#onRequestFinished(publication, from, now)
   }
 
   #publish(publication: Publication<Peer, Key, Item>): PublishCommand<Peer, Key, Item>[] {
@@ -191,7 +200,7 @@ export class IndexPublisher<Peer extends string | number, Key, Item> {
     publication.state = 'storing'
     publication.hasChanged = false
     Object.assign(publication.verdicts, { stored: 0, enough: 0, full: 0, refused: 0 })
-    const parts = inParts(items, this.#options.sizeOf)
+    const parts = splitIntoRequests(items, this.#options.sizeOf)
     return holders.flatMap(to => {
       waiting.set(to, parts.length)
       return parts.map(part => ({ kind: 'store' as const, to, key, words, items: part, lifeMs }))
@@ -202,65 +211,71 @@ export class IndexPublisher<Peer extends string | number, Key, Item> {
     return Math.min(MAX_RECORD_LIFE_MS, RECORD_LIFE_REFRESHES * this.#refreshMs)
   }
 
-  /** Also to servers that came nearer: a holder may have handed its records to them. */
+  /** Builds the withdrawals. They also go to new, closer servers, because a holder may have handed its records over to them. */
   #withdraw(
     { key, words, removed }: Publication<Peer, Key, Item>,
     holders: ReadonlySet<Peer>
   ): PublishCommand<Peer, Key, Item>[] {
-    const parts = inParts([...removed.values()], this.#options.sizeOf)
+    const parts = splitIntoRequests([...removed.values()], this.#options.sizeOf)
     removed.clear()
     return [...holders].flatMap(to =>
       parts.map(items => ({ kind: 'withdraw' as const, to, key, words, items }))
     )
   }
 
-  /** A holder has no time now: it stays one, and is asked again soon. */
+  /** Handles a busy holder. It remains a holder, and is retried soon. */
   onDeclined(key: Key, from: Peer, now: number): void {
     const publication = this.#publications.get(key)
     if (publication?.state !== 'storing' || !publication.waiting.has(from)) return
     publication.mustLocate = true
-    this.#answered(publication, from, now)
+    this.#onRequestFinished(publication, from, now)
   }
 
-  #answered(publication: Publication<Peer, Key, Item>, from: Peer, now: number): void {
+  #onRequestFinished(publication: Publication<Peer, Key, Item>, from: Peer, now: number): void {
     const { waiting, verdicts } = publication
     const left = (waiting.get(from) ?? 1) - 1
     if (left > 0) waiting.set(from, left)
     else waiting.delete(from)
     if (waiting.size > 0) return
     if (publication.holders.length === 0) {
-      this.#rest(publication, now + this.#soonerIfLost(publication, this.#refreshMs))
+      this.#schedule(publication, now + this.#nextDelayMs(publication, this.#refreshMs))
       return
     }
     publication.isFull = verdicts.full > 0
     const isEnough = verdicts.enough > 0 && verdicts.stored + verdicts.full + verdicts.refused === 0
-    // The first ones come as a burst; from then on they are spread.
+    // First publications happen in a burst, so jitter the first interval to spread later refreshes.
     const spread = publication.isPublished ? 1 : 0.5 + this.#options.random.next() / 2
     publication.isPublished = true
-    const pauseMs = this.#refreshMs * spread * (isEnough ? FULL_WORD_BACKOFF : 1)
-    this.#rest(publication, publication.hasChanged ? now : now + this.#soonerIfLost(publication, pauseMs))
+    const intervalMs = this.#refreshMs * spread * (isEnough ? FULL_WORD_BACKOFF : 1)
+    this.#schedule(
+      publication,
+      publication.hasChanged ? now : now + this.#nextDelayMs(publication, intervalMs)
+    )
     if (publication.isFull) this.#addPairs(publication, now)
   }
 
-  /** Words of a young network move to those who join it: they are not left for half an hour where nobody looks. */
-  #soonerIfLost(publication: Publication<Peer, Key, Item>, pauseMs: number): number {
-    const isLost = publication.mustLocate || publication.holders.length < HOLDERS_PER_KEY
-    if (!isLost) publication.relocations = 0
-    const soonerMs = backoffMs(publication.relocations, RELOCATE_MS, pauseMs)
-    if (!isLost || soonerMs >= pauseMs) return pauseMs
+  /**
+   * Returns the delay until the next publication, shortened if the holders are outdated or too few. In a growing network, keys
+   * move to newly joined servers, and records would otherwise be unfindable for half an hour.
+   */
+  #nextDelayMs(publication: Publication<Peer, Key, Item>, intervalMs: number): number {
+    const needsRelocation = publication.mustLocate || publication.holders.length < HOLDERS_PER_KEY
+    if (!needsRelocation) publication.relocations = 0
+    const soonerMs = backoffMs(publication.relocations, RELOCATE_MS, intervalMs)
+    if (!needsRelocation || soonerMs >= intervalMs) return intervalMs
     publication.mustLocate = true
     publication.relocations++
     return soonerMs
   }
 
-  #rest(publication: Publication<Peer, Key, Item>, dueAt: number): void {
+  #schedule(publication: Publication<Peer, Key, Item>, dueAt: number): void {
     publication.state = 'due'
     publication.dueAt = dueAt
     publication.waiting.clear()
     if (publication.items.size === 0 && publication.removed.size === 0) this.#drop(publication)
   }
 
-  /** What is gone first; then new ones, rarest first; then those that wait longest. */
+  /** Returns the due publications: withdrawals first, then new words, rarest first, then the most overdue refreshes. */
   #due(now: number): Publication<Peer, Key, Item>[] {
     const due = [...this.#publications.values()].filter(({ state, dueAt }) => state === 'due' && dueAt <= now)
     return due.sort(
@@ -271,8 +286,8 @@ export class IndexPublisher<Peer extends string | number, Key, Item> {
     )
   }
 
-  /** Whether one of `closer` belongs to the holders. */
-  #isNews({ key, holders }: Publication<Peer, Key, Item>, closer: readonly Peer[]): boolean {
+  /** Whether `closer` contains a server that should be a holder but is not one yet. */
+  #hasNewHolder({ key, holders }: Publication<Peer, Key, Item>, closer: readonly Peer[]): boolean {
     const farthest = holders.at(-1)
     if (farthest === undefined) return true
     const isNearer = (peer: Peer): boolean => this.#options.space.compare(key, peer, farthest) < 0
@@ -284,7 +299,7 @@ export class IndexPublisher<Peer extends string | number, Key, Item> {
   #add(item: Item, words: KeyWords, rank: number, now: number): void {
     const key = this.#options.keyOf(words)
     const known = this.#publications.get(key)
-    if (known === undefined && !this.#hasRoom(words)) return
+    if (known === undefined && !this.#hasCapacity(words)) return
     const publication = known ?? newPublication<Peer, Key, Item>(key, words, now)
     if (publication.items.size >= MAX_ITEMS_PER_KEY) return
     if (known === undefined) {
@@ -295,16 +310,16 @@ export class IndexPublisher<Peer extends string | number, Key, Item> {
     publication.items.set(this.#options.idOf(item), item)
     publication.removed.delete(this.#options.idOf(item))
     publication.rank = Math.min(publication.rank, rank)
-    // What is new is said soon, also when the word was said just now.
+    // Publish a new item soon, even if the word was just published.
     publication.dueAt = Math.min(publication.dueAt, now)
     publication.hasChanged = true
   }
 
-  #hasRoom(words: KeyWords): boolean {
+  #hasCapacity(words: KeyWords): boolean {
     return words.length > 1 ? this.#pairs < MAX_PUBLISHED_PAIRS : this.#words < MAX_PUBLISHED_KEYS
   }
 
-  /** Items of a full word under its pairs with their other full words. With one that has room they are found by that. */
+  /** Publishes the items of a full word under its pairs with their other full words. A word that is not full needs no pair. */
   #addPairs({ items, words }: Publication<Peer, Key, Item>, now: number): void {
     const [word] = words
     if (words.length > 1 || word === undefined) return
@@ -362,23 +377,23 @@ export class IndexPublisher<Peer extends string | number, Key, Item> {
   }
 }
 
-function takersOf<Peer>({ takers }: Publication<Peer, unknown, unknown>, now: number): Peer[] {
+function storingServersOf<Peer>({ takers }: Publication<Peer, unknown, unknown>, now: number): Peer[] {
   return [...takers].flatMap(([peer, until]) => (until > now ? [peer] : []))
 }
 
-/** Items in as few requests as they fit into. */
-function inParts<T>(items: readonly T[], sizeOf: (item: T) => number): T[][] {
+/** Splits items into as few requests as the size and count limits allow. */
+function splitIntoRequests<T>(items: readonly T[], sizeOf: (item: T) => number): T[][] {
   const parts: T[][] = []
-  let room = 0
+  let freeBytes = 0
   for (const item of items) {
     const bytes = sizeOf(item)
     const last = parts.at(-1)
-    if (last === undefined || bytes > room || last.length === MAX_STORE_ENTRIES) {
+    if (last === undefined || bytes > freeBytes || last.length === MAX_STORE_ENTRIES) {
       parts.push([item])
-      room = MAX_STORE_BYTES - bytes
+      freeBytes = MAX_STORE_BYTES - bytes
     } else {
       last.push(item)
-      room -= bytes
+      freeBytes -= bytes
     }
   }
   return parts

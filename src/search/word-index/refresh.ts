@@ -1,5 +1,5 @@
 /**
- * When the index is used at all, and how often what it holds is said again.
+ * Decides when the index is used, and how often its records are refreshed.
  */
 import {
   MAX_REFRESH_MS,
@@ -9,17 +9,17 @@ import {
   USUAL_SESSION_MS
 } from './constants.ts'
 
-/** Whether words are published and looked up. @param smallNetwork - tests of few nodes lower it */
+/** Whether words are published and looked up. @param smallNetwork - the threshold, which tests with few nodes lower */
 export function isIndexed(peersKnown: number, smallNetwork = SMALL_NETWORK_PEERS): boolean {
   return peersKnown >= smallNetwork
 }
 
-/** Time between two publications of a word: records must be said again before half of their holders have left. */
+/** Returns the interval between publications of a word. Records must be refreshed before half of their holders have left. */
 export function refreshMs(medianSessionMs: number): number {
   return Math.min(MAX_REFRESH_MS, Math.max(MIN_REFRESH_MS, medianSessionMs / 2))
 }
 
-/** How long peers stay: the median of the last sessions that ended. */
+/** Estimates the session length of peers as the median of the most recently ended sessions. */
 export class SessionMedian {
   readonly #sessions: number[] = []
 
@@ -29,11 +29,13 @@ export class SessionMedian {
   }
 
   /**
-   * @param running - ages of the sessions that go on, ms: those who stay would else never count
+   * Returns the median session length, in ms.
+   *
+   * @param running - the ages of ongoing sessions, in ms; without them, long-lived peers would never count
    */
   medianMs(running: readonly number[] = []): number {
     const all = [...this.#sessions, ...running.filter(age => age > USUAL_SESSION_MS)].sort((a, b) => a - b)
-    // A handful says more about this hour than about the network.
+    // A few samples are not representative of the network.
     if (all.length < 8) return USUAL_SESSION_MS
     return all[Math.floor(all.length / 2)] as number
   }

@@ -1,12 +1,12 @@
 /**
- * The index stage of one search: asks the holders of the rarest word. When they are full, the records that they refused are
- * published under the pair of the two rarest words, or, where the other word has room, under that alone. So the pair is asked
- * for next, since a more common word is mostly full as well, and the other word at last.
+ * The index stage of one search. It first queries the holders of the rarest word. If they are full, the records that they refused
+ * are published under the pair of the two rarest words, or under the second word alone if that is not full. The pair is queried
+ * next, because a more common word is usually also full, and the second word last.
  *
- * Pairs matter in networks of 100,000 nodes, where all words of 2 % of the queries are full. Of the files that exist once, such
- * queries find 88 % with pairs and 79 % without (simulated: 115 queries, nodes that stay for an hour).
+ * Pairs matter in networks of 100,000 nodes, where all words are full for 2 % of the queries. Such queries find 88 % of
+ * single-provider files with pairs and 79 % without (simulated: 115 queries, one-hour sessions).
  *
- * Pure; driven like the walks it is made of.
+ * Pure. The caller drives it in the same way as an `IndexWalk`.
  */
 import {
   COLD_TIMEOUT_MS,
@@ -21,9 +21,9 @@ import { IndexWalk, type WalkOptions, type WalkRequest } from './walk.ts'
 
 export interface RemoteLookupOptions<Peer, Key>
   extends Pick<WalkOptions<Peer, Key>, 'space' | 'known' | 'timeoutMs' | 'groupOf'> {
-  /** In the order in which they are asked: see `lookupKeys`. */
+  /** The keys in the order in which they are queried; see `lookupKeys`. */
   keys: readonly Key[]
-  /** The search as a whole has so many results that no other key is asked for. */
+  /** Whether the search has enough results to skip the remaining keys. */
   hasEnough(): boolean
 }
 
@@ -32,24 +32,24 @@ export interface LookupRequest<Peer, Key> extends WalkRequest<Peer> {
 }
 
 export interface LookupResponse<Peer> {
-  /** Results that fit the query and can be relied on: see `Agreement`. */
+  /** The number of results that match the query and can be trusted; see `HolderAgreement`. */
   found: number
-  /** There are records of this key that the holder did not take, or did not tell. */
+  /** Whether the holder refused records for this key, or left some out of its response. */
   full: boolean
   closer: readonly Peer[]
 }
 
-/** Places of the keys. */
+/** The indexes of the pair and of the second word in `keys`. */
 const PAIR = 1
 const NEXT = 2
 
 export class RemoteLookup<Peer extends string | number, Key> {
   readonly #options: RemoteLookupOptions<Peer, Key>
-  /** Of each key that was asked for, those that told all that they were ever told. */
-  readonly #sure: Peer[][] = []
-  /** Who has more under the key in question than it tells. */
+  /** For each finished key, the holders whose response was complete. */
+  readonly #completeHoldersByKey: Peer[][] = []
+  /** The servers that reported the current key as full. */
   readonly #full = new Set<Peer>()
-  #at = 0
+  #keyIndex = 0
   #walk: IndexWalk<Peer, Key>
   #earlierRequests = 0
 
@@ -63,60 +63,61 @@ export class RemoteLookup<Peer extends string | number, Key> {
   }
 
   /**
-   * Servers among the nearest that answered and would know if there were more: below 2 the index does not know what there is.
-   * Nothing under a pair means nothing when one of its words has room.
+   * The number of nearest servers that sent a complete response. Below 2, an empty result is inconclusive. The holders of the
+   * pair count only if both of its words are full, because records are not published under the pair otherwise.
    */
   get holders(): number {
-    const sure = [...this.#sure, this.#sureHolders()]
-    const isOfNoUse = (at: number): boolean => at === PAIR && !(sure.length > NEXT && this.#full.size > 0)
-    return new Set(sure.filter((_, at) => !isOfNoUse(at)).flat()).size
+    const complete = [...this.#completeHoldersByKey, this.#completeHolders()]
+    const isIgnored = (index: number): boolean =>
+      index === PAIR && !(complete.length > NEXT && this.#full.size > 0)
+    return new Set(complete.filter((_, index) => !isIgnored(index)).flat()).size
   }
 
-  /** Whom to ask now. */
+  /** Returns the requests to send now. */
   next(now: number): LookupRequest<Peer, Key>[] {
-    const asks = this.#asksOf(now)
-    if (!this.#walk.isDone || !this.#goesOn || this.#options.hasEnough()) return asks
-    this.#sure.push(this.#sureHolders())
+    const requests = this.#nextRequests(now)
+    if (!this.#walk.isDone || !this.#shouldTryNextKey || this.#options.hasEnough()) return requests
+    this.#completeHoldersByKey.push(this.#completeHolders())
     this.#earlierRequests += this.#walk.requests
-    this.#at++
+    this.#keyIndex++
     this.#full.clear()
     this.#walk = this.#begin([...this.#options.known, ...this.#walk.queried])
-    return this.#asksOf(now)
+    return this.#nextRequests(now)
   }
 
-  /** @param key - the one that was asked for: an answer to an earlier one comes too late */
-  onAnswer(peer: Peer, key: Key, answer: LookupResponse<Peer>): void {
-    if (key !== this.#key(this.#at)) return
-    if (answer.full) this.#full.add(peer)
-    this.#walk.onAnswer(peer, answer)
+  /** Handles a server's response. @param key - the key that was queried; a response for an earlier key is ignored */
+  onAnswer(peer: Peer, key: Key, response: LookupResponse<Peer>): void {
+    if (key !== this.#key(this.#keyIndex)) return
+    if (response.full) this.#full.add(peer)
+    this.#walk.onAnswer(peer, response)
   }
 
   onFailed(peer: Peer, key: Key): void {
-    if (key === this.#key(this.#at)) this.#walk.onFailed(peer)
+    if (key === this.#key(this.#keyIndex)) this.#walk.onFailed(peer)
   }
 
-  /** More may lie under the next key. */
-  get #goesOn(): boolean {
-    return this.#key(this.#at + 1) !== undefined && (this.#at === PAIR || this.#full.size > 0)
+  /** Whether the next key may have more results. */
+  get #shouldTryNextKey(): boolean {
+    return this.#key(this.#keyIndex + 1) !== undefined && (this.#keyIndex === PAIR || this.#full.size > 0)
   }
 
-  #sureHolders(): Peer[] {
+  #completeHolders(): Peer[] {
     return this.#walk.holders.filter(peer => !this.#full.has(peer))
   }
 
-  #key(at: number): Key | undefined {
-    return this.#options.keys[at]
+  #key(index: number): Key | undefined {
+    return this.#options.keys[index]
   }
 
-  #asksOf(now: number): LookupRequest<Peer, Key>[] {
-    const key = this.#key(this.#at) as Key
-    return this.#walk.next(now).map(ask => ({ ...ask, key }))
+  #nextRequests(now: number): LookupRequest<Peer, Key>[] {
+    const key = this.#key(this.#keyIndex) as Key
+    return this.#walk.next(now).map(request => ({ ...request, key }))
   }
 
   #begin(known: readonly Peer[]): IndexWalk<Peer, Key> {
     const { space, timeoutMs, groupOf } = this.#options
     return new IndexWalk({
-      key: this.#key(this.#at) as Key,
+      key: this.#key(this.#keyIndex) as Key,
       space,
       known,
       closest: LOOKUP_CLOSEST,
@@ -128,7 +129,7 @@ export class RemoteLookup<Peer extends string | number, Key> {
   }
 }
 
-/** How long a server has for its answer. `rttMs`: null when it was not measured. */
+/** Returns the timeout for a request to a server, in ms. `rttMs` is null if it was not measured. */
 export function requestTimeoutMs({ isWarm, rttMs }: { isWarm: boolean; rttMs: number | null }): number {
   const rtt = rttMs ?? 0
   return isWarm
@@ -136,7 +137,7 @@ export function requestTimeoutMs({ isWarm, rttMs }: { isWarm: boolean; rttMs: nu
     : Math.max(COLD_TIMEOUT_MS, COLD_TIMEOUT_RTTS * rtt)
 }
 
-/** Keys of a lookup by the words of a query, rarest first. */
+/** Returns the keys to look up for a query's words, which are sorted rarest first. */
 export function lookupKeys<Word, Key>(words: readonly Word[], keyOf: (words: readonly Word[]) => Key): Key[] {
   const [rarest, next] = words
   if (rarest === undefined) return []

@@ -1,6 +1,6 @@
 /**
- * Servers of the index that this node knows: many of its own neighbourhood in the key space, some of every other part, so
- * that each answer leads a walk at least one bit nearer.
+ * The routing table of known index servers. It holds many servers close to this node in the key space and some from every other
+ * region, so that each response brings a walk at least one bit closer.
  */
 import { BUCKET_PEERS, MAX_FAILURES, MAX_SUSPECTS } from './constants.ts'
 import type { IndexSpace } from './ports.ts'
@@ -8,20 +8,20 @@ import type { IndexSpace } from './ports.ts'
 export interface TableOptions<Peer, Key> {
   self: Peer
   space: IndexSpace<Peer, Key>
-  /** Leading bits that a peer's place has in common with ours. */
+  /** Returns the number of leading bits that a peer's position shares with this node's. */
   sharedBits(peer: Peer): number
 }
 
-interface Known {
-  /** It spoke with us; others are only named by somebody. */
+interface ServerState {
+  /** Whether this node has exchanged messages with the server, as opposed to learning of it from another peer. */
   isProven: boolean
   failures: number
 }
 
 export class ServerTable<Peer extends string | number, Key> {
   readonly #options: TableOptions<Peer, Key>
-  readonly #buckets = new Map<number, Map<Peer, Known>>()
-  /** Those that failed and were forgotten: others go on naming them for a while. The oldest makes room. */
+  readonly #buckets = new Map<number, Map<Peer, ServerState>>()
+  /** Servers that were removed after failing, since other peers keep returning them for a while. The oldest is evicted. */
   readonly #suspects = new Set<Peer>()
 
   constructor(options: TableOptions<Peer, Key>) {
@@ -38,19 +38,22 @@ export class ServerTable<Peer extends string | number, Key> {
     for (const bucket of this.#buckets.values()) yield* bucket.keys()
   }
 
-  /** A server: one that spoke with us, or that somebody named. Those known for long stay, as they mostly do. */
+  /**
+   * Adds a server, either contacted directly (`isProven`) or reported by a peer. Long-known servers are preferred, because they
+   * tend to stay online.
+   */
   add(peer: Peer, { isProven }: { isProven: boolean }): void {
     const { self, sharedBits } = this.#options
     if (peer === self) return
     if (isProven) this.#suspects.delete(peer)
     else if (this.#suspects.has(peer)) return
     const bits = sharedBits(peer)
-    const bucket = this.#buckets.get(bits) ?? new Map<Peer, Known>()
+    const bucket = this.#buckets.get(bits) ?? new Map<Peer, ServerState>()
     this.#buckets.set(bits, bucket)
     const known = bucket.get(peer)
     if (known !== undefined) {
       if (isProven) bucket.set(peer, { isProven, failures: 0 })
-    } else if (bucket.size < BUCKET_PEERS || (isProven && makeRoom(bucket))) {
+    } else if (bucket.size < BUCKET_PEERS || (isProven && evictOne(bucket))) {
       bucket.set(peer, { isProven, failures: 0 })
     }
   }
@@ -62,7 +65,7 @@ export class ServerTable<Peer extends string | number, Key> {
     if (bucket?.size === 0) this.#buckets.delete(bits)
   }
 
-  /** It did not answer. One that was only named is forgotten at once. */
+  /** Records a failed request. A server that was never contacted successfully is removed immediately. */
   onFailed(peer: Peer): void {
     const known = this.#buckets.get(this.#options.sharedBits(peer))?.get(peer)
     if (known !== undefined) known.failures++
@@ -72,12 +75,15 @@ export class ServerTable<Peer extends string | number, Key> {
     if (this.#suspects.size > MAX_SUSPECTS) this.#suspects.delete(this.#suspects.keys().next().value as Peer)
   }
 
-  /** It failed lately and has not spoken since: not worth asking because somebody names it. */
+  /**
+   * Whether a server failed recently and has not been in contact since. It is not worth querying just because another peer
+   * returns it.
+   */
   isSuspect(peer: Peer): boolean {
     return this.#suspects.has(peer)
   }
 
-  /** The `count` nearest to a key, nearest first. */
+  /** Returns the `count` servers nearest to a key, nearest first. */
   nearest(key: Key, count: number): Peer[] {
     const { compare } = this.#options.space
     const nearest: Peer[] = []
@@ -93,8 +99,8 @@ export class ServerTable<Peer extends string | number, Key> {
   }
 }
 
-/** Takes out one that never spoke with us, or that did not answer the last time. */
-function makeRoom<Peer>(bucket: Map<Peer, Known>): boolean {
+/** Evicts one server that was never contacted or whose last request failed. Returns false if there is none. */
+function evictOne<Peer>(bucket: Map<Peer, ServerState>): boolean {
   for (const [peer, { isProven, failures }] of bucket) {
     if (isProven && failures === 0) continue
     bucket.delete(peer)

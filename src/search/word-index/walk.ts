@@ -1,12 +1,12 @@
 /**
- * The iterative lookup of Kademlia (Maymounkov and Mazières, 2002): queries the closest known servers, which name closer
- * ones, until the closest that are alive have answered. At most ALPHA queries are pending at a time.
+ * The iterative lookup of Kademlia (Maymounkov and Mazières, 2002): queries the closest known servers, which return closer ones,
+ * until the closest live servers have responded. At most ALPHA queries are pending at a time.
  *
- *   new ──query──▶ pending ──answer──▶ queried
- *                     ├──silent too long──▶ late ──answer──▶ queried
+ *   new ──query──▶ pending ──response──▶ queried
+ *                     ├──timeout──▶ late ──response──▶ queried
  *                     └──error──▶ failed
  *
- * Pure. The caller sends the queries that `next` gives, and hands back the answers.
+ * Pure. The caller sends the queries that `next` returns, and passes the responses back.
  */
 import { firstIndex } from '../../base/first-index.ts'
 import { ALPHA, COLD_TIMEOUT_MS, HEDGE_MS, MAX_CLOSER, MAX_WALK_CANDIDATES } from './constants.ts'
@@ -15,17 +15,17 @@ import type { IndexSpace } from './ports.ts'
 export interface WalkOptions<Peer, Key> {
   key: Key
   space: IndexSpace<Peer, Key>
-  /** Known servers to begin with, without this node itself. */
+  /** The known servers to start from, excluding this node. */
   known: readonly Peer[]
-  /** How many of the closest servers must have answered. */
+  /** The number of closest servers that must respond. */
   closest: number
-  /** How many more are queried when these had nothing to rely on. */
+  /** The number of additional servers to query if the closest returned no trusted result. */
   extra: number
   maxRequests: number
   timeoutMs(peer: Peer): number
   /**
-   * Of peers with the same group, such as one subnet, only the closest counts: whoever owns the group could otherwise be
-   * all the holders of a word. Undefined: a group of its own.
+   * Returns a peer's group, such as its subnet, or undefined if it has none. Only the closest peer of each group counts, because
+   * the group's owner could otherwise control all holders of a word.
    */
   groupOf?: ((peer: Peer) => string | number | undefined) | undefined
 }
@@ -46,7 +46,7 @@ interface Candidate<Peer> {
 export class IndexWalk<Peer extends string | number, Key> {
   readonly #options: WalkOptions<Peer, Key>
   readonly #byPeer = new Map<Peer, Candidate<Peer>>()
-  /** Closest first. */
+  /** The candidates, closest first. */
   readonly #candidates: Candidate<Peer>[] = []
   #count: number
   #requests = 0
@@ -67,43 +67,48 @@ export class IndexWalk<Peer extends string | number, Key> {
     return this.#requests
   }
 
-  /** Those that answered, closest first. */
+  /** The servers that responded, closest first. */
   get queried(): Peer[] {
     return this.#candidates.flatMap(({ peer, state }) => (state === 'queried' ? [peer] : []))
   }
 
-  /** The closest that answered, at most one of each group: the holders of the key. */
+  /** The holders of the key: the closest servers that responded, at most one per group. */
   get holders(): Peer[] {
     const eligible = this.#eligible(({ state }) => state === 'queried')
     return eligible.slice(0, this.#options.closest).map(({ peer }) => peer)
   }
 
-  /** Further servers that may be close. */
+  /** Adds candidate servers. */
   add(peers: readonly Peer[]): void {
     for (const peer of peers) if (!this.#byPeer.has(peer)) this.#insert(peer)
   }
 
-  /** Whom to query now. Call it after each answer, and now and then: waits end without an event. */
+  /** Returns the queries to send now. Call it after each response, and periodically to check the timeouts. */
   next(now: number): WalkRequest<Peer>[] {
     if (this.#isDone) return []
     this.#expire(now)
-    const asks = this.#ask(now)
-    if (asks.length === 0 && this.#hasConverged(now) && this.#found === 0 && this.#widen()) {
-      asks.push(...this.#ask(now))
+    const requests = this.#startRequests(now)
+    if (requests.length === 0 && this.#hasConverged(now) && this.#found === 0 && this.#widen()) {
+      requests.push(...this.#startRequests(now))
     }
     this.#isDone = !this.#candidates.some(
-      candidate => isPending(candidate) || this.#mayStillAnswer(candidate, now)
+      candidate => isPending(candidate) || this.#mayStillRespond(candidate, now)
     )
-    return asks
+    return requests
   }
 
-  /** @param answer.found - results that can be relied on by now; `closer`: servers that the peer thinks are closer */
-  onAnswer(peer: Peer, answer: { found: number; closer: readonly Peer[] }): void {
+  /**
+   * Handles a server's response.
+   *
+   * @param response.found - the number of results that can now be trusted
+   * @param response.closer - servers that the peer considers closer to the key
+   */
+  onAnswer(peer: Peer, response: { found: number; closer: readonly Peer[] }): void {
     const candidate = this.#byPeer.get(peer)
     if (this.#isDone || (candidate?.state !== 'pending' && candidate?.state !== 'late')) return
     candidate.state = 'queried'
-    this.#found += answer.found
-    this.add(answer.closer.slice(0, MAX_CLOSER))
+    this.#found += response.found
+    this.add(response.closer.slice(0, MAX_CLOSER))
   }
 
   onFailed(peer: Peer): void {
@@ -111,27 +116,27 @@ export class IndexWalk<Peer extends string | number, Key> {
     if (candidate?.state === 'pending' || candidate?.state === 'late') candidate.state = 'failed'
   }
 
-  #ask(now: number): WalkRequest<Peer>[] {
-    const asks: WalkRequest<Peer>[] = []
+  #startRequests(now: number): WalkRequest<Peer>[] {
+    const requests: WalkRequest<Peer>[] = []
     const pending = this.#candidates.filter(candidate => isPending(candidate) && !isSlow(candidate, now))
-    let room = ALPHA - pending.length
+    let freeSlots = ALPHA - pending.length
     for (const candidate of this.#closest(now)) {
-      if (room <= 0 || this.#requests >= this.#options.maxRequests) break
+      if (freeSlots <= 0 || this.#requests >= this.#options.maxRequests) break
       if (candidate.state !== 'new') continue
       candidate.state = 'pending'
       candidate.sentAt = now
       candidate.timeoutMs = this.#options.timeoutMs(candidate.peer)
-      asks.push({ peer: candidate.peer, timeoutMs: candidate.timeoutMs })
+      requests.push({ peer: candidate.peer, timeoutMs: candidate.timeoutMs })
       this.#requests++
-      room--
+      freeSlots--
     }
-    return asks
+    return requests
   }
 
-  /** The closest that are not known to be dead or slow. */
+  /** Returns the closest candidates that are not known to be dead or slow. */
   #closest(now: number): Candidate<Peer>[] {
     const eligible = this.#eligible(
-      candidate => !isGone(candidate) && !(isPending(candidate) && isSlow(candidate, now))
+      candidate => !isUnresponsive(candidate) && !(isPending(candidate) && isSlow(candidate, now))
     )
     return eligible.slice(0, this.#count)
   }
@@ -150,7 +155,7 @@ export class IndexWalk<Peer extends string | number, Key> {
     return this.#closest(now).every(({ state }) => state === 'queried')
   }
 
-  /** True: there are more to query than before. */
+  /** Extends the walk by `extra` servers, once. Returns whether it was extended. */
   #widen(): boolean {
     const { closest, extra } = this.#options
     if (extra === 0 || this.#count > closest) return false
@@ -164,19 +169,19 @@ export class IndexWalk<Peer extends string | number, Key> {
     }
   }
 
-  /** Too few have answered to give up those who are only late. */
-  #mayStillAnswer({ state, sentAt }: Candidate<Peer>, now: number): boolean {
+  /** Whether to keep waiting for a late server, because too few others have responded. */
+  #mayStillRespond({ state, sentAt }: Candidate<Peer>, now: number): boolean {
     return state === 'late' && now < sentAt + COLD_TIMEOUT_MS && this.queried.length < this.#options.closest
   }
 
   #insert(peer: Peer): void {
     const { key, space, groupOf } = this.#options
     const candidates = this.#candidates
-    const place = firstIndex(
+    const index = firstIndex(
       candidates.length,
       i => space.compare(key, (candidates[i] as Candidate<Peer>).peer, peer) > 0
     )
-    if (place >= MAX_WALK_CANDIDATES) return
+    if (index >= MAX_WALK_CANDIDATES) return
     const candidate: Candidate<Peer> = {
       peer,
       group: groupOf?.(peer),
@@ -184,7 +189,7 @@ export class IndexWalk<Peer extends string | number, Key> {
       sentAt: Number.NEGATIVE_INFINITY,
       timeoutMs: 0
     }
-    this.#candidates.splice(place, 0, candidate)
+    this.#candidates.splice(index, 0, candidate)
     this.#byPeer.set(peer, candidate)
     this.#forgetFarthest()
   }
@@ -201,7 +206,7 @@ function isPending<Peer>({ state }: Candidate<Peer>): boolean {
   return state === 'pending'
 }
 
-function isGone<Peer>({ state }: Candidate<Peer>): boolean {
+function isUnresponsive<Peer>({ state }: Candidate<Peer>): boolean {
   return state === 'failed' || state === 'late'
 }
 

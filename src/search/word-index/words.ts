@@ -1,18 +1,20 @@
 /**
- * Words by which a file is put into the index, and by which a query looks it up.
+ * Selects the words under which a file is indexed, and those by which a query is looked up.
  */
 import { type ParsedQuery, plainText, wireWordsOf } from '../../catalog/index.ts'
 import { MAX_QUERY_TEXT_BYTES } from '../../wire/limits.ts'
 
-/** Words of more bytes are never asked for. */
+/** The maximum word length, in bytes. A longer word does not fit in a query. */
 const MAX_WORD_BYTES = MAX_QUERY_TEXT_BYTES
 const MIN_WORD_CHARACTERS = 2
-/** The protocol leaves what follows an emoji as a word of its own. */
-const SAYS_SOMETHING = /[\p{L}\p{N}]/u
+/**
+ * Filters out tokens without a letter or digit, because the protocol's tokeniser treats an emoji's variation selector as a word.
+ */
+const HAS_LETTER_OR_DIGIT = /[\p{L}\p{N}]/u
 
 /**
- * Words that tell nothing about a file: the small words of some languages, and the endings that most names have. As
- * `wireWordsOf` gives them: without accents.
+ * Words that do not help to identify a file: the function words of some languages, and common file extensions. They are written
+ * without accents, as `wireWordsOf` returns them.
  */
 const STOP_WORDS = new Set(
   `a an and are as at be by for from in is it of on or the to with
@@ -26,30 +28,33 @@ const STOP_WORDS = new Set(
     .filter(word => word !== '')
 )
 
-/** How many entries have a word, as far as this node knows. */
+/** Returns the number of entries known to this node that contain a word. */
 export type WordFrequency = (word: string) => number
 
-/** Whether a word is worth a place in the index. */
+/** Whether a word is worth indexing. */
 export function isIndexWord(word: string): boolean {
-  if (STOP_WORDS.has(word) || Buffer.byteLength(word) > MAX_WORD_BYTES || !SAYS_SOMETHING.test(word))
+  if (STOP_WORDS.has(word) || Buffer.byteLength(word) > MAX_WORD_BYTES || !HAS_LETTER_OR_DIGIT.test(word))
     return false
   // A word of two UTF-16 units may be one character.
   return word.length > MIN_WORD_CHARACTERS || [...word].length >= MIN_WORD_CHARACTERS
 }
 
-/** Distinct words of a path as the protocol cuts it, also when it is written as it looks: without what sticks to an emoji, say. */
+/**
+ * Returns the distinct index words of a path, tokenised both as is and as `plainText`, which removes e.g. the invisible
+ * characters after an emoji.
+ */
 export function indexWords(path: string): string[] {
   const plain = plainText(path)
   const words = wireWordsOf(path)
   return [...new Set(plain === path ? words : [...words, ...wireWordsOf(plain)])].filter(isIndexWord)
 }
 
-/** Words by which a query can be looked up, rarest first. None: it consists of stop words and filters. */
+/** Returns the words by which a query can be looked up, rarest first. Empty if it has only stop words and filters. */
 export function lookupWords(query: ParsedQuery, frequency: WordFrequency): string[] {
   return rarestFirst(query.wireWords.filter(isIndexWord), frequency)
 }
 
-/** Of words equally frequent the longer one comes first, which mostly is the rarer one elsewhere. */
+/** Sorts words rarest first. Ties go to the longer word, which is usually rarer in the rest of the network. */
 export function rarestFirst(words: readonly string[], frequency: WordFrequency): string[] {
   if (words.length < 2) return [...words]
   const counted = words.map(word => ({ word, count: frequency(word) }))
