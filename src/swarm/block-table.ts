@@ -1,9 +1,9 @@
 /**
- * The blocks of one download: which are done, which are asked of whom, and which to ask for next.
+ * Tracks the blocks of one download: which are done, which are requested from which peers, and which to request next.
  *
- *   missing ──ask──▶ asked ──receive──▶ held ──finish──▶ done
- *      ▲               │                  │
- *      └───release─────┴──────────────────┘
+ *   missing ──request──▶ requested ──receive──▶ held ──finish──▶ done
+ *      ▲                     │                    │
+ *      └───────release───────┴────────────────────┘
  */
 import type { Bitset } from '../base/bitset.ts'
 import type { PeerKey } from '../base/ports.ts'
@@ -14,9 +14,9 @@ const IN_FLIGHT = 1
 const DONE = 2
 
 export interface InFlight {
-  /** Who was asked and has not answered yet, with the time of asking. */
+  /** The peers with an outstanding request for the block, and the time of each request. */
   askers: Map<PeerKey, number>
-  /** The bytes are here and being checked. */
+  /** Whether the block has been received and is being verified. */
   held: boolean
 }
 
@@ -27,9 +27,9 @@ export class BlockTable {
   readonly size: number
   readonly #status: Uint8Array
   readonly #inFlight = new Map<number, InFlight>()
-  /** Partial sources that have each block, up to 255. Complete ones are the same for every block. */
+  /** The number of partial sources that have each block, capped at 255. Complete sources would add the same to every block. */
   #copies: Uint8Array | undefined
-  /** Missing blocks that are on their way to another downloader. */
+  /** Missing blocks that a source is sending to another downloader. */
   readonly #taken = new Set<number>()
   #missing: number
   #done = 0
@@ -61,14 +61,14 @@ export class BlockTable {
     return this.#inFlight
   }
 
-  /** Partial sources have all that is missing, together. */
+  /** Whether the partial sources together have every missing block. */
   get isCovered(): boolean {
     for (let at = this.#status.indexOf(MISSING); at >= 0; at = this.#status.indexOf(MISSING, at + 1))
       if (!this.#copies?.[at]) return false
     return true
   }
 
-  /** Some partial source has a missing block. */
+  /** Whether any partial source has a missing block. */
   get isOffered(): boolean {
     return this.#copies?.some((copies, block) => copies > 0 && this.#status[block] === MISSING) === true
   }
@@ -79,7 +79,7 @@ export class BlockTable {
     return false
   }
 
-  /** Partial sources that have a block, or are about to. */
+  /** Returns the number of partial sources that have a block. A block in flight to another downloader counts as at least 1. */
   copiesOf(block: number): number {
     return this.#copies?.[block] || Number(this.#taken.has(block))
   }
@@ -113,7 +113,7 @@ export class BlockTable {
     this.#missing--
   }
 
-  /** The bytes came from `peer`; other askers are told apart by the caller. */
+  /** Records that the block has arrived from `peer`. Requests to other peers remain open. */
   receive(block: number, peer: PeerKey): void {
     const entry = this.#inFlight.get(block)
     if (entry === undefined) return
@@ -121,23 +121,23 @@ export class BlockTable {
     entry.held = true
   }
 
-  /** Takes one asker off; a block that nobody is asked for any more is missing again. */
+  /** Removes the request to `peer`. The block becomes missing again if it is neither held nor requested from another peer. */
   release(block: number, peer: PeerKey): void {
     const entry = this.#inFlight.get(block)
     if (entry === undefined) return
     entry.askers.delete(peer)
-    if (!entry.held) this.#settle(block, entry)
+    if (!entry.held) this.#requeueIfUnrequested(block, entry)
   }
 
-  /** The bytes that were held were wrong or could not be kept. */
+  /** Discards a held block, because it was corrupt or could not be stored. */
   reject(block: number): void {
     const entry = this.#inFlight.get(block)
     if (entry === undefined) return
     entry.held = false
-    this.#settle(block, entry)
+    this.#requeueIfUnrequested(block, entry)
   }
 
-  /** Marks a block done and returns those who are still asked for it. */
+  /** Marks a block as done, and returns the peers that still have an outstanding request for it. */
   finish(block: number): PeerKey[] {
     if (this.#status[block] === DONE) return []
     const entry = this.#inFlight.get(block)
@@ -149,17 +149,17 @@ export class BlockTable {
     return entry === undefined ? [] : [...entry.askers.keys()]
   }
 
-  /** Counts a partial source in (`by` 1) or out (-1). Complete sources need not be counted. */
+  /** Adds (`by` 1) or removes (-1) a partial source's blocks in the availability counts. Complete sources need not be counted. */
   countCopies(have: BlockAvailability, by: 1 | -1): void {
     if (have === 'all') return
     for (let i = 0; i < this.size; i++) if (have.has(i)) this.countCopy(i, by)
   }
 
   /**
-   * The rarest missing block that a source has, searched from `start` on and around the end.
+   * Returns the rarest missing block that a source has, searching from `start` and wrapping around at the end.
    *
-   * Ties go to the first one found, so sources that start at random places stay apart and each reads its disk in
-   * order. Looks at no more than PICK_STEPS blocks; `next` says where the following search should start.
+   * Ties go to the first block found, so sources that start at random positions stay apart and each reads its disk in order.
+   * Examines at most PICK_STEPS blocks; `next` is where the following search should start.
    * Rarest first: Cohen, "Incentives Build Robustness in BitTorrent" (2003), on piece selection.
    */
   pickRarest(have: BlockAvailability, start: number): { block: number | undefined; next: number } {
@@ -190,9 +190,9 @@ export class BlockTable {
   }
 
   /**
-   * The first missing block that a source has, from `from` on.
+   * Returns the first missing block at or after `from` that a source has.
    *
-   * Looks at no more than PICK_STEPS blocks that it may lack; `next` says where the following search should start.
+   * Examines at most PICK_STEPS blocks for a partial source; `next` is where the following search should start.
    */
   pickFirst(have: BlockAvailability, from: number): { block: number | undefined; next: number } {
     const start = Math.max(from, this.#firstMissing)
@@ -206,7 +206,7 @@ export class BlockTable {
     return { block: undefined, next: end }
   }
 
-  #settle(block: number, entry: InFlight): void {
+  #requeueIfUnrequested(block: number, entry: InFlight): void {
     if (entry.askers.size > 0) return
     this.#inFlight.delete(block)
     this.#status[block] = MISSING

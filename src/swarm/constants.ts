@@ -1,79 +1,81 @@
 /**
- * Numbers of the transfer that are ours to choose. What both sides must agree on is in ../wire/limits.ts.
+ * Local tuning parameters for transfers. Limits that both peers must agree on are in ../wire/limits.ts.
  */
 
-/** Blocks asked of one source and not yet received: two streams of MAX_STREAM_BYTES each. */
+/** The maximum number of outstanding block requests per source: two streams of MAX_STREAM_BYTES each. */
 export const MAX_SOURCE_WINDOW = 4
-/** The same for smaller pieces: the requests of one stream. */
+/** The maximum number of outstanding requests per source for pieces smaller than a block: the requests of one stream. */
 export const MAX_SMALL_WINDOW = 16
-/** Blocks asked of a source whose rate is unknown: one on the way, one waiting behind it. */
+/** The request window of a source whose rate is unknown: one block in flight and one queued behind it. */
 export const START_WINDOW = 2
 /**
- * What a source should have in hand beyond one round trip, ms. Covers the pauses of disk and event loop on both
- * sides; a guess.
+ * How much work to keep queued at a source beyond one round trip, in ms. Covers disk and event-loop stalls on both sides; the
+ * value is an estimate.
  */
 export const QUEUE_MS = 250
-/** Round trip of a source that was not measured, ms. */
+/** The round-trip time assumed for a source until it is measured, in ms. */
 export const DEFAULT_ROUND_TRIP_MS = 100
-/** Blocks of one download in memory, asked or being checked. Four downloads then take 96 MiB at the very most. */
+/** The maximum number of blocks per download that are requested or being verified. Four downloads then use at most 96 MiB. */
 export const MAX_IN_FLIGHT_BLOCKS = 24
 /** No requests are sent while this many blocks wait to be verified and written. A crash loses them. */
 export const MAX_UNVERIFIED_BLOCKS = 8
-/** Sources of one download at once. */
+/** The maximum number of concurrent sources per download. */
 export const MAX_SOURCES = 32
 
-/** Silence, in ms, after which asked blocks go to another source: at least, and at most for very slow sources. */
+/**
+ * The bounds of the inactivity timeout after which a source's requests are reassigned, in ms. Very slow sources get the maximum.
+ */
 export const MIN_SILENCE_MS = 5_000
 export const MAX_SILENCE_MS = 30_000
-/** Bytes within which a source must be heard again at its own rate: four reads of a socket. */
+/** The inactivity timeout allows a source the time to send this many bytes at its measured rate: four socket reads. */
 export const SILENCE_BYTES = 256 * 1024
-/** Time between two ticks, ms, from which on the silence was ours (sleep, a busy disk) and nobody is blamed. */
+/** A gap this long between two ticks is a local stall (sleep, a busy disk), so no source times out because of it, in ms. */
 export const OWN_SILENCE_MS = 2_000
-/** How long a block is left to a source that is silent, or whose rate is unknown, before the end game takes it, ms. */
+/** How long the end game waits before requesting a block again if its source is silent or has an unknown rate, in ms. */
 export const END_GAME_TIMEOUT_MS = 1_000
-/** Sources that are asked for the same block at the end. */
+/** The maximum number of sources from which the same block is requested in the end game. */
 export const MAX_END_GAME_SOURCES = 2
-/** Refusals of blocks that a source said it has, after which it is dropped. */
+/** A source is dropped after this many refusals of blocks that it claimed to have. */
 export const MAX_REFUSALS = 2
-/** When a busy source is asked again, ms: for a place in its queue, and when it named none. */
+/** The delay before retrying a busy source, in ms: per position in its queue, and if it reported no position. */
 export const BUSY_RETRY_PER_POSITION_MS = 500
 export const BUSY_RETRY_MS = 5_000
 export const MAX_BUSY_RETRY_MS = 15_000
 
-/** Pause before a source that refused with `taken` is asked again for a block that others have, ms. */
+/** The delay before blocks that other peers have are requested again from a source that refused with `taken`, in ms. */
 export const TAKEN_RETRY_MS = 500
 /** A new source is treated as part of a crowd for this long, while other downloaders are still being found, ms. */
 export const CROWD_FORMING_MS = 2_000
-/** An uploader admits a crowd's blocks of one file for this much time of its uplink, ms. */
+/** An uploader admits as many blocks of one file for a crowd as its uplink can send in this time, in ms. */
 export const CROWD_BACKLOG_MS = 1_000
-/** A block that takes longer to send no longer holds up others, ms. */
+/** A block that takes longer than this to send no longer delays blocks for other peers, in ms. */
 export const SLOW_RECEIVER_MS = 5_000
 /** A refused peer is expected to retry within this time, ms. */
 export const CONTENTION_MS = 2_000
-/** Blocks whose first receiver an uploader remembers. */
+/** The number of blocks for which an uploader remembers the first receiver. */
 export const MAX_FIRST_COPIES = 16_384
 
-/** A reader's next blocks. They are requested before all others, and from a second source if the first is slow. */
+/** The number of a reader's next blocks that are requested before all others, and from a second source if the first is slow. */
 export const URGENT_BLOCKS = 2
-/** Blocks before a reader that stay asked for when another reader jumps. */
+/** The number of blocks ahead of each reader whose requests are not cancelled when a reader seeks. */
 export const READ_AHEAD_BLOCKS = 8
 
-/** Missing blocks that are compared to find the rarest, and flags that one pick may look at. */
+/** The limits of one pick: the candidate blocks compared to find the rarest, and the blocks examined. */
 export const PICK_CANDIDATES = 256
 export const PICK_STEPS = 65_536
 
-/** Peers that are served blocks at once. */
+/** The number of peers that are served blocks concurrently. */
 export const UPLOAD_SLOTS = 8
-/** Peers that may wait for a slot. */
+/** The maximum number of peers waiting for a slot. */
 export const MAX_UPLOAD_QUEUE = 256
-/** A slot whose peer neither asks for anything nor takes what it asked for is given away after this time, ms. */
+/** A slot is released if its peer neither sends requests nor reads responses for this long, in ms. */
 export const SLOT_IDLE_MS = 10_000
-/** A waiting peer that does not ask again loses its place after this time, ms: thrice MAX_BUSY_RETRY_MS. */
+/** A waiting peer is removed from the queue if it does not retry for this long, in ms: three times MAX_BUSY_RETRY_MS. */
 export const QUEUE_IDLE_MS = 45_000
 /**
- * While others wait, a slot goes to the next when its peer has had all that it asked for and asks for nothing more for
- * this time, ms: longer than a round trip, or who fetches small files one by one would lose it after each.
+ * A slot may be reassigned to a waiting peer once its current peer has had no outstanding requests for this long, in ms. Longer
+ * than a round trip, or a peer that fetches small files one by one would lose its slot after each file.
  */
 export const SLOT_GRACE_MS = 250
-/** While others wait, a peer gives its slot back after this time, ms. About 30 blocks at 1 MiB/s. */
+/** The time after which a peer loses its slot if other peers are waiting, in ms. About 30 blocks at 1 MiB/s. */
 export const SLOT_TIME_SLICE_MS = 30_000

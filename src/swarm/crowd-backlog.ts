@@ -1,13 +1,14 @@
 /**
- * Makes a slow uplink send the blocks of a file to a crowd one after another. A downloader can pass a block on only when it has
- * all of it, so eight blocks that share the uplink would leave their receivers' uplinks idle eight times as long (decision 29).
+ * Makes a slow uplink send the blocks of a file to a crowd of downloaders one at a time. A downloader can forward a block only
+ * once it is complete, so eight blocks sharing the uplink would leave their receivers' uplinks idle eight times as long (decision
+ * 29).
  */
 import type { PeerKey } from '../base/ports.ts'
 import { BLOCK_BYTES } from '../wire/limits.ts'
 import { CONTENTION_MS, CROWD_BACKLOG_MS, SLOW_RECEIVER_MS } from './constants.ts'
 import { RateMeter } from './rate-meter.ts'
 
-interface Sending {
+interface PendingBlock {
   peer: PeerKey
   root: string
   admittedAt: number
@@ -15,8 +16,8 @@ interface Sending {
 }
 
 export class CrowdBacklog {
-  /** Oldest first. */
-  readonly #sending = new Set<Sending>()
+  /** The blocks being sent, oldest first. */
+  readonly #sending = new Set<PendingBlock>()
   readonly #uplink: RateMeter
   #refusedAt = Number.NEGATIVE_INFINITY
 
@@ -30,21 +31,22 @@ export class CrowdBacklog {
     const ahead = [...this.#sending].filter(
       each => each.root === root && now - each.admittedAt < SLOW_RECEIVER_MS
     )
-    const bytesOf = (blocks: Sending[]): number => blocks.reduce((sum, { bytesLeft }) => sum + bytesLeft, 0)
+    const bytesOf = (blocks: PendingBlock[]): number =>
+      blocks.reduce((sum, { bytesLeft }) => sum + bytesLeft, 0)
     const limit = Math.max(BLOCK_BYTES / 2, (this.#uplink.rate(now) * CROWD_BACKLOG_MS) / 1_000)
-    const isOthersTurn = bytesOf(ahead.filter(each => each.peer !== peer)) >= limit
-    if (isOthersTurn) this.#refusedAt = now
-    return !isOthersTurn && !(isContended && bytesOf(ahead) >= limit)
+    const isFilledByOthers = bytesOf(ahead.filter(each => each.peer !== peer)) >= limit
+    if (isFilledByOthers) this.#refusedAt = now
+    return !isFilledByOthers && !(isContended && bytesOf(ahead) >= limit)
   }
 
-  /** @returns what to call when the block is sent or abandoned */
+  /** Adds a block to the backlog. @returns a function to call when the block has been sent or abandoned */
   add(peer: PeerKey, root: string, now: number): () => void {
     const sending = { peer, root, admittedAt: now, bytesLeft: BLOCK_BYTES }
     this.#sending.add(sending)
     return () => void this.#sending.delete(sending)
   }
 
-  /** Call it for all uploads, because they share the uplink. */
+  /** Records sent bytes. Must be called for every upload, because all uploads share the uplink. */
   onSent(peer: PeerKey, root: string, bytes: number, now: number): void {
     this.#uplink.add(bytes, now)
     const sending = this.#sending.values().find(each => each.peer === peer && each.root === root)

@@ -1,21 +1,21 @@
 /**
- * What can go wrong with a source of blocks.
+ * Errors of a block source.
  */
 export type SourceFault =
-  /** The peer broke the protocol; `reason` says how. */
+  /** The peer violated the protocol; `reason` describes the violation. */
   | { code: 'protocol'; reason: string }
   | { code: 'timeout'; afterMs: number }
   /** The stream or the connection ended, or could not be opened. */
   | { code: 'closed'; reason: string }
-  /** This node is not connected with it, and does not dial it. */
+  /** This node is not connected to the peer, and is not allowed to dial it. */
   | { code: 'not-dialled'; reason: string }
-  /** Nobody can call it, and no relay leads to it, or none that has quota left. */
+  /** The peer is unreachable: it cannot be dialled directly, and no relay with remaining quota leads to it. */
   | {
       code: 'dial-timeout' | 'behind-router' | 'not-at-relay' | 'relay-used-up' | 'random-ports'
       reason: string
     }
 
-/** A source that cannot be used any more; every open request to it fails with the same. Match on `fault.code`. */
+/** Thrown when a source is no longer usable. All its outstanding requests fail with the same error. Match on `fault.code`. */
 export class SourceError extends Error {
   override readonly name = 'SourceError'
   readonly fault: SourceFault

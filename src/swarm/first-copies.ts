@@ -9,44 +9,46 @@ import type { PeerKey } from '../base/ports.ts'
 import { setMostRecent } from '../base/set-most-recent.ts'
 import { MAX_FIRST_COPIES } from './constants.ts'
 
-/** Lasts for as long as the peer has a stream. */
-interface Visit {
+/** The upload state of one peer. Lasts as long as the peer has an open stream. */
+interface PeerSession {
   firstCopies: number
   repeats: number
   isOver: boolean
 }
 
 export class FirstCopies {
-  readonly #visits = new Map<PeerKey, Visit>()
-  readonly #receivers = new Map<string, Visit>()
+  readonly #sessions = new Map<PeerKey, PeerSession>()
+  readonly #receivers = new Map<string, PeerSession>()
 
   /**
-   * @param mayRefuse - the peer has other sources
-   * @returns what to call when the block is sent or abandoned; undefined when the peer should ask for another one
+   * Decides whether to send `block` to `peer`.
+   *
+   * @param mayRefuse - whether the peer has other sources
+   * @returns a function to call when the block has been sent or abandoned; undefined if the peer should request another block
    */
   claim(peer: PeerKey, block: string, mayRefuse: boolean): ((isSent: boolean) => void) | undefined {
-    const visit = this.#visits.get(peer) ?? { firstCopies: 0, repeats: 0, isOver: false }
-    this.#visits.set(peer, visit)
+    const session = this.#sessions.get(peer) ?? { firstCopies: 0, repeats: 0, isOver: false }
+    this.#sessions.set(peer, session)
     const receiver = this.#receivers.get(block)
-    if (receiver === undefined || receiver === visit || receiver.isOver) {
-      setMostRecent(this.#receivers, block, visit, MAX_FIRST_COPIES)
-      visit.firstCopies++
+    if (receiver === undefined || receiver === session || receiver.isOver) {
+      setMostRecent(this.#receivers, block, session, MAX_FIRST_COPIES)
+      session.firstCopies++
       return isSent => {
-        visit.firstCopies--
-        if (!isSent && this.#receivers.get(block) === visit) this.#receivers.delete(block)
+        session.firstCopies--
+        if (!isSent && this.#receivers.get(block) === session) this.#receivers.delete(block)
       }
     }
     const isAny = (kind: 'firstCopies' | 'repeats'): boolean =>
-      this.#visits.values().some(each => each[kind] > 0)
+      this.#sessions.values().some(each => each[kind] > 0)
     if (mayRefuse && isAny('firstCopies') && isAny('repeats')) return undefined
-    visit.repeats++
-    return () => void visit.repeats--
+    session.repeats++
+    return () => void session.repeats--
   }
 
-  /** What the peer received no longer counts as available from it. */
+  /** Ends the peer's session. The blocks that it received no longer count as available from it. */
   leave(peer: PeerKey): void {
-    const visit = this.#visits.get(peer)
-    if (visit !== undefined) visit.isOver = true
-    this.#visits.delete(peer)
+    const session = this.#sessions.get(peer)
+    if (session !== undefined) session.isOver = true
+    this.#sessions.delete(peer)
   }
 }

@@ -1,4 +1,4 @@
-/** Transfers: what a download asks from whom, and whom an upload serves. */
+/** Transfer scheduling: which blocks a download requests from which source, and which peers an uploader serves. */
 export type { BlockAvailability } from './block-table.ts'
 export { CrowdBacklog } from './crowd-backlog.ts'
 export { SourceError } from './errors.ts'

@@ -1,5 +1,5 @@
 /**
- * What the transfer needs from outside.
+ * The interfaces that transfers depend on.
  */
 import type { PeerKey } from '../base/ports.ts'
 import type { FileTraits } from '../wire/file-message.ts'
@@ -8,34 +8,37 @@ import type { FileTraits } from '../wire/file-message.ts'
 export interface ServedFile extends FileTraits {
   root: string
   name: string
-  /** Bytes of the file. */
+  /** The file size, in bytes. */
   size: number
-  /** Leaves: 1 for up to BLOCK_BYTES, the empty file included. */
+  /** The number of leaf blocks: 1 for a file of up to BLOCK_BYTES, including an empty file. */
   blocks: number
-  /** It is offered to some peers only: who gets it is not to offer it to others. */
+  /** Whether the file is shared only with specific peers, which must not reshare it. */
   restricted?: boolean
   has(block: number): boolean
-  /** Inner nodes from the root down, breadth first; empty when the root is the only leaf. */
+  /** Returns the inner nodes from the root down, breadth first. Empty if the root is the only leaf. */
   innerNodes(): Promise<Uint8Array[]>
   /**
-   * Folders only: the shard that these slot numbers lead to, or the root node for none. Undefined if there is no such shard.
+   * Returns the folder shard that `slots` leads to, or the root node if `slots` is empty. Undefined if there is no such shard.
+   * Only folders have this method.
    *
    * @throws ContentError `changed` when the folder no longer has this cid
    */
   directoryNode?(slots: readonly number[]): Promise<Uint8Array | undefined>
   /**
-   * The bytes of one leaf.
+   * Reads one leaf block.
    *
-   * @param into - at least as long as the block: memory that may be used for the result, but need not be
-   * @throws ContentError `changed` when the file is not what was hashed any more
+   * @param into - a buffer at least as long as the block, which may be used for the result
+   * @throws ContentError `changed` when the file has changed since it was hashed
    */
   read(block: number, into?: Uint8Array): Promise<Uint8Array>
-  /** Hashes one leaf again, and reports the file to its holder if that differs. @throws as `read` */
+  /** Rehashes one leaf, and reports the file as stale if the hash differs. @throws the same errors as `read` */
   verify?(block: number): Promise<void>
 }
 
-/** Finds what this node can serve: shares, and downloads while they run. */
+/** Looks up the files that this node can serve: shares and running downloads. */
 export interface BlockSource {
-  /** Undefined when `root` is not here, or is not for `asker`: the two must look alike. */
-  find(root: string, asker: PeerKey): Promise<ServedFile | undefined>
+  /**
+   * Returns undefined both if `root` is unknown and if `requester` may not access it: the two cases must be indistinguishable.
+   */
+  find(root: string, requester: PeerKey): Promise<ServedFile | undefined>
 }

@@ -1,13 +1,14 @@
 /**
- * Bytes per second of late: an exponential average that is right from the first second on.
+ * Measures the recent transfer rate: an exponential moving average that is bias-corrected, so it is accurate from the first
+ * second.
  */
 
-/** Time after which an old byte counts for 1/e, ms. */
-const MEMORY_MS = 2_000
+/** The time constant of the average: a byte's weight decays to 1/e after this time, in ms. */
+const TIME_CONSTANT_MS = 2_000
 
 export class RateMeter {
   #sum = 0
-  /** Weight of the time seen so far; grows from 0 to 1, so that a young average is not too low. */
+  /** The total weight of the time observed so far. Grows from 0 to 1, and keeps early estimates from being too low. */
   #weight = 0
   #at: number
 
@@ -15,29 +16,29 @@ export class RateMeter {
     this.#at = now
   }
 
-  /** Leaves out the time up to `now`: nothing was asked, so that nothing came says nothing. */
+  /** Excludes the time up to `now` from the average: with no requests outstanding, idle time says nothing about the rate. */
   skip(now: number): void {
     this.#at = Math.max(this.#at, now)
   }
 
   add(bytes: number, now: number): void {
-    this.#age(now)
+    this.#decay(now)
     this.#sum += bytes
   }
 
-  /** Bytes/s; 0 while nothing is known. */
+  /** Returns the rate in bytes/s, or 0 if there is not enough data yet. */
   rate(now: number): number {
-    this.#age(now)
+    this.#decay(now)
     if (this.#weight < 0.005) return 0
-    return ((this.#sum / MEMORY_MS) * 1000) / this.#weight
+    return ((this.#sum / TIME_CONSTANT_MS) * 1000) / this.#weight
   }
 
-  #age(now: number): void {
+  #decay(now: number): void {
     const elapsed = Math.max(0, now - this.#at)
     if (elapsed === 0) return
     this.#at = now
-    const keep = Math.exp(-elapsed / MEMORY_MS)
-    this.#sum *= keep
-    this.#weight = this.#weight * keep + (1 - keep)
+    const decayFactor = Math.exp(-elapsed / TIME_CONSTANT_MS)
+    this.#sum *= decayFactor
+    this.#weight = this.#weight * decayFactor + (1 - decayFactor)
   }
 }

@@ -1,5 +1,5 @@
 /**
- * One source of a download: what it has, what it was asked for, and what can be expected of it.
+ * The state of one download source: its blocks, its outstanding requests and its expected performance.
  */
 import type { PeerKey } from '../base/ports.ts'
 import { BLOCK_BYTES } from '../wire/limits.ts'
@@ -20,22 +20,22 @@ import { RateMeter } from './rate-meter.ts'
 export interface SwarmSource {
   peer: PeerKey
   have: BlockAvailability
-  /** Typical size of what it is asked for. */
+  /** The typical size of a requested block, in bytes. */
   blockBytes: number
   addedAt: number
-  /** Blocks asked and not received, in the order asked. */
+  /** The blocks requested and not yet received, in request order. */
   asked: Set<number>
   meter: RateMeter
   roundTripMs: number
-  /** When it was heard last, or asked after a pause. */
+  /** The time of the source's last response or data, or of the first request after an idle period. */
   heardAt: number
   busyUntil: number
-  /** Our place in its queue, when it was busy last and said so. */
+  /** This node's position in the source's upload queue, if the last `busy` response reported one. */
   position: number | undefined
-  /** Until then it is asked only for blocks that nobody else has. */
+  /** Until this time, only blocks that no other downloader has are requested from the source. */
   takenUntil: number
   refusals: number
-  /** Where its next search for a block begins. */
+  /** The block at which the next search for a block to request starts. */
   cursor: number
 }
 
@@ -66,40 +66,45 @@ export function hasBlock({ have }: SwarmSource, block: number): boolean {
   return have === 'all' || have.has(block)
 }
 
-/** Silence after which it is given up, ms. It doubles with each earlier timeout. */
+/** Returns the inactivity timeout after which the source is dropped, in ms. It doubles with each earlier timeout. */
 export function silenceTimeoutMs({ meter, roundTripMs }: SwarmSource, timeouts: number, now: number): number {
   const rate = meter.rate(now)
   const expectedMs = rate === 0 ? 0 : (SILENCE_BYTES / rate) * 1000
   return Math.min(MAX_SILENCE_MS, Math.max(MIN_SILENCE_MS * 2 ** timeouts + roundTripMs, expectedMs))
 }
 
-/** Blocks that it should be asked for at once: for one round trip and QUEUE_MS at its rate, and one more to arrive meanwhile. */
+/**
+ * Returns the source's request window, in blocks: enough for one round trip plus QUEUE_MS at its rate, and one more to arrive
+ * meanwhile.
+ */
 export function windowOf({ meter, roundTripMs, blockBytes }: SwarmSource, now: number): number {
   const rate = meter.rate(now)
   if (rate === 0) return START_WINDOW
   const blocks = (rate * (roundTripMs + QUEUE_MS)) / 1000 / blockBytes
-  const most = Math.min(MAX_SMALL_WINDOW, Math.floor((MAX_SOURCE_WINDOW * BLOCK_BYTES) / blockBytes))
-  return Math.min(most, blocks < 0.1 ? 1 : 1 + Math.ceil(blocks))
+  const maxWindow = Math.min(MAX_SMALL_WINDOW, Math.floor((MAX_SOURCE_WINDOW * BLOCK_BYTES) / blockBytes))
+  return Math.min(maxWindow, blocks < 0.1 ? 1 : 1 + Math.ceil(blocks))
 }
 
-/** Time until it has sent `blocks` more, ms; for an unknown one, what a middling line takes. */
+/**
+ * Estimates the time for the source to send `blocks` more blocks, in ms. Assumes an average connection if its rate is unknown.
+ */
 export function etaMs({ meter, roundTripMs, blockBytes }: SwarmSource, blocks: number, now: number): number {
   const rate = meter.rate(now)
   return rate === 0 ? END_GAME_TIMEOUT_MS / 4 : roundTripMs + ((blocks * blockBytes) / rate) * 1000
 }
 
-/** Time until a block comes that it was asked for at `askedAt`, ms. */
+/** Estimates the time until a block that was requested from the source at `requestedAt` arrives, in ms. */
 export function requestedBlockEtaMs(
   source: SwarmSource,
   block: number,
-  askedAt: number,
+  requestedAt: number,
   now: number
 ): number {
   if (source.meter.rate(now) === 0) {
-    return now - askedAt > END_GAME_TIMEOUT_MS ? Number.POSITIVE_INFINITY : 0
+    return now - requestedAt > END_GAME_TIMEOUT_MS ? Number.POSITIVE_INFINITY : 0
   }
   // The rate of a fast source that fell silent still looks good for many seconds.
   if (now - source.heardAt > END_GAME_TIMEOUT_MS + etaMs(source, 1, now)) return Number.POSITIVE_INFINITY
-  const place = [...source.asked].indexOf(block) + 1
-  return Math.max(0, etaMs(source, place, now) - (place === 1 ? now - askedAt : 0))
+  const position = [...source.asked].indexOf(block) + 1
+  return Math.max(0, etaMs(source, position, now) - (position === 1 ? now - requestedAt : 0))
 }

@@ -1,7 +1,9 @@
 /**
- * One download's sources: which blocks to ask from whom, who is too slow, who lied.
+ * Schedules one download across its sources: which blocks to request from which peer, and which peers to drop as unresponsive or
+ * faulty.
  *
- * Pure. The shell tells what came and when; `tick` answers with what to do. Nothing here knows streams or disks.
+ * Pure. The caller reports events with their times, and `tick` returns the actions to perform. There is no stream or disk I/O
+ * here.
  */
 import { Bitset } from '../base/bitset.ts'
 import { Counters } from '../base/counters.ts'
@@ -41,7 +43,7 @@ export type SwarmAction =
   | { kind: 'cancel'; peer: PeerKey; blocks: number[] }
   | { kind: 'drop'; peer: PeerKey; reason: string }
 
-/** `active`: it has open requests. `position`: of this node in its upload queue, from 1. */
+/** `active`: the source has outstanding requests. `position`: this node's position in the source's upload queue, from 1. */
 export type SourceActivity =
   | { status: 'active' | 'waiting' }
   | { status: 'busy'; position?: number | undefined }
@@ -50,9 +52,9 @@ export type SourceActivity =
 export interface WantedBlock {
   peer: PeerKey
   block: number
-  /** It is one of a reader's next blocks. */
+  /** Whether the block is one of a reader's next blocks. */
   isRead: boolean
-  /** It was requested from a slower source before. */
+  /** Whether the block has already been requested from a slower source. */
   isRepeated: boolean
 }
 
@@ -60,13 +62,13 @@ export interface SwarmOptions {
   blocks: number
   /** Blocks that are on disk already. */
   done?: Bitset
-  /** In the order of the file instead of rarest first. */
+  /** Whether to request blocks in file order instead of rarest first. */
   sequential?: boolean
-  /** The blocks are groups of a folder's small files, of about this size. A source may lack any number of them. */
+  /** If set, the blocks are groups of a folder's small files, each of about this size. A source may lack any number of groups. */
   groupBytes?: number
 }
 
-/** Identifies a reader. One that reads ahead, such as for the next track, sets the order of blocks, but has no priority. */
+/** Identifies a reader. A read-ahead reader, e.g. for the next track, affects the order of blocks but has no priority. */
 export type ReaderId = symbol | { isAhead: true }
 
 export class Swarm {
@@ -75,15 +77,15 @@ export class Swarm {
   readonly #groupBytes: number | undefined
   readonly #random: Random
   readonly #sources = new Map<PeerKey, SwarmSource>()
-  /** Where somebody reads the file while it comes. */
+  /** The current block of each reader that is reading the file during the download. */
   readonly #readers = new Map<ReaderId, number>()
-  /** The block that each former source was sending. It can resume there. */
+  /** The block that each former source was sending, so that the source can resume there if it returns. */
   readonly #interrupted = new Map<PeerKey, number>()
   /** How often each peer has timed out. An overloaded source would only have its work cancelled again and again. */
   readonly #timeouts = new Map<PeerKey, number>()
   readonly #actions: SwarmAction[] = []
   #tickedAt: number | undefined
-  /** Why sources went, and what was thrown away. */
+  /** Counts dropped sources by reason, and discarded duplicate blocks. */
   readonly drops = new Counters()
 
   constructor(options: SwarmOptions, random: Random) {
@@ -97,40 +99,40 @@ export class Swarm {
     return this.#table.done === this.#table.size
   }
 
-  /** Its sources have all that is missing, together. */
+  /** Whether the sources together have every missing block. */
   get isCovered(): boolean {
     return this.#sources.values().some(({ have }) => have === 'all') || this.#table.isCovered
   }
 
-  /** Something is on its way, or some source has a missing block. */
+  /** Whether the download can progress: no block is missing, a block is in flight, or a source has a missing block. */
   get canProgress(): boolean {
-    const isAny = this.#table.missing === 0 || this.#table.inFlight.size > 0
-    return isAny || this.#sources.values().some(({ have }) => have === 'all') || this.#table.isOffered
+    const isUnderway = this.#table.missing === 0 || this.#table.inFlight.size > 0
+    return isUnderway || this.#sources.values().some(({ have }) => have === 'all') || this.#table.isOffered
   }
 
-  /** A source has refused what it claimed to have, and nothing else can be requested. */
+  /** Whether a source has refused blocks that it claimed to have, and nothing else can be requested. */
   get isRefused(): boolean {
     return this.#sources.values().some(({ refusals }) => refusals > 0) && !this.canProgress
   }
 
-  /** Every block is done or on its way. */
+  /** Whether every block is done or in flight. */
   get hasRequestedAll(): boolean {
     return this.#table.missing === 0
   }
 
-  /** It has open requests or unverified blocks, or a reader. */
+  /** Whether the swarm has outstanding requests, unverified blocks or a reader. */
   get isBusy(): boolean {
     return this.#table.inFlight.size + this.#readers.size > 0
   }
 
-  /** The sources that have a block which has not been requested, and those of `expected` that are not sources yet. */
+  /** Returns the sources that have an unrequested block, plus the peers in `expected` that are not sources yet. */
   usefulPeers(expected: readonly PeerKey[]): PeerKey[] {
     if (this.hasRequestedAll) return []
     const useful = this.#sources.values().filter(({ have }) => this.#table.offersMissing(have))
     return [...useful.map(({ peer }) => peer), ...expected.filter(peer => !this.#sources.has(peer))]
   }
 
-  /** The sources from which a reader lacks one of its next blocks. */
+  /** Returns the sources that a reader is waiting on for one of its next blocks. */
   awaitedPeers(): PeerKey[] {
     if (this.#readers.size === 0) return []
     const next = this.#urgentPositions()
@@ -152,7 +154,7 @@ export class Swarm {
     )
   }
 
-  /** False: it is one already, or there are enough. */
+  /** Adds a source. Returns false if the peer already is one, or MAX_SOURCES has been reached. */
   addSource(peer: PeerKey, have: BlockAvailability, now: number): boolean {
     if (this.#sources.has(peer) || this.#sources.size >= MAX_SOURCES) return false
     this.#table.countCopies(have, 1)
@@ -166,7 +168,7 @@ export class Swarm {
     return true
   }
 
-  /** What was asked of the source is missing again. */
+  /** Removes a source and releases its outstanding requests. */
   removeSource(peer: PeerKey): void {
     const source = this.#sources.get(peer)
     if (source === undefined) return
@@ -177,7 +179,7 @@ export class Swarm {
     if (first !== undefined) setMostRecent(this.#interrupted, peer, first, MAX_SOURCES)
   }
 
-  /** A partial source told what it has now. */
+  /** Replaces a source's block availability with the set that it has reported. */
   onHave(peer: PeerKey, have: BlockAvailability): void {
     const source = this.#sources.get(peer)
     if (source === undefined) return
@@ -186,7 +188,7 @@ export class Swarm {
     this.#table.countCopies(have, 1)
   }
 
-  /** A partial source has obtained more. */
+  /** Records the blocks that a partial source has newly obtained. */
   onPieces(peer: PeerKey, runs: readonly PieceRun[]): void {
     const have = this.#sources.get(peer)?.have
     if (have === undefined || have === 'all') return
@@ -198,17 +200,17 @@ export class Swarm {
     if (have.count === have.size) this.onHave(peer, 'all')
   }
 
-  /** Somebody reads from `block` on, until `endReading`: what lies there is fetched before all else. */
+  /** Sets a reader's position. Until `endReading`, the blocks from `block` onwards are fetched first. */
   readAt(reader: ReaderId, block: number): void {
     this.#readers.set(reader, block)
-    if (typeof reader === 'symbol' && this.#table.isMissing(block)) this.#makeWay()
+    if (typeof reader === 'symbol' && this.#table.isMissing(block)) this.#cancelQueuedRequests()
   }
 
   endReading(reader: ReaderId): void {
     this.#readers.delete(reader)
   }
 
-  /** Takes back all open requests. */
+  /** Cancels all outstanding requests. */
   cancelAll(): void {
     for (const source of this.#sources.values()) this.#cancel(source, [...source.asked])
   }
@@ -218,7 +220,7 @@ export class Swarm {
     if (source !== undefined) source.roundTripMs = ms
   }
 
-  /** Bytes of a block came in; 0 when the source is alive but busy with something else of ours. */
+  /** Records received block data. `bytes` is 0 if the source is alive but serving another request from this node. */
   onBytes(peer: PeerKey, bytes: number, now: number): void {
     const source = this.#sources.get(peer)
     if (source === undefined) return
@@ -226,7 +228,7 @@ export class Swarm {
     source.heardAt = now
   }
 
-  /** All bytes of a block are here; they count only with `onBlock`. */
+  /** Records that all bytes of a block have arrived. The block is not done until `onBlock`. */
   onReceived(peer: PeerKey, block: number, now: number): void {
     const source = this.#sources.get(peer)
     if (source === undefined || !source.asked.delete(block)) return
@@ -234,7 +236,7 @@ export class Swarm {
     if (!this.#table.isDone(block)) this.#table.receive(block, peer)
   }
 
-  /** A block was verified and written. False: it had come before, from another source. */
+  /** Records that a block was verified and written. Returns false if another source had already delivered it. */
   onBlock(peer: PeerKey, block: number, now: number): boolean {
     this.onReceived(peer, block, now)
     if (this.#table.isDone(block)) {
@@ -248,20 +250,20 @@ export class Swarm {
     return true
   }
 
-  /** The bytes of a block were wrong: its sender is dropped. */
+  /** Discards a block that failed verification, and drops its sender. */
   onBadBlock(peer: PeerKey, block: number, now: number): void {
     this.onReceived(peer, block, now)
     this.#table.reject(block)
     this.#drop(peer, 'bad-block')
   }
 
-  /** A block came and could not be kept, by no fault of its sender. */
+  /** Discards a received block that was incomplete or could not be stored, without penalising its sender. */
   onLost(peer: PeerKey, block: number, now: number): void {
     this.onReceived(peer, block, now)
     this.#table.reject(block)
   }
 
-  /** A source will not send these blocks. `position`: its place in the queue, with `busy`. */
+  /** Handles a source's refusal to send `blocks`. With `busy`, `position` is this node's position in the source's queue. */
   onRefused(
     peer: PeerKey,
     blocks: number[],
@@ -285,33 +287,33 @@ export class Swarm {
       this.#onTaken(source, blocks, now)
       return
     }
-    this.#forget(source, blocks)
+    this.#markUnavailable(source, blocks)
     source.refusals++
     if (this.#groupBytes !== undefined) return
-    // Of a single block nothing else is left to ask for.
-    const isOver = source.refusals >= MAX_REFUSALS || this.#table.size === 1
-    if (isOver || reason !== 'not-found') this.#drop(peer, reason)
+    // A single-block file has no other block to request from this source.
+    const shouldDrop = source.refusals >= MAX_REFUSALS || this.#table.size === 1
+    if (shouldDrop || reason !== 'not-found') this.#drop(peer, reason)
   }
 
   /**
-   * What to do now. Call it after every report, and at least every 250 ms.
+   * Returns the actions to perform now. Call it after every event, and at least every 250 ms.
    *
-   * @param mayAsk - blocks that may be asked for now
+   * @param maxRequests - the maximum number of blocks to request in this tick
    * @param admit - called before each request; false leaves the block for a later tick
    */
   tick(
     now: number,
-    mayAsk = Number.POSITIVE_INFINITY,
+    maxRequests = Number.POSITIVE_INFINITY,
     admit: (wanted: WantedBlock) => boolean = () => true
   ): SwarmAction[] {
-    this.#forgiveOwnSilence(now)
+    this.#discountLocalStall(now)
     for (const source of [...this.#sources.values()]) {
       const timeouts = this.#timeouts.get(source.peer) ?? 0
       if (source.asked.size === 0 || now - source.heardAt <= silenceTimeoutMs(source, timeouts, now)) continue
       setMostRecent(this.#timeouts, source.peer, timeouts + 1, MAX_SOURCES)
       this.#drop(source.peer, 'timeout')
     }
-    this.#request(now, mayAsk, admit)
+    this.#request(now, maxRequests, admit)
     return this.#actions.splice(0)
   }
 
@@ -333,7 +335,7 @@ export class Swarm {
     }
   }
 
-  #forgiveOwnSilence(now: number): void {
+  #discountLocalStall(now: number): void {
     const gap = this.#tickedAt === undefined ? 0 : now - this.#tickedAt
     this.#tickedAt = now
     if (gap < OWN_SILENCE_MS) return
@@ -341,31 +343,31 @@ export class Swarm {
       source.heardAt = Math.max(source.heardAt, now - MIN_SILENCE_MS / 2)
   }
 
-  /** One block for each source in turn, so that a cap on all of them does not starve the last. */
-  #request(now: number, mayAsk: number, admit: (wanted: WantedBlock) => boolean): void {
+  /** Requests blocks round-robin, one per source, so that a shared limit does not starve the last source. */
+  #request(now: number, maxRequests: number, admit: (wanted: WantedBlock) => boolean): void {
     const requests = new Map<PeerKey, number[]>()
     const { inFlight } = this.#table
     const piecesPerBlock = BLOCK_BYTES / (this.#groupBytes ?? BLOCK_BYTES)
     const unverified = inFlight.values().reduce((count, { held }) => count + Number(held), 0)
     const isBehind = unverified >= MAX_UNVERIFIED_BLOCKS * piecesPerBlock
-    let room = isBehind ? 0 : MAX_IN_FLIGHT_BLOCKS * piecesPerBlock - inFlight.size
-    let left = mayAsk
-    const eager = new Set(this.#sources.values().filter(source => source.busyUntil <= now))
-    while (eager.size > 0 && left > 0) {
-      for (const source of eager) {
+    let capacity = isBehind ? 0 : MAX_IN_FLIGHT_BLOCKS * piecesPerBlock - inFlight.size
+    let left = maxRequests
+    const candidates = new Set(this.#sources.values().filter(source => source.busyUntil <= now))
+    while (candidates.size > 0 && left > 0) {
+      for (const source of candidates) {
         const { peer, cursor } = source
         const block =
           left > 0 && source.asked.size < windowOf(source, now)
-            ? this.#pick(source, room > 0, now)
+            ? this.#pick(source, capacity > 0, now)
             : undefined
         if (block === undefined || !admit(this.#wanted(peer, block))) {
           if (block !== undefined) source.cursor = cursor
-          eager.delete(source)
+          candidates.delete(source)
           continue
         }
         left--
-        if (this.#table.isMissing(block)) room--
-        this.#ask(source, block, now)
+        if (this.#table.isMissing(block)) capacity--
+        this.#recordRequest(source, block, now)
         const blocks = requests.get(peer)
         if (blocks === undefined) requests.set(peer, [block])
         else blocks.push(block)
@@ -383,7 +385,7 @@ export class Swarm {
     }
   }
 
-  #ask(source: SwarmSource, block: number, now: number): void {
+  #recordRequest(source: SwarmSource, block: number, now: number): void {
     if (source.asked.size === 0) {
       source.heardAt = now
       source.meter.skip(now)
@@ -394,8 +396,8 @@ export class Swarm {
 
   #pick(source: SwarmSource, mayBegin: boolean, now: number): number | undefined {
     const block = this.#pickBest(source, mayBegin, now)
-    const isSpared = block !== undefined && source.takenUntil > now && this.#table.copiesOf(block) > 0
-    return isSpared ? undefined : block
+    const isDeferred = block !== undefined && source.takenUntil > now && this.#table.copiesOf(block) > 0
+    return isDeferred ? undefined : block
   }
 
   #pickBest(source: SwarmSource, mayBegin: boolean, now: number): number | undefined {
@@ -413,16 +415,16 @@ export class Swarm {
     return found.block
   }
 
-  /** The missing block that some reader comes to soonest. */
+  /** Returns the missing block, among those that the source has, that a reader will reach soonest. */
   #pickForReaders(source: SwarmSource, isAhead: boolean): number | undefined {
     let best: number | undefined
-    let bestAway = Number.POSITIVE_INFINITY
+    let bestDistance = Number.POSITIVE_INFINITY
     for (const [reader, position] of this.#readers) {
       if ((typeof reader !== 'symbol') !== isAhead) continue
       const { block } = this.#table.pickFirst(source.have, position)
-      if (block === undefined || block - position >= bestAway) continue
+      if (block === undefined || block - position >= bestDistance) continue
       best = block
-      bestAway = block - position
+      bestDistance = block - position
     }
     return best
   }
@@ -431,7 +433,7 @@ export class Swarm {
     return [...this.#readers].flatMap(([reader, position]) => (typeof reader === 'symbol' ? position : []))
   }
 
-  /** Whether `block` is one of the next `count` of a reader with priority. */
+  /** Whether `block` is among the next `count` blocks of a priority reader. */
   #isRead(block: number, count: number): boolean {
     return (
       this.#readers.size > 0 &&
@@ -439,8 +441,8 @@ export class Swarm {
     )
   }
 
-  /** A reader has jumped: what was asked for elsewhere and is not on its way yet has to wait. */
-  #makeWay(): void {
+  /** After a reader has seeked, cancels the requests that are queued at a source and are not just ahead of a reader. */
+  #cancelQueuedRequests(): void {
     for (const source of this.#sources.values()) {
       const [, ...waiting] = source.asked
       this.#cancel(
@@ -459,27 +461,30 @@ export class Swarm {
     this.#actions.push({ kind: 'cancel', peer: source.peer, blocks })
   }
 
-  /** Of the blocks that others were asked for, the one that would come last, if this source brings it in half of that time. */
-  #pickLate(source: SwarmSource, now: number, isMeant: (block: number) => boolean): number | undefined {
+  /**
+   * Returns the block requested from another source that would arrive last, provided that this source can deliver it in half the
+   * time.
+   */
+  #pickLate(source: SwarmSource, now: number, isEligible: (block: number) => boolean): number | undefined {
     let worst: number | undefined
     let worstMs = 2 * etaMs(source, source.asked.size + 1, now)
     for (const [block, { askers, held }] of this.#table.inFlight) {
       if (held || askers.size >= MAX_END_GAME_SOURCES || askers.has(source.peer)) continue
-      if (!hasBlock(source, block) || !isMeant(block)) continue
-      for (const [peer, askedAt] of askers) {
-        const asker = this.#sources.get(peer)
-        if (asker === undefined) continue
-        const comesInMs = requestedBlockEtaMs(asker, block, askedAt, now)
-        if (comesInMs <= worstMs) continue
+      if (!hasBlock(source, block) || !isEligible(block)) continue
+      for (const [peer, requestedAt] of askers) {
+        const otherSource = this.#sources.get(peer)
+        if (otherSource === undefined) continue
+        const arrivesInMs = requestedBlockEtaMs(otherSource, block, requestedAt, now)
+        if (arrivesInMs <= worstMs) continue
         worst = block
-        worstMs = comesInMs
+        worstMs = arrivesInMs
       }
     }
     return worst
   }
 
-  /** It does not have these, whatever it said. */
-  #forget(source: SwarmSource, blocks: number[]): void {
+  /** Marks `blocks` as unavailable from the source, regardless of what it advertised. */
+  #markUnavailable(source: SwarmSource, blocks: number[]): void {
     if (source.have === 'all') {
       source.have = Bitset.full(this.#table.size)
       this.#table.countCopies(source.have, 1)

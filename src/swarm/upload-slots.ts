@@ -1,9 +1,9 @@
 /**
- * Who is served blocks now, and who waits: a fixed number of slots and one fair queue.
+ * Decides which peers are served blocks and which wait: a fixed number of slots and one fair queue.
  *
- * A peer that asks without a slot is told its place and asks again later; the first in the queue takes the slot
- * that falls free. While others wait, a slot is given back after its turn, and as soon as its peer has all that it
- * asked for: neither a long download holds up a short one, nor one that has ended.
+ * A peer without a slot receives its queue position and retries later; the first peer in the queue gets the next free slot. While
+ * peers are waiting, a slot is released when its time slice ends or when its peer has no outstanding requests, so neither a long
+ * download nor a finished one delays a short one.
  */
 import type { PeerKey } from '../base/ports.ts'
 import {
@@ -17,16 +17,16 @@ import {
 
 export type SlotDecision =
   | { kind: 'go' }
-  /** `position`: from 1; undefined when even the queue is full. */
+  /** `position` starts at 1, and is undefined if the queue is full too. */
   | { kind: 'busy'; position: number | undefined }
 
 export class UploadSlots {
   readonly #slots: number
   readonly #active = new Map<PeerKey, { since: number; askedAt: number }>()
-  /** In the order of arrival; the value is the time of the last question. */
+  /** The waiting peers in order of arrival, each with the time of its last request. */
   readonly #queue = new Map<PeerKey, number>()
-  /** Streams of a peer on which blocks are still to go out. */
-  readonly #working = new Map<PeerKey, number>()
+  /** The number of streams per peer that still have blocks to send. */
+  readonly #sendingStreams = new Map<PeerKey, number>()
 
   constructor(slots = UPLOAD_SLOTS) {
     this.#slots = slots
@@ -36,24 +36,24 @@ export class UploadSlots {
     return this.#queue.size
   }
 
-  /** Those who wait, in their order. */
+  /** Returns the waiting peers in queue order. */
   queue(now: number): PeerKey[] {
     this.#expire(now)
     return [...this.#queue.keys()]
   }
 
-  /** May `peer` be sent blocks? Asking keeps its slot or its place in the queue. */
+  /** Decides whether `peer` may be sent blocks. Each call keeps its slot or queue position from expiring. */
   ask(peer: PeerKey, now: number): SlotDecision {
     this.#expire(now)
     const slot = this.#active.get(peer)
     if (slot !== undefined) {
-      const turnIsOver = this.#queue.size > 0 && now - slot.since > SLOT_TIME_SLICE_MS
-      if (!turnIsOver) {
+      const isTimeSliceOver = this.#queue.size > 0 && now - slot.since > SLOT_TIME_SLICE_MS
+      if (!isTimeSliceOver) {
         slot.askedAt = now
         return { kind: 'go' }
       }
       this.#active.delete(peer)
-    } else if (this.#makeRoom(this.#position(peer), now)) {
+    } else if (this.#tryFreeSlot(this.#position(peer), now)) {
       this.#queue.delete(peer)
       this.#active.set(peer, { since: now, askedAt: now })
       return { kind: 'go' }
@@ -64,34 +64,37 @@ export class UploadSlots {
     return { kind: 'busy', position: this.#position(peer) }
   }
 
-  /** A block goes out: the slot is in use, however long the line takes for it. */
+  /** Marks the peer's slot as active while a block is being sent, however slow the connection is. */
   touch(peer: PeerKey, now: number): void {
     const slot = this.#active.get(peer)
     if (slot !== undefined) slot.askedAt = now
   }
 
-  /** A stream of the peer has got blocks to send, or has sent the last of them. */
+  /** Records that one of the peer's streams has started or finished sending blocks. */
   work(peer: PeerKey, change: 'begins' | 'ends', now: number): void {
-    const streams = (this.#working.get(peer) ?? 0) + (change === 'begins' ? 1 : -1)
-    if (streams > 0) this.#working.set(peer, streams)
-    else this.#working.delete(peer)
+    const streams = (this.#sendingStreams.get(peer) ?? 0) + (change === 'begins' ? 1 : -1)
+    if (streams > 0) this.#sendingStreams.set(peer, streams)
+    else this.#sendingStreams.delete(peer)
     this.touch(peer, now)
   }
 
-  /** The peer's last stream ended. */
+  /** Releases the peer's slot and queue position after its last stream has ended. */
   leave(peer: PeerKey): void {
     this.#active.delete(peer)
     this.#queue.delete(peer)
   }
 
-  /** Is there a slot for the one in this place? One that rests is taken from its peer, the longest resting first. */
-  #makeRoom(position: number, now: number): boolean {
-    const resting = [...this.#active]
-      .filter(([peer, { askedAt }]) => !this.#working.has(peer) && now - askedAt > SLOT_GRACE_MS)
+  /**
+   * Whether a slot is available for the peer at this queue position. If none is free, reclaims the slot that has been idle
+   * longest.
+   */
+  #tryFreeSlot(position: number, now: number): boolean {
+    const idle = [...this.#active]
+      .filter(([peer, { askedAt }]) => !this.#sendingStreams.has(peer) && now - askedAt > SLOT_GRACE_MS)
       .sort(([, a], [, b]) => a.askedAt - b.askedAt)
     const free = this.#slots - this.#active.size
-    if (position > free + resting.length) return false
-    if (free <= 0) for (const [peer] of resting.slice(0, 1)) this.#active.delete(peer)
+    if (position > free + idle.length) return false
+    if (free <= 0) for (const [peer] of idle.slice(0, 1)) this.#active.delete(peer)
     return true
   }
 

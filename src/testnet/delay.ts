@@ -9,7 +9,7 @@ import { join } from 'node:path'
 import { run, spawn } from '../adapters/os/programs.ts'
 import { eventually } from './eventually.ts'
 
-const START_MS = 20_000
+const START_TIMEOUT_MS = 20_000
 
 /** @param link - a port of the bridge `br0` in that namespace */
 export async function delayLink(
@@ -36,7 +36,7 @@ export async function delayLink(
   }
 }
 
-/** link - a bridge of its own - tap - vde_switch - wirefilter - tap - br0 */
+/** Routes the link through `wirefilter`: link - dedicated bridge - tap - vde_switch - wirefilter - tap - br0. */
 async function throughWirefilter(
   namespace: string,
   link: string,
@@ -48,7 +48,7 @@ async function throughWirefilter(
   stack.defer(() => rm(folder, { recursive: true, force: true }))
   const ip = (...args: string[]) => run('ip', ['-n', namespace, ...args])
   const start = (...command: string[]): void => {
-    // Both programs end with their input, so also when this process is killed.
+    // Both programs exit when their stdin closes, so they also exit if this process is killed.
     const child = spawn('ip', ['netns', 'exec', namespace, ...command], {
       stdio: ['pipe', 'ignore', 'ignore']
     })
@@ -65,10 +65,10 @@ async function throughWirefilter(
   }
   const socket = join(folder, 'switch')
   start('vde_switch', '--hub', '--tap', near, '--sock', socket)
-  await eventually(() => existsSync(join(socket, 'ctl')), { within: START_MS, what: 'vde_switch' })
+  await eventually(() => existsSync(join(socket, 'ctl')), { within: START_TIMEOUT_MS, what: 'vde_switch' })
   start('wirefilter', '-v', `${socket}:tap://${far}`, '-d', `${oneWayMs}`)
   const isPlugged = async (): Promise<boolean> => (await ip('link', 'show', far)).stdout.includes('state UP')
-  await eventually(isPlugged, { within: START_MS, what: 'wirefilter' })
+  await eventually(isPlugged, { within: START_TIMEOUT_MS, what: 'wirefilter' })
   await ip('link', 'set', link, 'master', bridge)
   return stack.move()
 }

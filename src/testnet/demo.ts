@@ -1,5 +1,6 @@
 /**
- * `p2pnode demo`: real nodes that share, search and fetch, one of them dying on the way. Nothing that a user could not type.
+ * `p2pnode demo`: real nodes share, search and download, and one is killed mid-transfer. Uses only operations available to a
+ * user.
  */
 import { createHash, randomBytes } from 'node:crypto'
 import { mkdir, readFile, writeFile } from 'node:fs/promises'
@@ -13,42 +14,42 @@ import { type Edge, random } from './topology.ts'
 export interface DemoOptions {
   nodes: number
   json: boolean
-  /** Gets one line at a time. */
+  /** Called with each line of output. */
   out: (line: string) => void
-  /** Ends it early, with everything cleaned up. */
+  /** Aborts the demo and cleans up. */
   signal: AbortSignal
 }
 
-/** Large enough that a source can die while it is on its way. */
+/** Large enough that a source can be killed during the transfer. */
 const SONG_BYTES = 96 * 1024 * 1024
-/** Each node dials two of those before it; the same shape in every run. */
+/** Each node dials two earlier nodes. The fixed seed gives the same topology in every run. */
 export const DEMO_SHAPE = { topology: random(2), seed: 7 }
-/** For gossip to reach all, ms: a time, and what each node costs a busy machine. */
-const KNOWN_MS = 60_000
-const KNOWN_PER_NODE_MS = 3_000
+/** The timeout for gossip to reach every node, in ms: a base value, plus an allowance per node for a busy machine. */
+const GOSSIP_TIMEOUT_MS = 60_000
+const GOSSIP_TIMEOUT_PER_NODE_MS = 3_000
 const NAMES = ['harbour', 'meadow', 'thunder', 'lantern', 'granite', 'saffron', 'willow', 'comet']
 
 /**
- * Resolves when everything is shown, or `signal` aborted, and all is cleaned up.
+ * Runs the demo. Resolves after cleanup, once the demo has finished or `signal` has aborted.
  *
- * @throws when something is not as it should be
+ * @throws if a step fails or gives an unexpected result
  */
 export async function runDemo({ nodes, json, out, signal }: DemoOptions): Promise<void> {
-  const say = (step: string, text: string, facts: Record<string, unknown> = {}): void =>
-    out(json ? JSON.stringify({ type: 'step', step, ...facts }) : text)
+  const report = (step: string, text: string, details: Record<string, unknown> = {}): void =>
+    out(json ? JSON.stringify({ type: 'step', step, ...details }) : text)
 
-  say('start', `Starting ${nodes} nodes, each in its own process …`, { nodes })
+  report('start', `Starting ${nodes} nodes, each in its own process …`, { nodes })
   await using net = await Testnet.start({ nodes, isolation: 'process', signal, ...DEMO_SHAPE })
-  const shown = show(net, say)
-  // When it is ended early, the nodes go in the middle of something; that is no news.
-  shown.catch(() => undefined)
-  await Promise.race([shown, aborted(signal)])
+  const steps = runSteps(net, report)
+  // An abort stops the nodes mid-operation, so the resulting rejection is expected.
+  steps.catch(() => undefined)
+  await Promise.race([steps, aborted(signal)])
   if (json && !signal.aborted) out(JSON.stringify({ type: 'done' }))
 }
 
-async function show(net: Testnet, say: Say): Promise<void> {
+async function runSteps(net: Testnet, report: StepReporter): Promise<void> {
   const nodes = net.nodes.length
-  for (const [a, b] of net.edges) say('link', `  node${b} dialled node${a}`, { from: b, to: a })
+  for (const [a, b] of net.edges) report('link', `  node${b} dialled node${a}`, { from: b, to: a })
 
   const song = randomBytes(SONG_BYTES)
   for (const node of net.nodes) await shareNote(node)
@@ -56,22 +57,22 @@ async function show(net: Testnet, say: Say): Promise<void> {
   const holders = holdersOf(net.edges, last.index).map(index => net.node(index))
   for (const node of holders) await shareSong(node, song)
   const entries = nodes + holders.length
-  say(
+  report(
     'share',
     `Every node shares a note; ${holders.map(nameOf).join(' and ')} also ${holders.length === 1 ? 'shares' : 'share'} a 96 MiB song.`,
     {
       entries
     }
   )
-  // Each lies in a folder, which is an entry, too.
-  await net.caughtUp(2 * entries, KNOWN_MS + KNOWN_PER_NODE_MS * nodes)
-  say('known', `Every node has learned of all ${entries} files through gossip.`, { entries })
+  // Each file is in a folder, which is a catalog entry too.
+  await net.caughtUp(2 * entries, GOSSIP_TIMEOUT_MS + GOSSIP_TIMEOUT_PER_NODE_MS * nodes)
+  report('known', `Every node has learned of all ${entries} files through gossip.`, { entries })
 
   const { hits, done } = await last.search('harbour song')
   const hit = hits[0]
   if (hit === undefined) throw new Error('the song was not found')
   const providers = hit.providers.map(({ nickname }) => nickname).join(', ')
-  say(
+  report(
     'search',
     `${nameOf(last)} searches for "harbour song": ${hit.name}, from ${providers}, after ${hit.elapsedMs} ms.`,
     {
@@ -81,43 +82,45 @@ async function show(net: Testnet, say: Say): Promise<void> {
   )
   const flood = await last.search({ text: 'note', strategy: 'flood', ttl: 7 })
   const messages = flood.done.stages.reduce((sum, stage) => sum + stage.messages, 0)
-  say('flood', `A flood search for "note" returns ${flood.hits.length} hits using ${messages} messages.`, {
+  report('flood', `A flood search for "note" returns ${flood.hits.length} hits using ${messages} messages.`, {
     hits: flood.hits.length,
     messages
   })
 
-  const path = await fetchWhileDying(last, hit.cid, holders, say)
+  const path = await downloadAndKillSource(last, hit.cid, holders, report)
   if (sha256(await readFile(path)) !== sha256(song))
     throw new Error('the downloaded song differs from the original')
-  say('verified', 'The download matches the original (SHA-256). Cleaning up.', { sha256: sha256(song) })
+  report('verified', 'The download matches the original (SHA-256). Cleaning up.', { sha256: sha256(song) })
 }
 
 /**
- * Who has the song: the nodes that the getter dialled. The nodes of a test network dial nobody else, so from any other
- * the getter could not fetch.
+ * Returns the nodes that should share the song: those that the downloader dialled. Test nodes dial only along the topology, so
+ * the downloader could not fetch from any other node.
  */
-export function holdersOf(edges: readonly Edge[], getter: number): number[] {
-  return edges.flatMap(([listener, dialler]) => (dialler === getter ? [listener] : [])).sort((a, b) => a - b)
+export function holdersOf(edges: readonly Edge[], downloader: number): number[] {
+  return edges
+    .flatMap(([listener, dialler]) => (dialler === downloader ? [listener] : []))
+    .sort((a, b) => a - b)
 }
 
-type Say = (step: string, text: string, facts?: Record<string, unknown>) => void
+type StepReporter = (step: string, text: string, details?: Record<string, unknown>) => void
 
-/** Fetches from two holders, the first of which is killed in the middle. */
-async function fetchWhileDying(
-  getter: TestNode,
+/** Downloads from the holders. If there are several, kills the first one mid-transfer. */
+async function downloadAndKillSource(
+  downloader: TestNode,
   cid: string,
   holders: TestNode[],
-  say: Say
+  report: StepReporter
 ): Promise<string> {
   const victim = holders.length > 1 ? holders[0] : undefined
   let isKilled = false
-  const download = await getter.get(
+  const download = await downloader.get(
     { target: cid },
     {
       onProgress: ({ bytesDone }) => {
         if (victim === undefined || isKilled || bytesDone < SONG_BYTES / 4) return
         isKilled = true
-        say(
+        report(
           'kill',
           `  at ${Math.round((100 * bytesDone) / SONG_BYTES)}%, killing ${nameOf(victim)} (kill -9) …`,
           {
@@ -132,7 +135,7 @@ async function fetchWhileDying(
   const from = download.sources.map(
     ({ peerId, bytes }) => `${peerId.slice(-4)} ${Math.round(bytes / 1048576)} MiB`
   )
-  say('get', `${nameOf(getter)} has downloaded ${download.name} (sources: ${from.join(', ')}).`, {
+  report('get', `${nameOf(downloader)} has downloaded ${download.name} (sources: ${from.join(', ')}).`, {
     path: download.path
   })
   return download.path
@@ -146,17 +149,17 @@ async function shareNote(node: TestNode): Promise<void> {
     join(folder, `${name} note ${node.index}.txt`),
     `This is the ${name} note of node ${node.index}.\n`
   )
-  await hashed(node, folder)
+  await shareAndAwaitHashing(node, folder)
 }
 
 async function shareSong(node: TestNode, song: Uint8Array): Promise<void> {
   const folder = join(node.folder, 'music')
   await mkdir(folder, { recursive: true })
   await writeFile(join(folder, 'harbour song.flac'), song)
-  await hashed(node, folder)
+  await shareAndAwaitHashing(node, folder)
 }
 
-async function hashed(node: TestNode, folder: string): Promise<void> {
+async function shareAndAwaitHashing(node: TestNode, folder: string): Promise<void> {
   const { id } = await node.share(folder)
   const isReady = async (): Promise<boolean> =>
     (await node.shares()).some(share => share.id === id && share.state === 'ready' && share.pending === 0)

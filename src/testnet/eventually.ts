@@ -18,7 +18,7 @@ export interface EventuallyOptions extends WaitOptions {
 }
 
 const DEFAULT_WITHIN_MS = 30_000
-/** The least time that one check gets, ms. */
+/** The minimum timeout for one check, in ms. */
 const MIN_CHECK_MS = 1_000
 /** The polling interval grows with the time waited, since each check may be a request to a busy machine. */
 const POLL_MS = { least: 20, most: 200, partOfWaited: 0.05 }
@@ -40,8 +40,8 @@ export async function eventually<T>(
     signal?.throwIfAborted()
     let failure: unknown
     try {
-      const answer = await settled(check, Math.max(within, MIN_CHECK_MS), signal)
-      if (answer !== false) return answer
+      const result = await runWithTimeout(check, Math.max(within, MIN_CHECK_MS), signal)
+      if (result !== false) return result
       failure = new Error('the check returned false')
     } catch (err) {
       signal?.throwIfAborted()
@@ -53,14 +53,14 @@ export async function eventually<T>(
       const seen = failure instanceof Error ? failure.message : inspect(failure)
       throw new Error(`expected ${what} within ${within} ms; last result: ${seen}`, { cause: failure })
     }
-    const pause = Math.min(Math.max(POLL_MS.least, waited * POLL_MS.partOfWaited), POLL_MS.most)
-    await abortable(delay(pause), signal)
+    const intervalMs = Math.min(Math.max(POLL_MS.least, waited * POLL_MS.partOfWaited), POLL_MS.most)
+    await abortable(delay(intervalMs), signal)
   }
 }
 
-/** The timer keeps the process alive, so that a check that never settles is reported. */
-async function settled<T>(check: () => T | Promise<T>, ms: number, signal?: AbortSignal): Promise<T> {
-  const late = Promise.withResolvers<never>()
-  using _timer = setTimeout(() => late.reject(new Error(`the check did not finish in ${ms} ms`)), ms)
-  return await abortable(Promise.race([check(), late.promise]), signal)
+/** Runs one check with a timeout. The timer keeps the process alive, so that a check that never settles is reported. */
+async function runWithTimeout<T>(check: () => T | Promise<T>, ms: number, signal?: AbortSignal): Promise<T> {
+  const timeout = Promise.withResolvers<never>()
+  using _timer = setTimeout(() => timeout.reject(new Error(`the check did not finish in ${ms} ms`)), ms)
+  return await abortable(Promise.race([check(), timeout.promise]), signal)
 }

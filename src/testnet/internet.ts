@@ -1,6 +1,6 @@
 /**
- * An Internet on one Linux machine: homes behind routers, and machines with public addresses. Each is in a network namespace,
- * and none has a way out of here. Needs what `Lan` needs, and `nft` (Debian: nftables).
+ * Emulates the Internet on one Linux machine: homes behind routers, and servers with public addresses. Each is in a network
+ * namespace with no route to the real network. Has the same requirements as `Lan`, plus `nft` (Debian: nftables).
  */
 
 import { randomUUID } from 'node:crypto'
@@ -10,38 +10,38 @@ import { delayLink } from './delay.ts'
 import { Lan, type LanHost, limitLink, whyNoNamespaces } from './namespaces.ts'
 
 /**
- * What a home's router does besides keeping out whoever was not called from inside:
- * - `plain`: a connection keeps its port where it can;
- * - `answering`: the same, but it refuses unsolicited packets instead of dropping them;
- * - `random-ports`: each gets another one;
- * - `forwarding`: it forwards TCP and UDP port 4801 to the first machine;
- * - `mapping`: it opens the ports that its machines ask for by UPnP, NAT-PMP or PCP (`miniupnpd`).
+ * The behaviour of a home router, in addition to blocking unsolicited inbound connections:
+ * - `plain`: preserves a connection's source port where possible;
+ * - `answering`: like `plain`, but rejects unsolicited packets instead of dropping them;
+ * - `random-ports`: assigns a random source port to each connection;
+ * - `forwarding`: forwards TCP and UDP port 4801 to the first machine;
+ * - `mapping`: opens the ports that its machines request through UPnP, NAT-PMP or PCP (`miniupnpd`).
  */
 export type RouterKind = 'plain' | 'answering' | 'random-ports' | 'forwarding' | 'mapping'
 
 export interface InternetOptions {
-  /** Each with a router of that kind and one machine, 192.168.1.2, behind it. */
+  /** The router kind of each home. Each router has one machine, 192.168.1.2, behind it. */
   homes: readonly RouterKind[]
-  /** Machines with public addresses. */
+  /** The number of machines with public addresses. */
   servers: number
 }
 
-/** Why there are no routers here; undefined when there are. */
+/** Returns the reason why routers cannot be emulated on this machine, or undefined if they can. */
 export async function whyNoRouters(): Promise<string | undefined> {
   const why = await whyNoNamespaces()
-  return why ?? ((await isThere('nft')) ? undefined : 'routers need `nft` (Debian: nftables)')
+  return why ?? ((await isInstalled('nft')) ? undefined : 'routers need `nft` (Debian: nftables)')
 }
 
-/** Why no router here maps ports; undefined when one can. */
+/** Returns the reason why port mapping cannot be emulated on this machine, or undefined if it can. */
 export async function whyNoMapping(): Promise<string | undefined> {
   const why = await whyNoRouters()
   if (why !== undefined) return why
-  return (await isThere('miniupnpd'))
+  return (await isInstalled('miniupnpd'))
     ? undefined
     : 'port mapping needs `miniupnpd` (Debian: miniupnpd-nftables)'
 }
 
-/** Why no line here can be made slow; undefined when one can. */
+/** Returns the reason why link delay cannot be emulated on this machine, or undefined if it can. */
 export async function whyNoDelay(): Promise<string | undefined> {
   const why = await whyNoRouters()
   if (why !== undefined) return why
@@ -53,7 +53,7 @@ export async function whyNoDelay(): Promise<string | undefined> {
   )
 }
 
-async function isThere(command: string): Promise<boolean> {
+async function isInstalled(command: string): Promise<boolean> {
   return await run('sh', ['-c', `command -v ${command}`]).then(
     () => true,
     () => false
@@ -66,7 +66,7 @@ export class Internet implements AsyncDisposable {
   readonly #core: Lan
   readonly #lans: readonly Lan[]
   readonly #stack: AsyncDisposableStack
-  /** Last part of a home's public address, where it is no longer 1. */
+  /** The last octet of each renumbered home's public address. The default is 1. */
   readonly #numbers = new Map<number, number>()
 
   private constructor(core: Lan, lans: readonly Lan[], stack: AsyncDisposableStack) {
@@ -79,7 +79,7 @@ export class Internet implements AsyncDisposable {
 
   static async create({ homes, servers }: InternetOptions): Promise<Internet> {
     await using stack = new AsyncDisposableStack()
-    // A network for each: whoever shares one is on a LAN.
+    // Each server gets its own subnet, because hosts that share a subnet count as being on one LAN.
     const core = stack.use(
       await Lan.create({ hosts: servers, number: 100, addresses: host => [`11.1.${host}.1/32`] })
     )
@@ -96,18 +96,18 @@ export class Internet implements AsyncDisposable {
     return new Internet(core, lans, stack.move())
   }
 
-  /** Cuts a home off the Internet, or heals that. */
+  /** Disconnects a home from the Internet, or reconnects it. */
   async line(home: number, state: 'up' | 'down'): Promise<void> {
     await run('ip', ['-n', this.#core.hub, 'link', 'set', `home${home}`, state])
   }
 
-  /** Gives a home another public address, 11.2.HOME.2 and so on, as many providers do every night. */
+  /** Gives a home a new public address, 11.2.HOME.2 and so on, as many ISPs do every night. */
   async renumber(home: number): Promise<void> {
     const wan = (...args: string[]): Promise<unknown> =>
       run('ip', ['-n', this.#hubOf(home), 'address', ...args, 'dev', 'wan'])
     const number = this.#numbers.get(home) ?? 1
     this.#numbers.set(home, number + 1)
-    // In this order, since a line without an address has no routes.
+    // Add before deleting, because an interface without an address loses its routes.
     await wan('add', `11.2.${home}.${number + 1}/32`)
     await wan('delete', `11.2.${home}.${number}/32`)
   }
@@ -117,7 +117,7 @@ export class Internet implements AsyncDisposable {
     await nft(this.#hubOf(home), `delete table inet filter\n${rules(kind)}`)
   }
 
-  /** From now on a router drops TCP packets to and from other homes: all, or those of one port of its own machine. */
+  /** Makes a router drop TCP packets to and from other homes: all of them, or only those for one port of its own machine. */
   async dropTcpWithHomes(home: number, port?: number): Promise<void> {
     const ports = port ?? '1-65535'
     await nft(
@@ -132,7 +132,7 @@ export class Internet implements AsyncDisposable {
     )
   }
 
-  /** From now on the line of a home loses so many packets, 0 to 99 of a hundred, each way. */
+  /** Sets the packet loss of a home's link in each direction, from 0 to 99 percent. */
   async lose(home: number, percent: number): Promise<void> {
     await nft(
       this.#hubOf(home),
@@ -156,7 +156,7 @@ export class Internet implements AsyncDisposable {
     await limitLink(this.#hubOf(home), 'wan', kbit, queueMs)
   }
 
-  /** From now on each round trip over the line of a home takes so much longer. Once for each home. */
+  /** Adds `ms` to each round trip over a home's link. Call it at most once per home. */
   async delay(home: number, ms: number): Promise<void> {
     this.#stack.use(await delayLink(this.#core.hub, `home${home}`, ms))
   }
@@ -185,7 +185,7 @@ async function addRouter(core: Lan, lan: Lan, home: number, kind: RouterKind): P
   await lan.ip(0, 'route', 'add', 'default', 'via', '192.168.1.1')
 }
 
-/** With the chains that `miniupnpd` fills. */
+/** Returns a router's nftables rules, including the empty chains that `miniupnpd` fills. */
 function rules(kind: RouterKind): string {
   return `table inet filter {
     chain miniupnpd {
@@ -224,24 +224,24 @@ async function nft(namespace: string, text: string): Promise<void> {
   await running
 }
 
-/** Starts the part of a router that opens ports. It ends with what is returned. */
+/** Starts a router's port-mapping daemon. Disposing of the result stops it. */
 async function startMapper(hub: string): Promise<AsyncDisposable> {
   const command = ['netns', 'exec', hub, 'miniupnpd', '-d', '-f', '/dev/null', '-P', `/run/${hub}.pid`]
   const daemon = spawn('ip', [...command, '-i', 'wan', '-a', 'br0', '-N', '-u', randomUUID()], {
     stdio: ['ignore', 'ignore', 'pipe']
   })
-  const ended = once(daemon, 'exit')
-  let said = ''
+  const exited = once(daemon, 'exit')
+  let output = ''
   for await (const part of daemon.stderr.iterator({ destroyOnReturn: false })) {
-    said += part
-    if (said.includes('traffic on port 5351')) break
+    output += part
+    if (output.includes('traffic on port 5351')) break
   }
-  if (daemon.exitCode !== null) throw new Error(`cannot map ports because miniupnpd exited: ${said}`)
+  if (daemon.exitCode !== null) throw new Error(`cannot map ports because miniupnpd exited: ${output}`)
   daemon.stderr.resume()
   return {
     [Symbol.asyncDispose]: async () => {
       daemon.kill('SIGTERM')
-      await ended
+      await exited
     }
   }
 }

@@ -9,7 +9,7 @@ import { type TestNode, testApi } from './test-node.ts'
 export interface StartOptions {
   index: number
   folder: string
-  /** Beyond what a test network sets. */
+  /** Node options that override the defaults of a test node. */
   node: Partial<Omit<NodeOptions, 'data' | 'downloads'>>
 }
 

@@ -4,10 +4,10 @@
  */
 import { run } from '../adapters/os/programs.ts'
 
-/** Of all namespaces made here; the id of the process that made one follows. */
+/** The name prefix of all namespaces created by this module. It is followed by the pid of the creating process. */
 const PREFIX = 'p2pn-'
 
-/** Why namespaces cannot be used here, or undefined when they can. */
+/** Returns the reason why network namespaces cannot be used on this machine, or undefined if they can. */
 export async function whyNoNamespaces(): Promise<string | undefined> {
   if (process.platform !== 'linux') return 'network namespaces need Linux'
   if (process.getuid?.() !== 0) return 'network namespaces need root'
@@ -24,14 +24,14 @@ export async function whyNoNamespaces(): Promise<string | undefined> {
   }
 }
 
-/** Ends what processes that are gone have left behind: their namespaces, and what still runs in these. */
+/** Deletes the namespaces left behind by exited processes, and kills any processes still running in them. */
 async function removeLeftovers(): Promise<void> {
   const { stdout } = await run('ip', ['netns', 'list'])
   for (const [name, pid] of stdout.matchAll(new RegExp(`^${PREFIX}(\\d+)-\\S+`, 'gm'))) {
     if (isAlive(Number(pid))) continue
     const { stdout: pids } = await run('ip', ['netns', 'pids', name]).catch(() => ({ stdout: '' }))
-    for (const left of pids.split('\n').filter(text => text !== '')) end(Number(left))
-    // Another process may have come first.
+    for (const leftoverPid of pids.split('\n').filter(text => text !== '')) killProcess(Number(leftoverPid))
+    // Another process may have deleted the namespace already.
     await run('ip', ['netns', 'delete', name]).catch(() => undefined)
   }
 }
@@ -44,15 +44,15 @@ function isAlive(pid: number): boolean {
   }
 }
 
-function end(pid: number): void {
+function killProcess(pid: number): void {
   try {
     process.kill(pid, 'SIGKILL')
   } catch {
-    // It has ended by itself.
+    // The process has already exited.
   }
 }
 
-/** Limits what leaves through an interface, with a token bucket. Needs `tc` (Debian: iproute2). */
+/** Limits an interface's outbound rate with a token bucket. Needs `tc` (Debian: iproute2). */
 export async function limitLink(
   namespace: string,
   link: string,
@@ -76,9 +76,9 @@ export interface LanHost {
 
 export interface LanOptions {
   hosts: number
-  /** Tells LANs of one process apart, 0 to 255. */
+  /** Distinguishes the LANs of one process, 0 to 255. */
   number?: number
-  /** With prefix, as in `10.77.0.1/24`. Every host has a link-local IPv6 address besides. */
+  /** Returns a host's addresses in CIDR notation, e.g. `10.77.0.1/24`. Every host also has a link-local IPv6 address. */
   addresses?(host: number): readonly string[]
 }
 
@@ -105,11 +105,11 @@ export class Lan implements AsyncDisposable {
     const lan = new Lan(hub, hosts)
     try {
       await run('ip', ['netns', 'add', hub])
-      // Snooping without a querier on the LAN drops multicast after some minutes, as no real LAN for homes does.
+      // Without a querier on the LAN, snooping drops multicast after a few minutes, which real home LANs do not do.
       await run('ip', ['-n', hub, 'link', 'add', 'br0', 'type', 'bridge', 'mcast_snooping', '0'])
       await run('ip', ['-n', hub, 'link', 'set', 'br0', 'up'])
       for (const [i, { namespace }] of hosts.entries()) {
-        await lan.#plug(i, namespace)
+        await lan.#attachHost(i, namespace)
         for (const address of addresses(i)) await lan.ip(i, 'address', 'add', address, 'dev', 'eth0')
         await lan.ip(i, 'link', 'set', 'eth0', 'up')
       }
@@ -120,12 +120,12 @@ export class Lan implements AsyncDisposable {
     return lan
   }
 
-  /** Pulls or plugs the cable of one host. */
+  /** Disconnects one host from the bridge, or reconnects it. */
   async cable(host: number, state: 'up' | 'down'): Promise<void> {
     await run('ip', ['-n', this.hub, 'link', 'set', `port${host}`, state])
   }
 
-  /** Limits what one host sends. */
+  /** Limits the upload rate of one host. */
   async limit(host: number, kbit: number, queueMs = 50): Promise<void> {
     await limitLink(this.hosts[host]?.namespace as string, 'eth0', kbit, queueMs)
   }
@@ -137,12 +137,12 @@ export class Lan implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     for (const name of [...this.hosts.map(({ namespace }) => namespace), this.hub]) {
-      // One that was never made cannot be deleted; the others still must be.
+      // Deleting a namespace that was never created fails, but the remaining ones must still be deleted.
       await run('ip', ['netns', 'delete', name]).catch(() => undefined)
     }
   }
 
-  async #plug(i: number, namespace: string): Promise<void> {
+  async #attachHost(i: number, namespace: string): Promise<void> {
     await run('ip', ['netns', 'add', namespace])
     const cable = ['eth0', 'type', 'veth', 'peer', 'name', `port${i}`, 'netns', this.hub]
     await this.ip(i, 'link', 'add', ...cable)

@@ -7,7 +7,7 @@ import type { TestNode } from './test-node.ts'
 export class Partition {
   /** Group of each node. The nodes without one form a group together. */
   #groups = new Map<number, number>()
-  /** The blocks that each node has stored. They survive its restart. */
+  /** The peers that each node has blocked. Blocking survives a restart of the node. */
   readonly #blocks = new Map<number, Set<string>>()
 
   get isActive(): boolean {
@@ -30,16 +30,16 @@ export class Partition {
     return this.#groups.get(a) !== this.#groups.get(b)
   }
 
-  /** Adds and removes blocks on a running node until they match the groups. */
+  /** Blocks and unblocks peers on a running node to match the groups. */
   async apply(node: TestNode, all: readonly TestNode[]): Promise<void> {
     const blocks = this.#blocks.get(node.index) ?? new Set()
     this.#blocks.set(node.index, blocks)
     for (const { index, peerId } of all) {
-      const isCut = this.separates(node.index, index)
-      if (isCut && !blocks.has(peerId)) {
+      const isSeparated = this.separates(node.index, index)
+      if (isSeparated && !blocks.has(peerId)) {
         await node.block(peerId)
         blocks.add(peerId)
-      } else if (!isCut && blocks.has(peerId)) {
+      } else if (!isSeparated && blocks.has(peerId)) {
         await node.unblock(peerId)
         blocks.delete(peerId)
       }

@@ -6,7 +6,7 @@ import { createRequire } from 'node:module'
 import { spawn } from '../adapters/os/programs.ts'
 import type { LanHost } from './namespaces.ts'
 
-/** A router's kind is detected by comparing what several nodes see. */
+/** The default number of DHT nodes. Detecting the NAT type requires comparing the addresses that several nodes observe. */
 const NODES = 6
 
 /** Runs until its standard input ends. */
@@ -29,7 +29,7 @@ export interface PrivateDht extends AsyncDisposable {
   readonly address: string
 }
 
-/** Why no DHT can run here; undefined when one can. */
+/** Returns the reason why no DHT can run on this machine, or undefined if one can. */
 export function whyNoDht(): string | undefined {
   try {
     return void createRequire(import.meta.url)('hyperdht')

@@ -1,5 +1,5 @@
 /**
- * A test node as a process of its own: `bin/p2pnode`, asked over its HTTP API as the CLI asks it.
+ * A test node in its own process: runs `bin/p2pnode` and controls it through the HTTP API, as the CLI does.
  */
 
 import { once } from 'node:events'
@@ -18,7 +18,7 @@ import { type Printed, ProgramRun, type RunOptions } from './program-run.ts'
 import { remoteNode } from './remote-node.ts'
 import { type TestApi, type TestNode, testApi } from './test-node.ts'
 
-/** From spawn to `ready`. Generous: a busy machine starts twenty at once. */
+/** The timeout from spawn to `ready`. Generous, because a busy machine may start twenty nodes concurrently. */
 const START_TIMEOUT_MS = 180_000
 
 /** Unsets the variables that configure the user's own node: a test node must not share its files or dial its peers. */
@@ -29,9 +29,9 @@ const WITHOUT_SETTINGS: Record<string, undefined> = Object.fromEntries(
 )
 
 export interface ProcessOptions extends StartOptions, Pick<RunOptions, 'program'> {
-  /** Put before the command: `ip netns exec NAME`. The node then listens where it does by default. */
+  /** A command prefix, such as `ip netns exec NAME`. With a prefix, the node listens on its default addresses. */
   prefix?: readonly string[]
-  /** Ends the start early, and kills the process. */
+  /** Aborts the startup and kills the process. */
   signal?: AbortSignal | undefined
 }
 
@@ -41,7 +41,7 @@ export interface ProcessNode extends TestNode {
   readonly api: string
   /** Its data folder; `api.json` in it contains the token. */
   readonly data: string
-  /** What `start` prints, and its end. */
+  /** The `start` process, with its output and exit status. */
   readonly run: ProgramRun
   /** Runs the CLI against this node, in the same namespace. */
   cli(...args: string[]): Promise<CliOutcome>
@@ -49,7 +49,7 @@ export interface ProcessNode extends TestNode {
 
 export interface CliOutcome {
   code: number
-  /** Objects that it printed, with `--json`. */
+  /** The JSON objects that the command printed, if it was run with `--json`. */
   objects: Printed[]
   stderr: string
 }
@@ -70,20 +70,20 @@ export async function startProcessNode(options: ProcessOptions): Promise<Process
     run.line<Ready>(({ type }) => type === 'ready', START_TIMEOUT_MS),
     options.signal
   )
-  const ofNode = ['--data', data, '--json']
+  const nodeFlags = ['--data', data, '--json']
   const api = await remoteApi(run, data, prefix)
   starting.move()
   return {
     ...api,
     index,
     peerId: ready.peerId,
-    address: ready.addresses.find(isForOthers) ?? ready.addresses[0] ?? '',
+    address: ready.addresses.find(isNonLoopback) ?? ready.addresses[0] ?? '',
     folder,
     pid: run.pid,
     api: ready.api,
     data,
     run,
-    cli: (...args) => runCli(prefix, [...args, ...ofNode], program),
+    cli: (...args) => runCli(prefix, [...args, ...nodeFlags], program),
     stop: async () => {
       // On Windows every signal is a hard kill.
       if (process.platform === 'win32') await runCli(prefix, ['stop', '--data', data])
@@ -94,7 +94,7 @@ export async function startProcessNode(options: ProcessOptions): Promise<Process
   }
 }
 
-/** Runs the CLI to its end. */
+/** Runs the CLI and waits for it to exit. */
 export async function runCli(
   prefix: readonly string[],
   args: readonly string[],
@@ -125,12 +125,12 @@ interface Ready {
   api: string
 }
 
-/** Another machine can dial it. */
-function isForOthers(address: string): boolean {
+/** Whether another machine can dial the address, i.e. it is not a loopback address. */
+function isNonLoopback(address: string): boolean {
   return !/^\/(ip4\/127\.|ip6\/::1\/)/.test(address)
 }
 
-/** The API of the node that `run` has started with a data folder. */
+/** Returns an API client for the node that `run` has started with the data folder `data`. */
 export async function remoteApi(
   run: ProgramRun,
   data: string,
@@ -144,7 +144,10 @@ export async function remoteApi(
   }
 }
 
-/** Connects whoever comes to a socket file, which all network namespaces see, with a port of the loopback that it sees itself. */
+/**
+ * A script that forwards connections from a Unix socket, visible in all network namespaces, to a loopback port in its own
+ * namespace.
+ */
 const RELAY = `
 const { connect, createServer } = require('node:net')
 const [file, port] = process.argv.slice(1)
@@ -154,7 +157,7 @@ createServer(from => {
 }).listen(file, () => console.log())
 process.stdin.resume().on('end', () => process.exit())`
 
-/** An address here that leads to one on the loopback of a network namespace, as long as the node runs. */
+/** Returns a local URL that forwards to a loopback URL inside a network namespace, for as long as the node runs. */
 async function relay(run: ProgramRun, url: string, data: string, prefix: readonly string[]): Promise<string> {
   const file = join(data, 'relay')
   await rm(file, { force: true })

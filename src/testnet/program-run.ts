@@ -1,5 +1,5 @@
 /**
- * One run of `bin/p2pnode`, as a process: what it prints while it prints it, and how it ends.
+ * One `bin/p2pnode` process: streams its output and reports its exit status.
  */
 
 import { readFileSync } from 'node:fs'
@@ -8,13 +8,13 @@ import { ALLOCATOR, type ChildProcess, HEAP_FLAG, spawn } from '../adapters/os/p
 
 export const BIN = fileURLToPath(new URL('../../bin/p2pnode', import.meta.url))
 
-/** From a signal to the end; beyond it the run is killed. A node promises 5 s. */
+/** How long the process may take to exit after a signal before it is killed. A node promises to stop within 5 s. */
 const END_TIMEOUT_MS = 30_000
 
 export interface RunOptions {
-  /** Put before the command: `ip netns exec NAME`. It must become the command, so that signals reach that. */
+  /** A command prefix, such as `ip netns exec NAME`. It must exec the command, so that signals reach the program. */
   prefix?: readonly string[]
-  /** Beyond the environment of this process; undefined takes a variable out. */
+  /** Variables added to this process's environment. An undefined value unsets the variable. */
   env?: Readonly<Record<string, string | undefined>>
   cwd?: string
   /** The `bin/p2pnode` of another installation, such as an older release. */
@@ -26,31 +26,31 @@ export interface Ending {
   signal: NodeJS.Signals | null
 }
 
-/** What a line of `--json` is. */
+/** One parsed line of `--json` output. */
 export type Printed = Record<string, unknown>
 
 export class ProgramRun implements AsyncDisposable {
-  /** Whole lines of stdout so far. */
+  /** The complete lines of stdout so far. */
   readonly lines: string[] = []
-  /** Resolves when the process has ended and all that it printed is here; rejects when it cannot be started. */
+  /** Resolves when the process has exited and all its output has been read. Rejects if it cannot be started. */
   readonly ended: Promise<Ending>
   readonly program: string
   readonly #child: ChildProcess
   readonly #stderr: Buffer[] = []
-  #rest = ''
-  #isOver = false
-  #news = Promise.withResolvers<void>()
+  #partialLine = ''
+  #hasExited = false
+  #changed = Promise.withResolvers<void>()
 
   constructor(args: readonly string[], { prefix = [], env = {}, cwd, program = BIN }: RunOptions = {}) {
     this.program = program
-    // With a channel open, the program cannot restart itself with this flag, as it does for a user.
+    // With an IPC channel open, the program cannot restart itself with this flag, as it normally does.
     const flags = args[0] === 'start' && readFileSync(program, 'utf8').includes(HEAP_FLAG) ? [HEAP_FLAG] : []
     const [command, ...rest] = [...prefix, process.execPath, ...flags, program, ...args] as [
       string,
       ...string[]
     ]
     const child = spawn(command, rest, {
-      // bin/p2pnode ends when the channel breaks: a node goes on without its reader, and must not without this process.
+      // bin/p2pnode exits when the IPC channel closes. A node survives a closed stdout, but must not outlive this process.
       stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
       windowsHide: true,
       env: { ...(flags.length > 0 && ALLOCATOR), ...process.env, P2PNODE_TAKEN_OVER: 'child', ...env },
@@ -58,12 +58,12 @@ export class ProgramRun implements AsyncDisposable {
     })
     this.#child = child
     const { promise, resolve, reject } = Promise.withResolvers<Ending>()
-    this.ended = promise.finally(() => this.#over())
-    // Who waits for it hears of it; who does not wait is not to die of it.
+    this.ended = promise.finally(() => this.#onExit())
+    // Avoids an unhandled rejection. Callers that await `ended` still receive the error.
     this.ended.catch(() => undefined)
     child.once('error', reject)
     child.once('close', (code, signal) => resolve({ code, signal }))
-    child.stdout?.setEncoding('utf8').on('data', (text: string) => this.#take(text))
+    child.stdout?.setEncoding('utf8').on('data', (text: string) => this.#onStdout(text))
     child.stderr?.on('data', (chunk: Buffer) => this.#stderr.push(chunk))
   }
 
@@ -71,40 +71,40 @@ export class ProgramRun implements AsyncDisposable {
     return this.#child.pid as number
   }
 
-  /** What it wrote to stderr so far. */
+  /** The stderr output so far. */
   get stderr(): string {
     return Buffer.concat(this.#stderr).toString()
   }
 
-  /** The lines that are there and those that come, each one JSON object. Ends with the run. */
+  /** Yields every past and future line of stdout, parsed as JSON, until the process exits. */
   async *printed(): AsyncGenerator<Printed> {
     for (let i = 0; ; i++) {
       while (i >= this.lines.length) {
-        if (this.#isOver) return
-        await this.#news.promise
+        if (this.#hasExited) return
+        await this.#changed.promise
       }
       yield JSON.parse(this.lines[i] as string) as Printed
     }
   }
 
   /**
-   * The first line, of those that are there or come, that is wanted.
+   * Returns the first past or future line that matches `isWanted`.
    *
-   * @throws Error when none came `within` so many ms, or before the end; with what was on stderr
+   * @throws Error, including stderr, if no line matches `within` that many ms or before the process exits
    */
   async line<T = Printed>(isWanted: (line: Printed) => boolean, within: number): Promise<T> {
-    const late = Promise.withResolvers<never>()
-    using _timer = setTimeout(() => late.reject(new Error(`no matching line within ${within} ms`)), within)
+    const timeout = Promise.withResolvers<never>()
+    using _timer = setTimeout(() => timeout.reject(new Error(`no matching line within ${within} ms`)), within)
     try {
-      return (await Promise.race([this.#first(isWanted), late.promise])) as T
+      return (await Promise.race([this.#first(isWanted), timeout.promise])) as T
     } catch (cause) {
       throw new Error(`${(cause as Error).message}: ${this.stderr}`, { cause })
     }
   }
 
-  /** Sends a signal and waits for the end, which is forced when it does not come. Safe to call after the end. */
+  /** Sends a signal and waits for the process to exit, killing it after a timeout. Safe to call after it has exited. */
   async end(signal: NodeJS.Signals): Promise<Ending> {
-    if (this.#isOver) return await this.ended
+    if (this.#hasExited) return await this.ended
     this.#child.kill(signal)
     using _force = setTimeout(() => this.#child.kill('SIGKILL'), END_TIMEOUT_MS)
     return await this.ended
@@ -120,21 +120,21 @@ export class ProgramRun implements AsyncDisposable {
     throw new Error(`the program exited with ${signal ?? code} before printing a matching line`)
   }
 
-  #take(text: string): void {
-    const parts = (this.#rest + text).split('\n')
-    this.#rest = parts.pop() as string
+  #onStdout(text: string): void {
+    const parts = (this.#partialLine + text).split('\n')
+    this.#partialLine = parts.pop() as string
     this.lines.push(...parts)
-    this.#tell()
+    this.#notify()
   }
 
-  #over(): void {
-    this.#isOver = true
-    if (this.#rest !== '') this.lines.push(this.#rest)
-    this.#tell()
+  #onExit(): void {
+    this.#hasExited = true
+    if (this.#partialLine !== '') this.lines.push(this.#partialLine)
+    this.#notify()
   }
 
-  #tell(): void {
-    this.#news.resolve()
-    this.#news = Promise.withResolvers()
+  #notify(): void {
+    this.#changed.resolve()
+    this.#changed = Promise.withResolvers()
   }
 }

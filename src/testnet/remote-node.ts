@@ -1,12 +1,12 @@
 /**
- * A node behind its HTTP API, derived from the table of operations. Every method is asynchronous.
+ * A NodeApi proxy that calls a node's HTTP API, derived from the table of operations. Every method is asynchronous.
  */
 import type { ApiClient } from '../client/client.ts'
 import type { NodeApi } from '../node/api/api.ts'
 import { buildApi } from '../node/api/methods.ts'
 import { type MethodCall, OPERATIONS, type Operation } from '../node/api/operations.ts'
 
-/** @param clientFor - a client for streams, which end with their signal */
+/** @param clientFor - creates a client for one event stream, which ends when `signal` aborts */
 export function remoteNode(
   client: ApiClient,
   clientFor: (signal: AbortSignal) => Promise<ApiClient>
@@ -14,7 +14,7 @@ export function remoteNode(
   return buildApi(({ route }) => {
     if (route === undefined) return undefined
     const { handled, call = handled as MethodCall, events, list }: Operation = OPERATIONS[route]
-    // The types of a row are checked where it is declared.
+    // Each operation's types are checked where it is declared, so these casts are safe.
     const request = (args: unknown[]): ['GET /search', never] => [
       route as 'GET /search',
       inputOf(call, args) as never

@@ -1,5 +1,5 @@
 /**
- * One node of a test network: the same verbs whether it lives in this process or in one of its own.
+ * One node of a test network, with the same interface whether it runs in this process or in its own.
  */
 import type {
   AggregateAnswer,
@@ -36,12 +36,12 @@ import type { Entry } from '../wire/entry.ts'
 export type SearchDone = Extract<SearchEvent, { type: 'done' }>
 
 export interface SearchOutcome {
-  /** One for each cid, as last reported, in the order of their rows. */
+  /** The latest hit for each cid, in row order. */
   hits: Hit[]
   done: SearchDone
 }
 
-/** What can be asked of a test node: what a user can ask. */
+/** The operations of a test node: those available to a user. */
 export interface TestApi {
   readonly group: Omit<GroupApi, 'current'>
   readonly groupFolders: GroupFoldersApi
@@ -54,7 +54,7 @@ export interface TestApi {
   link(target: string): Promise<LinkView>
   search(request: SearchQuery | string): Promise<SearchOutcome>
   browse(peer: string): Promise<Entry[]>
-  /** Resolves with the finished download. `onProgress` hears of every step, and may abort by `signal`. */
+  /** Resolves with the finished download. `onProgress` is called for every event; `signal` aborts the call. */
   get(
     request: GetRequest,
     options?: { signal?: AbortSignal; onProgress?: (d: Download) => void }
@@ -90,15 +90,15 @@ export interface TestNode extends TestApi, AsyncDisposable {
   readonly peerId: string
   /** Multiaddr with PeerId. */
   readonly address: string
-  /** Folder of its own for everything: `data`, `downloads` and what a test puts there. */
+  /** The node's own folder, containing `data`, `downloads` and any files that a test adds. */
   readonly folder: string
-  /** Stops as on Ctrl-C: with a goodbye. */
+  /** Stops the node gracefully, as Ctrl-C does. */
   stop(): Promise<void>
-  /** Stops without a word: SIGKILL for a process; in memory, connections are cut. */
+  /** Stops the node abruptly: a process gets SIGKILL, and an in-memory node drops its connections. */
   kill(): Promise<void>
 }
 
-/** Collects a search. A string is its text. */
+/** Collects the events of a search into its hits and its `done` event. */
 export async function collectSearch(events: AsyncIterable<SearchEvent>): Promise<SearchOutcome> {
   const hits = new Map<string, Hit>()
   for await (const event of events) {
@@ -109,7 +109,7 @@ export async function collectSearch(events: AsyncIterable<SearchEvent>): Promise
   throw new Error('the search ended without a `done` event')
 }
 
-/** Follows a download to its end. */
+/** Consumes the events of a download, and returns the `done` event. */
 export async function collectGet(
   events: AsyncIterable<GetEvent>,
   onProgress: ((download: Download) => void) | undefined
@@ -131,7 +131,7 @@ export async function lastOf<T>(events: AsyncIterable<T>, onEvent?: (event: T) =
   return last
 }
 
-/** @param node - in this process, or behind its HTTP API */
+/** @param node - a node in this process, or a proxy for a node's HTTP API */
 export function testApi(node: NodeApi): TestApi {
   const never = new AbortController().signal
   return {

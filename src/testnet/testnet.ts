@@ -1,5 +1,5 @@
 /**
- * A network of real nodes with a given shape, for tests, lessons and demonstrations.
+ * A network of real nodes with a given topology, for tests, lessons and demonstrations.
  */
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
@@ -20,34 +20,34 @@ export type Isolation = 'memory' | 'process'
 
 export interface TestnetOptions {
   nodes: number
-  /** Default: all with all. Ignored with `node.dial: true`, where nodes find one another. */
+  /** Default: a full mesh. Ignored with `node.dial: true`, where nodes find one another. */
   topology?: Topology
-  /** Of the topology; printed when the start fails. */
+  /** The random seed for the topology. Printed if the start fails. */
   seed?: number
   isolation?: Isolation
   /** Conditions of every link between nodes in memory. Default: no delay, and no limit on the rate. */
   link?: LinkOptions
-  /** For every node. Default: no LAN discovery, no DHT, and dialling only along the topology. */
+  /** Options for every node. Default: no LAN discovery, no DHT, and dialling only along the topology. */
   node?: StartOptions['node']
   /** Folder for the nodes, which is kept afterwards. By default a temporary one, which is deleted. */
   folder?: string
-  /** Ends a start early: what runs by then is stopped again. */
+  /** Aborts the startup, and stops the nodes that are already running. */
   signal?: AbortSignal
 }
 
 export interface SharedFile {
   cid: string
   name: string
-  /** Absolute. */
+  /** The absolute path. */
   path: string
   size: number
 }
 
 const debug = debuglog('p2pnode')
 
-/** For a link of the topology to stand: a time, and what each link costs a busy machine. */
+/** The timeout for establishing a link of the topology, in ms: a base value, plus an allowance per link for a busy machine. */
 const LINK_TIMEOUT_MS = 30_000
-const LINK_MS = 300
+const TIMEOUT_PER_LINK_MS = 300
 const CONCURRENT_STARTS = 8
 
 export class Testnet implements AsyncDisposable {
@@ -76,9 +76,9 @@ export class Testnet implements AsyncDisposable {
   }
 
   /**
-   * Resolves when every node runs and every link of the topology stands.
+   * Starts a network. Resolves when every node is running and every link of the topology is established.
    *
-   * @param prepare - what else belongs to the start: when it fails, every node is stopped again
+   * @param prepare - additional setup; if it fails, every node is stopped
    */
   static async start(
     options: TestnetOptions,
@@ -89,7 +89,7 @@ export class Testnet implements AsyncDisposable {
     const folder = options.folder ?? (await mkdtemp(join(tmpdir(), 'p2pnode-net-')))
     const net = new Testnet(options, resolve(folder), links)
     try {
-      while (net.nodes.length < options.nodes) await net.#launchSome()
+      while (net.nodes.length < options.nodes) await net.#launchBatch()
       await net.linked({ signal: options.signal })
       await prepare(net)
       return net
@@ -166,7 +166,7 @@ export class Testnet implements AsyncDisposable {
     this.#checkRunning()
     for (const index of groups.flat()) this.node(index)
     this.#partition.set(groups)
-    // One at a time: an earlier call that was not awaited may still be adding blocks.
+    // Calls are serialised, because an earlier call that was not awaited may still be blocking peers.
     const apply = (): Promise<void> => this.#applyPartition(this.#running)
     this.#partitioning = this.#partitioning.then(apply, apply)
     await this.#partitioning
@@ -179,7 +179,10 @@ export class Testnet implements AsyncDisposable {
     })
   }
 
-  /** Sets the delay and rate between two nodes, in both directions, at once. What is omitted has the value of the `link` option. */
+  /**
+   * Sets the delay and rate between two nodes in both directions, effective immediately. Omitted values default to the `link`
+   * option.
+   */
   setLink(a: number, b: number, conditions: LinkOptions): void {
     this.#checkLink('setLink', a, b)
     this.#links.set(a, b, conditions)
@@ -225,7 +228,7 @@ export class Testnet implements AsyncDisposable {
 
   /** Waits until both ends of every link are neighbours. Skips the links of stopped nodes, and those that are cut or partitioned. */
   async linked(options: WaitOptions = {}): Promise<void> {
-    const { within = LINK_TIMEOUT_MS + LINK_MS * this.edges.length, signal } = options
+    const { within = LINK_TIMEOUT_MS + TIMEOUT_PER_LINK_MS * this.edges.length, signal } = options
     const isLinked = async (from: number, to: number): Promise<void> => {
       const neighbours = (await this.node(from).peers()).filter(({ neighbour }) => neighbour)
       if (neighbours.some(({ peerId }) => peerId === this.node(to).peerId)) return
@@ -302,7 +305,7 @@ export class Testnet implements AsyncDisposable {
   }
 
   /** Starts the next nodes together, so that their disk writes overlap. A node needs the addresses of those that it dials. */
-  async #launchSome(): Promise<void> {
+  async #launchBatch(): Promise<void> {
     const { nodes, signal } = this.#options
     signal?.throwIfAborted()
     const first = this.nodes.length

@@ -16,13 +16,13 @@ const EVERYDAY: ReadonlySet<string> = new Set(
 )
 const LONGEST_WORD = 10
 /** Two code words without a separator may be one English word, such as `foxglove`, unless they are this long. */
-const MIN_GLUED_PAIR = 12
-/** Typos are looked for in this many candidates of one text, because each takes a millisecond. */
+const MIN_UNSEPARATED_PAIR = 12
+/** The maximum number of candidates per text that are checked for typos, because each check takes a millisecond. */
 const MAX_CORRECTED = 32
 const GAP = '[^a-z\\d]{1,8}'
 /** A line may be wrapped after a hyphen. */
 const WRAP = '(?:\\s[\\s>]{0,8})?'
-const WHOLE = new RegExp(`(?<!\\d)(\\d{4})(?:${GAP})?([a-z]+)${GAP}([a-z]+)${GAP}([a-z]+)`, 'g')
+const COMPLETE_CODE = new RegExp(`(?<!\\d)(\\d{4})(?:${GAP})?([a-z]+)${GAP}([a-z]+)${GAP}([a-z]+)`, 'g')
 /**
  * A fourth word belongs to a code only if all four are joined by the same dash, or if the text contains nothing else. A word
  * that merely follows a LAN code must never turn it into one for the Internet.
@@ -35,14 +35,14 @@ const ONLY_FOUR = /^\s*(\d{4})[^a-z\d]{0,3}([a-z]+)([^a-z\d]{1,3})([a-z]+)\3([a-
 /** Words that are joined by hyphens, as only a printed code has them. A line may be wrapped after a hyphen. */
 const JOINED = /\/?[a-z\d]+(?:\p{Pd}(?:\s[\s>]{0,8})?[a-z\d]+)*(?:\.[a-z\d])?/gu
 
-/** The digits and words of a code, without regard to capitals, accents, keyboard and separators. */
+/** Returns the digits and words of a code, ignoring case, accents, keyboard and separators. */
 export function codeParts(text: string): string[] {
   return plain(text).match(/\d+|[a-z]+/g) ?? []
 }
 
 /**
- * The different codes anywhere in a text. `2024 summer holiday photos` is none: the words must be code words, apart from typos.
- * If there is no whole code, the result is what is left of a damaged one.
+ * Returns the distinct codes anywhere in a text. `2024 summer holiday photos` is not a code: the words must be code words, apart
+ * from typos. If there is no complete code, returns the remains of a damaged one, if any.
  */
 export function codesIn(text: string): string[] {
   const internet: string[] = []
@@ -56,7 +56,7 @@ export function codesIn(text: string): string[] {
     return ' '
   }
   const letters = separated(folded(text).replace(DASHED_FOUR, take).replace(ONLY_FOUR, take))
-  const lan = [...letters.matchAll(WHOLE)]
+  const lan = [...letters.matchAll(COMPLETE_CODE)]
     .filter(([, , ...words], i) => i < MAX_CORRECTED || words.every(word => KNOWN.has(word)))
     .map(([, number, ...words]) => [number, ...words.map(nearestWord)])
     .filter(parts => !parts.includes(undefined))
@@ -94,15 +94,15 @@ export function resemblesCode(text: string): boolean {
   return known >= (/\d/.test(first) ? 2 : 3)
 }
 
-/** The code word that is meant, if there is at most one typo. */
+/** Returns the intended code word, or undefined if `typed` is more than one typo away from it. */
 export function nearestWord(typed: string): string | undefined {
   if (KNOWN.has(typed)) return typed
   const near = WORDS.filter(word => isOneTypo(word, typed))
-  // On a German keyboard that is set to English, or the other way round, these two are always swapped.
+  // Y and Z are swapped when a German keyboard is used with an English layout, or vice versa.
   return near.length === 1 ? near[0] : WORDS.find(word => withoutZ(word) === withoutZ(typed))
 }
 
-/** A number with two of its words, or all three words. */
+/** Whether the parts contain a number and two code words, or three code words. */
 function isDamaged(parts: readonly string[]): boolean {
   const known = parts.filter(part => KNOWN.has(part)).length
   return parts.length <= 6 && known >= (parts.some(part => /^\d{3,5}$/.test(part)) ? 2 : 3)
@@ -144,13 +144,13 @@ function separated(letters: string): string {
     .replace(/%(?:25)?20/g, '-')
     .replace(/yo-yo/g, 'yoyo')
     .replace(/(\d{4}[^a-z\d]?)?([a-z]{6,})/g, (all, number = '', run) => {
-      const words = unglued(run, number !== '')
+      const words = splitIntoWords(run, number !== '')
       return words === undefined ? all : number + words.join('-')
     })
 }
 
-/** The code words in a run of letters. After a number, one of three may be mistyped. */
-function unglued(run: string, followsNumber: boolean): string[] | undefined {
+/** Splits a run of letters into code words. After a number, one of three words may be mistyped. */
+function splitIntoWords(run: string, followsNumber: boolean): string[] | undefined {
   if (run.length > 3 * LONGEST_WORD + 1 || KNOWN.has(run)) return undefined
   const lengths = Array.from({ length: LONGEST_WORD }, (_, i) => LONGEST_WORD - i)
   const head: string[] = []
@@ -170,14 +170,14 @@ function unglued(run: string, followsNumber: boolean): string[] | undefined {
   const known = head.length + tail.length
   if (rest !== '')
     return followsNumber && known === 2 && rest.length >= 3 ? [...head, rest, ...tail] : undefined
-  return known > 2 || run.length >= MIN_GLUED_PAIR ? [...head, ...tail] : undefined
+  return known > 2 || run.length >= MIN_UNSEPARATED_PAIR ? [...head, ...tail] : undefined
 }
 
 function withoutZ(word: string): string {
   return word.replaceAll('z', 'y')
 }
 
-/** A letter too many, too few or wrong, or two neighbours swapped. */
+/** Whether two words differ by at most one inserted, deleted or replaced letter, or one swap of adjacent letters. */
 function isOneTypo(a: string, b: string): boolean {
   let start = 0
   while (start < a.length && a[start] === b[start]) start++

@@ -2,7 +2,7 @@
  * EFF's Short Wordlist 2.0, by the Electronic Frontier Foundation, CC BY 3.0 US:
  * https://www.eff.org/deeplinks/2016/07/new-wordlists-random-passphrases
  *
- * 1,296 words. From any to any other it takes three typos or more. Changed: `yo-yo` has no dash here.
+ * 1,296 words. Any two have an edit distance of at least three. Changed: `yo-yo` has no dash here.
  */
 export const WORDS: readonly string[] = `
 aardvark abandoned abbreviate abdomen abhorrence abiding abnormal abrasion absorbing abundant abyss
@@ -113,7 +113,7 @@ zestfully zigzagged zillion zipping zirconium zodiac zombie zookeeper zucchini`
   .trim()
   .split(/\s/)
 
-/** Illness, death, violence, insults, and words that could offend beside another. */
+/** Words excluded from new codes: illness, death, violence, insults, and words that could offend in combination. */
 const AVOIDED = `
 abhorrence abnormal aggressor agonizing ammunition anxiety apnea arsonist asbestos ashamed asinine asocial
 atrocious badass bazooka buddhist caucasian cesspool democrat deranged droppings dwarfism dyslexia ecstasy
@@ -124,7 +124,7 @@ mortuary mugshot nastiness natives neoliberal obituary obnoxious opium pantyhose
 psychopath revolver savage sedative segregator siamese smelliness suffocate synagogue syringes underwear
 urologist virus widow wifeless womb wound yiddish zealot`
 
-/** Receivers still accept all of `WORDS`, which earlier versions use. */
+/** Returns the words used to generate codes. Receivers still accept all of `WORDS`, which earlier versions use. */
 export function wordsOfNewCodes(): string[] {
   return [...new Set(WORDS).difference(new Set(AVOIDED.split(/\s/)))]
 }

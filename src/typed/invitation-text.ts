@@ -5,12 +5,15 @@
 const SCHEME = 'p2pnode-group:'
 /** Mail programs wrap and quote long lines, also at the hyphen. */
 const PASTED = /p2pnode-[\s>]{0,8}group(?::|%(?:25)?3A)([\w\s>-]{0,8192})/i
-/** Copied without its prefix, and longer than any file name. */
+/** Matches an invitation that was copied without its prefix: a run longer than any file name. */
 const BODY = /(?<![\w-])[\w-]{256}[\w\s>-]{0,8192}|^[\s>]*(?:[\w-]{60,255}\s[\s>]*){4}[\w\s>-]{0,8192}/
 /** Also matches inside URLs, and never matches a quote or backslash, so JSON stays valid. */
 const IN_OUTPUT = /(p2pnode-\s?group(?::|%3A))[\w-]+/gi
 
-/** It may still be wrapped, and followed by words: only its checksum shows where it ends. */
+/**
+ * Returns the invitation in a text. The result may include line breaks and trailing words, because only its checksum shows where
+ * it ends.
+ */
 export function invitationIn(text: string): string | undefined {
   const body = PASTED.exec(text)?.[1] ?? (/[A-Z]/.test(text) ? BODY.exec(text)?.[0] : undefined)
   return body === undefined ? undefined : SCHEME + body.trim()

@@ -10,7 +10,7 @@ const CID =
   /(?:ipfs:\/*|(?:https?:\/\/[^\s/?#]{1,255})?\/?\bipfs\/|https?:\/\/(?=\w{1,64}\.ipfs\.)|(?<![\w/.:=-])(?=(?:baf[ky][a-z2-7]{4}|BAF[KY][A-Z2-7]{4}|Qm\w{20})\w{0,64}(?!\w|\.\w)))/g
 /** With a filter, the text is a query. */
 const FILTER = /(?:^|\s)-?(?:mime|ext|size|newer):\S/
-/** Never part of a link. At the start of a line, `>` marks a quotation. */
+/** Matches text that ends a link. At the start of a line, `>` marks a quotation instead. */
 const END = /["`“”„«»‹›‘’‚<]|(?<=[^\s>])>|\]\(|\s--[a-z]/
 const GAP = /[\s\p{Cc}][\s\p{Cc}>]*/u
 const PARAMETER = /[+&?](?:p|size|name|restricted|share|path|key|check)=/g
@@ -18,12 +18,12 @@ const NAMED_PARAMETER = /^(?:p|size|name|restricted|share|path|key|check)=/
 /** Mail programs wrap between these widths. */
 const MIN_LINE = 40
 const MAX_LINE = 100
-/** The longest link has 32 KiB. */
+/** The maximum number of whitespace-separated pieces per link. The longest link is 32 KiB. */
 const MAX_PIECES = 1_000
 
-/** The different links in a text, or else its cids and IPFS addresses. They may be damaged. */
+/** Returns the distinct links in a text or, if it has none, its cids and IPFS addresses. The results may be damaged. */
 export function linksIn(typed: string): string[] {
-  // U+FFFD is what shells make of the beginning of a file in UTF-16, as PowerShell writes it.
+  // Shells decode the byte order mark of a UTF-16 file, as PowerShell writes it, to U+FFFD.
   const text = typed
     .replace(/[\p{Cf}\ufffd]/gu, '')
     .replaceAll('&amp;', '&')
@@ -61,7 +61,7 @@ function unwrapped(pieces: readonly string[]): string {
 function isFullLine(parts: readonly string[], index: number): boolean {
   const { length } = parts[index] as string
   const before = parts[index - 1]?.length ?? Number.POSITIVE_INFINITY
-  // The first line may also hold other words, so it is no measure for the second.
+  // The link may start in the middle of the first line, so the second line may be longer.
   return length >= MIN_LINE && length <= MAX_LINE && (index === 1 ? length >= before : length === before)
 }
 
@@ -69,7 +69,7 @@ function continues(link: string, next: string): boolean {
   const [, cid] = /(?:^|[:/])(baf[a-z2-7]*|Qm\w*|)$/i.exec(link) ?? []
   if (cid !== undefined && !link.includes('=')) return cid.length < (cid.startsWith('Qm') ? 46 : 59)
   if (/[+&?]$/.test(link) && link.includes('=')) return true
-  // Another address, or the time of the next message in a chat.
+  // The next piece is another URL, or the timestamp of the next chat message.
   if (/:\/\/|^[[(]|^\d\d?:\d\d(?::\d\d)?\W*$/.test(next)) return false
   if (!/name=[^+&]*$/.test(link)) return link.includes('=') && /^[\w:/.%-]*(?:[\d/]|\B[A-Z])/.test(next)
   return /[:%][\dA-F]{2}/.test(next) || (!/\.\w{1,5}[.,!?]?$/.test(link) && /^[\w-]*\.\w{1,5}\W*$/.test(next))
@@ -80,7 +80,7 @@ function decoded(link: string): string {
     const once = decodeURIComponent(link)
     return /^p2pe?:/i.test(once) ? once : decodeURIComponent(once)
   } catch {
-    // It was cut inside an escape. The cid comes first, and may be whole.
+    // The link was truncated inside an escape sequence. The cid comes first, so it may still be complete.
     return link.replace(/%(?:25)?3A/i, ':').replace(/%.*/, '')
   }
 }

@@ -1,21 +1,24 @@
 /**
- * The one place that decides what a typed or pasted text is, for commands, routes and the page.
+ * Classifies typed or pasted text. Commands, routes and the web page all use this one parser.
  */
 import { codesIn, isCompleteCode, resemblesCode } from './code-text.ts'
 import { invitationIn } from './invitation-text.ts'
 import { linksIn } from './link-text.ts'
 
-/** More than a mail with the longest link. The rest of a longer text is not searched. */
+/** Enough for an email containing the longest link. Text beyond this length is not searched. */
 const MAX_CHARS = 64 * 1024
-/** A key of 32 bytes in base64url. */
+/** The length of a 32-byte key in base64url. */
 const KEY_CHARS = 43
 const LONGEST_NAME = 256
 const PEER_ID = /^12D3KooW\w{44}$/
 const FLAG = /\s--(bootstrap|rendezvous)[\s=]+["']?([^\s"']+)/g
-/** What is left of a link that lost its beginning, and any other URL. */
+/** Matches the remainder of a link whose beginning is missing, or any other URL. */
 const LINK_PART =
   /(?:^|[\s+&?])(?:(?:key|check)(?:=|%3D)[\w-]{20}|p=\/?(?:ip[46]|dns)|restricted=1)|[+&](?:size|name)=|\w:\/\//i
-/** Below 24 characters, random text cannot be told from a name. With an extension it is a name, and so is a short part of a path. */
+/**
+ * Matches runs that may be key material. Below 24 characters, random text is indistinguishable from a name. A run with an
+ * extension counts as a name, as does a short path segment.
+ */
 const LONG_RUN = /(?<![\w-])(?:[\w-]{40,}|(?<![/\\])[\w-]{24,}(?![/\\]))(?![\w-]|\.\w)/g
 /** A word with an early vowel, a number, or a separator. */
 const NAME_PART = /(?:[A-Z]|(?<![a-zA-Z\d]))(?=[a-z]{0,2}[aeiouy]|(?<=[AEIOU]))[a-z]{2,}|\d{3,}|[-_]/g
@@ -36,20 +39,20 @@ export type Target = { text: string } & (
   | { kind: 'words'; peer: string; path: string }
 )
 
-/** For a field that also takes queries. Only `words` and numbers may be sent to peers, or put into a URL. */
+/** Parses the text of a field that also accepts queries. Only `words` and numbers may be sent to peers, or put into a URL. */
 export function parseText(typed: string): Target {
   const text = typed.trim()
   if (text === '') return { kind: 'nothing', text }
   if (/^\d{1,6}$/.test(text)) return { kind: 'row', text }
   if (/^\d[\d ,-]*$/.test(text) && /[,-]/.test(text)) return { kind: 'rows', text }
-  const [, place, id, inside = ''] = /^(download|group-folder):(\w+)(?:\/(.*))?$/s.exec(typed) ?? []
+  const [, prefix, id, inside = ''] = /^(download|group-folder):(\w+)(?:\/(.*))?$/s.exec(typed) ?? []
   if (id !== undefined)
     return {
       kind: 'download',
       text: typed,
       id,
       path: inside,
-      ...(place !== 'download' && { isGroupFolder: true })
+      ...(prefix !== 'download' && { isGroupFolder: true })
     }
   // A name may end in a space.
   const [peer = '', ...names] = typed.trimStart().split('/')
@@ -66,7 +69,7 @@ export function resemblesSecret(typed: string): boolean {
   return keyMaterialIn(text).every(({ length }) => length !== KEY_CHARS && length < LONGEST_NAME)
 }
 
-/** For a field that names something to fetch. There, a text that only resembles a code is taken for a mistyped one. */
+/** Parses the text of a field that names something to fetch. Text that only resembles a code is treated as a mistyped code. */
 export function parseTarget(typed: string): Target {
   const target = parseText(typed)
   return target.kind === 'words' && resemblesCode(target.text)
@@ -74,7 +77,7 @@ export function parseTarget(typed: string): Target {
     : target
 }
 
-/** The addresses of a pasted command, such as the one that `send` prints. */
+/** Returns the `--bootstrap` addresses in a pasted command, such as the one that `send` prints. */
 export function bootstrapIn(typed: string): string[] {
   return flagValues(typed, 'bootstrap')
 }
@@ -100,13 +103,15 @@ function secretIn(text: string): Target | undefined {
       text: link,
       isOneOfSeveral: otherLink !== undefined
     }
-  // The name of this filter is one typo away from a code word.
+  // Removes `cid:` filters first, because `cid` is one typo away from a code word.
   const [code, otherCode] = codesIn(text.replace(/\bcid:\w{40,}/g, ''))
   if (code !== undefined) return { kind: 'code', text: code, isOneOfSeveral: otherCode !== undefined }
   return LINK_PART.test(text) || keyMaterialIn(text).length > 0 ? { kind: 'fragment', text } : undefined
 }
 
-/** Pieces of base64url. Each mixes capitals and small letters, and unlike a name does not consist mostly of words and numbers. */
+/**
+ * Returns the runs that look like base64url: they mix upper and lower case and, unlike names, are not mostly words and numbers.
+ */
 function keyMaterialIn(text: string): string[] {
   return (text.match(LONG_RUN) ?? []).filter(run => {
     const count = (pattern: RegExp): number => (run.match(pattern) ?? []).length / run.length

@@ -8,7 +8,7 @@ export interface NamedPeer {
 }
 
 /**
- * The different peers that match a PeerId, `nickname~7f3k`, `~7f3k` or `nickname`. Case matters only if a nickname matches
+ * Returns the distinct peers that match a PeerId, `nickname~7f3k`, `~7f3k` or `nickname`. Case matters only if a nickname matches
  * exactly. A PeerId is tried first, because peers choose their nicknames.
  */
 export function peersNamed<Peer extends NamedPeer>(typed: string, peers: readonly Peer[]): Peer[] {
@@ -30,12 +30,12 @@ export function peersNamed<Peer extends NamedPeer>(typed: string, peers: readonl
   return [...new Map(found.map(peer => [peer.peerId, peer])).values()]
 }
 
-/** `ana~7f3k` */
+/** Returns the nickname followed by the end of the PeerId, e.g. `ana~7f3k`. */
 export function peerName({ peerId, nickname }: NamedPeer): string {
   return `${nickname ?? ''}~${peerId.slice(-4)}`
 }
 
-/** A name for each peer that means it alone among these. */
+/** Returns a name for each peer that is unambiguous among `peers`. */
 export function distinctNames(peers: readonly NamedPeer[]): string[] {
   return peers.map(peer => (peersNamed(peerName(peer), peers).length === 1 ? peerName(peer) : peer.peerId))
 }

@@ -32,9 +32,9 @@ import {
   SIGNATURE_BYTES
 } from './limits.ts'
 
-/** What is known of the values under one name: of one node, or of many. */
+/** A summary of the values stored under one name, on one node or across many. */
 export interface ValueSummary {
-  /** How many. */
+  /** The number of values. */
   values: number
   sum: Decimal
   /** Null when there are no values. */
@@ -45,35 +45,35 @@ export interface ValueSummary {
 export interface Question {
   /** First 16 bytes of sha2-256 over nonce and names, hex. Computed by the receiver, not on the wire. */
   id: string
-  /** 16 random bytes of the asker. */
+  /** 16 random bytes chosen by the requester. */
   nonce: Uint8Array
-  /** 1 to MAX_QUESTION_NAMES. Figures of the answers are in this order. */
+  /** 1 to MAX_QUESTION_NAMES names. Answers list their value summaries in this order. */
   names: string[]
-  /** Links made before this one, 0 from the asker. */
+  /** The number of links crossed before this one; 0 when sent by the requester. */
   hops: number
-  /** For the receiver's answer to leave, from the moment the question comes, ms. */
+  /** The time that the receiver has to send its answer, counted from the question's arrival, in ms. */
   timeLeftMs: number
 }
 
-/** What one node holds under the names of a question, signed for that question. */
+/** One node's value summaries for the names in a question, signed for that question. */
 export interface Contribution {
   peer: PeerKey
-  /** As `encodeStatement` wrote it. */
+  /** The output of `encodeStatement`. */
   statement: Uint8Array
   signature: Uint8Array
 }
 
-/** What several nodes hold together, on the word of the one that says so. */
+/** The combined value summaries of several nodes. Unsigned, so the reporting node must be trusted. */
 export interface Subtotal {
   nodes: number
-  /** One for each name. */
+  /** One summary for each name. */
   figures: ValueSummary[]
 }
 
 /**
- * Why the nodes behind a link may be missing. At its far end: `silent` did not answer in time, `gone` broke off,
- * `declined` had too much to do, `bad` sent what cannot be. At its near end, which did not ask: `unsent` over the rate,
- * `too-far` after too many hops, `no-time` was left.
+ * The reason why the nodes behind a link may be missing. At the remote end: `silent` (timed out), `gone` (disconnected),
+ * `declined` (overloaded), `bad` (sent an invalid answer). At the local end, which did not send the question: `unsent` (rate
+ * limit), `too-far` (hop limit), `no-time` (no time left).
  */
 export type LinkFailure = (typeof FAILURES)[number]
 
@@ -88,14 +88,14 @@ export interface SubtreeAnswer {
   contributions: Contribution[]
   subtotal: Subtotal | null
   failed: FailedLink[]
-  /** Failed links that are not named. */
+  /** The number of failed links not listed in `failed`. */
   moreFailed: number
 }
 
 export type AggregateMessage =
   | ({ type: 'question' } & Question)
   | ({ type: 'answer' } & SubtreeAnswer)
-  /** Nothing comes from there. `counted`: it is in the count already, by another way. */
+  /** The peer will not answer. `counted`: it has already been counted through another route. */
   | { type: 'declined'; id: string; reason: 'counted' | 'over-rate' | 'busy' }
 
 const STATEMENT_RULES: FrameRules<pb.Statement> = {
@@ -104,11 +104,11 @@ const STATEMENT_RULES: FrameRules<pb.Statement> = {
   lists: { figures: MAX_QUESTION_NAMES }
 }
 
-/** Numbers on the wire: place in the list, from 1. */
+/** Encoded on the wire as the 1-based position in the list. */
 const FAILURES = ['silent', 'gone', 'declined', 'bad', 'unsent', 'too-far', 'no-time'] as const
 const REASONS = ['counted', 'over-rate', 'busy'] as const
 
-/** What is signed begins with it, so that no other signature of the same key passes for one of a statement. */
+/** A domain-separation prefix, so that no other signature by the same key is valid for a statement. */
 const SIGNED_PREFIX = new TextEncoder().encode('/p2pnode/aggregate/1.0.0\n')
 
 const { queryId: id, peer } = form
@@ -151,14 +151,14 @@ const MESSAGE = form.oneOf<AggregateMessage, pb.AggregateMessage>({
   declined: form.record({ id, reason: form.word(REASONS) })
 })
 
-/** @throws WireError `too-long` with the field `frame` for more contributions than fit; `answerBytes` tells before */
+/** @throws WireError `too-long` with the field `frame` if the contributions do not fit; use `answerBytes` to check in advance */
 export const [encodeAggregateMessage, decodeAggregateMessage] = codecOf(
   pb.AggregateMessage,
   MESSAGE,
   MAX_CONTROL_FRAME_BYTES
 )
 
-/** Id of a question: it cannot be given to other names. */
+/** Returns the id of a question. It hashes the names, so it cannot be reused for other names. */
 export function questionId(nonce: Uint8Array, names: readonly string[]): string {
   const hash = createHash('sha256').update(nonce)
   for (const name of names) {
@@ -179,35 +179,35 @@ export function bytesToSign(id: string, statement: Uint8Array): Uint8Array {
 
 export function encodeStatement(figures: readonly ValueSummary[]): Uint8Array {
   checkCount(figures, 'figures', MAX_QUESTION_NAMES)
-  const wire = { figures: figures.map(figure => figureToWire(figure, MAX_NODE_VALUES)) }
+  const wire = { figures: figures.map(summary => summaryToWire(summary, MAX_NODE_VALUES)) }
   return writeFrame(pb.Statement, wire, STATEMENT_RULES)
 }
 
-/** Whether there is a figure for each name is for the caller to check. */
+/** Decodes a statement. The caller must check that there is one value summary for each name. */
 export function decodeStatement(bytes: Uint8Array): ValueSummary[] {
   const { figures } = parseFrame(pb.Statement, bytes, STATEMENT_RULES)
-  return figures.map(figure => figureFromWire(figure, MAX_NODE_VALUES))
+  return figures.map(summary => summaryFromWire(summary, MAX_NODE_VALUES))
 }
 
-/** Bytes that a contribution takes in an answer, at most: the text of a PeerId is longer than its bytes. */
+/** Returns an upper bound on a contribution's size in an answer, in bytes. A PeerId's text is longer than its binary form. */
 export function contributionBytes({ peer, statement }: Contribution): number {
   return peer.length + statement.length + SIGNATURE_BYTES + 16
 }
 
-/** Bytes that the rest of an answer takes, at most. */
+/** Returns an upper bound on the size of an answer without its contributions, in bytes. */
 export function answerBytes({ subtotal, failed }: Pick<SubtreeAnswer, 'subtotal' | 'failed'>): number {
   const links = failed.reduce((sum, { from, to }) => sum + from.length + to.length + 12, 0)
-  const figures = subtotal?.figures.reduce((sum, figure) => sum + figureBytes(figure), 0) ?? 0
+  const figures = subtotal?.figures.reduce((sum, summary) => sum + summaryBytes(summary), 0) ?? 0
   return 64 + links + figures
 }
 
-function figureBytes({ sum, min, max }: ValueSummary): number {
+function summaryBytes({ sum, min, max }: ValueSummary): number {
   const digits = (decimal: Decimal | null): number => (decimal === null ? 0 : formatDecimal(decimal).length)
   return 32 + digits(sum) + digits(min) + digits(max)
 }
 
 function checkAnswer({ contributions, subtotal }: SubtreeAnswer): void {
-  // Who answers counts itself.
+  // An answering node always includes itself.
   if (contributions.length === 0 && subtotal === null) {
     throw new WireError({ code: 'out-of-range', field: 'contributions', limit: 1 })
   }
@@ -217,13 +217,13 @@ function checkAnswer({ contributions, subtotal }: SubtreeAnswer): void {
 
 function subtotalToWire({ nodes, figures }: Subtotal): pb.Subtotal {
   checkSubtotal({ nodes, figures })
-  return { nodes, figures: figures.map(figure => figureToWire(figure, nodes * MAX_NODE_VALUES)) }
+  return { nodes, figures: figures.map(summary => summaryToWire(summary, nodes * MAX_NODE_VALUES)) }
 }
 
 function subtotalFromWire(wire: pb.Subtotal): Subtotal {
   const { nodes } = wire
   checkSubtotal(wire)
-  return { nodes, figures: wire.figures.map(figure => figureFromWire(figure, nodes * MAX_NODE_VALUES)) }
+  return { nodes, figures: wire.figures.map(summary => summaryFromWire(summary, nodes * MAX_NODE_VALUES)) }
 }
 
 function checkSubtotal({ nodes, figures }: { nodes: number; figures: readonly unknown[] }): void {
@@ -231,44 +231,44 @@ function checkSubtotal({ nodes, figures }: { nodes: number; figures: readonly un
   checkCount(figures, 'figures', MAX_QUESTION_NAMES)
 }
 
-function figureToWire(figure: ValueSummary, maxValues: number): pb.Figure {
-  checkFigure(figure, maxValues)
-  const { values, sum, min, max } = figure
+function summaryToWire(summary: ValueSummary, maxValues: number): pb.Figure {
+  checkSummary(summary, maxValues)
+  const { values, sum, min, max } = summary
   const text = (decimal: Decimal | null): Bytes =>
     textToBytes(decimal === null || values === 0 ? '' : formatDecimal(decimal), 'figures', MAX_SUM_DIGITS + 2)
   return { values, sum: text(sum), min: text(min), max: text(max) }
 }
 
-function figureFromWire(wire: pb.Figure, maxValues: number): ValueSummary {
+function summaryFromWire(wire: pb.Figure, maxValues: number): ValueSummary {
   const { values } = wire
   if (values === 0) {
-    if (wire.sum.length + wire.min.length + wire.max.length > 0) throw badFigure()
+    if (wire.sum.length + wire.min.length + wire.max.length > 0) throw malformedSummary()
     return { values: 0, sum: ZERO, min: null, max: null }
   }
-  const figure = {
+  const summary = {
     values,
     sum: decimalFromBytes(wire.sum, MAX_SUM_DIGITS),
     min: decimalFromBytes(wire.min, MAX_VALUE_DIGITS),
     max: decimalFromBytes(wire.max, MAX_VALUE_DIGITS)
   }
-  checkFigure(figure, maxValues)
-  return figure
+  checkSummary(summary, maxValues)
+  return summary
 }
 
-/** Whether there can be values with such a sum, minimum and maximum. */
-function checkFigure({ values, sum, min, max }: ValueSummary, maxValues: number): void {
+/** Checks that the count, sum, minimum and maximum are consistent with one another. */
+function checkSummary({ values, sum, min, max }: ValueSummary, maxValues: number): void {
   integer(values, 'values', 0, Math.min(maxValues, MAX_COUNTED_VALUES))
   if (values === 0) {
-    if (sum.unscaled !== 0n || min !== null || max !== null) throw badFigure()
+    if (sum.unscaled !== 0n || min !== null || max !== null) throw malformedSummary()
     return
   }
-  if (min === null || max === null || compareDecimals(min, max) > 0) throw badFigure()
+  if (min === null || max === null || compareDecimals(min, max) > 0) throw malformedSummary()
   const isLow = compareDecimals(sum, multiplyDecimal(min, values)) < 0
   const isHigh = compareDecimals(sum, multiplyDecimal(max, values)) > 0
-  if (isLow || isHigh) throw badFigure()
+  if (isLow || isHigh) throw malformedSummary()
 }
 
-/** One number, one text: what is not in its shortest form is refused. */
+/** Parses a decimal. Only the shortest form is accepted, so that each number has exactly one encoding. */
 function decimalFromBytes(bytes: Uint8Array, maxDigits: number): Decimal {
   const text = textFromBytes(bytes, 'figures', maxDigits + 3)
   try {
@@ -280,9 +280,9 @@ function decimalFromBytes(bytes: Uint8Array, maxDigits: number): Decimal {
       throw new WireError({ code: 'too-long', field: 'figures', limit: cause.fault.limit }, { cause })
     }
   }
-  throw badFigure()
+  throw malformedSummary()
 }
 
-function badFigure(): WireError {
+function malformedSummary(): WireError {
   return new WireError({ code: 'malformed', field: 'figures' })
 }

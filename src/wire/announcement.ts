@@ -5,11 +5,11 @@ import { codecOf } from './frame.ts'
 import * as pb from './generated/catalog.js'
 import { MAX_ANNOUNCEMENT_BYTES, MAX_DELTA_ENTRIES, MAX_ENVELOPE_BYTES } from './limits.ts'
 
-/** What a provider says on the topic: its new head and what changed since an earlier one. */
+/** A provider's message on the topic: its new head, and the changes since an earlier head. */
 export interface Announcement {
   /** Signed envelope of the new head. */
   head: Uint8Array
-  /** `seq` of the head that the delta starts from; 0 with an empty delta: the receiver pulls what it lacks. */
+  /** `seq` of the head that the delta starts from. If 0, the delta is empty and the receiver pulls the pages that it lacks. */
   baseSeq: number
   added: Entry[]
   removed: EntryKey[]
@@ -26,8 +26,8 @@ const ANNOUNCEMENT = form.record<Announcement, pb.Announcement>(
 )
 
 /**
- * @throws WireError `too-many` or `too-long` when the delta is too big for the topic; then it goes out with `baseSeq` 0 and
- * without a delta
+ * @throws WireError `too-many` or `too-long` if the delta is too large for the topic; the announcement is then sent with
+ *   `baseSeq` 0 and no delta
  */
 export const [encodeAnnouncement, decodeAnnouncement] = codecOf(
   pb.Announcement,

@@ -19,19 +19,22 @@ export interface HeadNotice {
   hops: number
   /** The sender cannot serve this head's pages. */
   noPages?: true
-  /** How much of the head's lifetime has passed at the sender and at those before it. */
+  /** How much of the head's lifetime has elapsed at the sender and at earlier hops, in seconds. */
   ageS?: number | undefined
 }
 
-/** With `kept`, a message is about the lists that a group keeps. `wantsKept` asks for all their heads. */
+/** With `kept`, a message concerns a group's kept lists. `wantsKept` requests all their heads. */
 export type CatalogMessage =
-  /** Unasked: heads that are new to the sender. No answer. `last` ends the first exchange of a link. */
+  /** Unsolicited: heads that are new to the sender. Has no response. `last` ends the first exchange on a link. */
   | { type: 'heads'; heads: HeadNotice[]; last?: true; kept?: true; wantsKept?: true }
-  /** Request: the pages of a provider's newest head. Answer: `page-list`, or `unknown`. */
+  /** Request: the page list of a provider's newest head. Response: `page-list`, or `unknown`. */
   | { type: 'get-page-list'; provider: PeerKey; kept?: true }
   /** `hashes`: all page hashes in order, hex; sha2-256 over them is the head's `pagesRoot`. */
   | { type: 'page-list'; envelope: Uint8Array; hashes: string[] }
-  /** Request: some pages, by hash, hex. Answer: a `page` for each one still there, in the order asked, then `end`. `single`: also the only page of each of these providers. */
+  /**
+   * Request: pages by hash, in hex. Response: a `page` for each page that is still stored, in request order, then `end`. `single`
+   * also requests the only page of each listed provider.
+   */
   | { type: 'get-pages'; provider: PeerKey; hashes: string[]; single?: PeerKey[]; kept?: true }
   /** `bytes`: the page as its provider encoded it. */
   | { type: 'page'; bytes: Uint8Array }
@@ -70,7 +73,10 @@ const MESSAGE = form.oneOf<CatalogMessage, pb.CatalogMessage>({
   unknown: form.record({})
 })
 
-/** More heads go out as several messages. Heads and pages come as they are: their own decoders check them. */
+/**
+ * Heads that exceed one frame must be sent as several messages. Heads and pages are left encoded; their own decoders validate
+ * them.
+ */
 export const [encodeCatalogMessage, decodeCatalogMessage] = codecOf(
   pb.CatalogMessage,
   MESSAGE,

@@ -3,13 +3,13 @@ import { codecOf } from './frame.ts'
 import * as pb from './generated/call.js'
 import { MAX_DIAL_BACK_ADDRESSES, MAX_DIAL_BACK_FRAME_BYTES } from './limits.ts'
 
-/** Why nobody called; numbers on the wire: place in the list, from 1. */
+/** The reasons for declining a dial-back. Encoded on the wire as the 1-based position in the list. */
 const REASONS = ['unreachable', 'over-rate', 'unwilling'] as const
 
 export type DialBackRefusal = (typeof REASONS)[number]
 
 export type DialBackMessage =
-  /** Addresses of the sender, with one IP. */
+  /** `call` lists the sender's addresses to dial back, all with the same IP address. */
   { type: 'call'; addresses: string[] } | { type: 'called' } | { type: 'declined'; reason: DialBackRefusal }
 
 const MESSAGE = form.oneOf<DialBackMessage, pb.CallMessage>({

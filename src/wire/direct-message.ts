@@ -5,21 +5,21 @@ import { codecOf } from './frame.ts'
 import * as pb from './generated/direct.js'
 import { HASH_BYTES, MAX_DIRECT_FRAME_BYTES, MAX_END_ADDRESSES, MAX_ICE_CHARS } from './limits.ts'
 
-/** Why there is no path; numbers on the wire: place in the list, from 1. */
+/** The reasons for declining a direct path. Encoded on the wire as the 1-based position in the list. */
 const REASONS = ['unable', 'over-rate', 'unwilling'] as const
-/** RFC 8839, 5.4: `ice-char`, and the least of each. */
+/** The allowed characters (`ice-char`) and minimum lengths of ICE credentials (RFC 8839, 5.4). */
 const UFRAG = /^[A-Za-z0-9+/]{4,}$/
 const PASSWORD = /^[A-Za-z0-9+/]{22,}$/
 
 export type DirectRefusal = (typeof REASONS)[number]
 
-/** One end of a path, as ICE (RFC 8445) and DTLS want to know it. */
+/** The ICE (RFC 8445) and DTLS parameters of one endpoint. */
 export interface IceParameters {
   ufrag: string
   password: string
-  /** sha2-256 of its certificate, in hex. */
+  /** sha2-256 of the endpoint's certificate, in hex. */
   fingerprint: string
-  /** Where it can be reached over UDP. */
+  /** The endpoint's UDP addresses. */
   addresses: string[]
 }
 
@@ -27,11 +27,11 @@ export type DirectMessage =
   | { type: 'offer' | 'answer'; end: IceParameters }
   | { type: 'declined'; reason: DirectRefusal }
 
-/** One end of a TCP path. */
+/** One endpoint of a TCP hole punch. */
 export interface PunchEndpoint {
   /** The address at which the relay observed the port that this end dials from. */
   address: string
-  /** Its router gives each connection another port, so it does not dial. */
+  /** Whether this end's router assigns a different port to each connection, in which case this end does not dial. */
   hasRandomPorts: boolean
 }
 

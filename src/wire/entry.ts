@@ -5,40 +5,40 @@ import type * as pb from './generated/catalog.js'
 import { cidFromBytes, cidToBytes } from './ids.ts'
 import { MAX_MIME_BYTES, MAX_NAME_BYTES, MAX_PATH_BYTES, MAX_PATH_DEPTH } from './limits.ts'
 
-/** One file or folder of a share, as peers know it. */
+/** One file or folder of a share, as seen by peers. */
 export interface Entry {
   /** CIDv1 as text, base32. */
   cid: string
   /** Last part of `path`. Not on the wire. */
   name: string
-  /** Share name and path inside it, parts joined with `/`, in NFC. Never a path of the provider's machine. */
+  /** The share name and the path inside the share, joined with `/`, in NFC. Never a local path on the provider's machine. */
   path: string
-  /** Bytes. */
+  /** The size, in bytes. */
   size: number
   /** Media type, such as `video/mp4`; `inode/directory` for the root of a share. */
   mime: string
-  /** ms since the epoch. */
+  /** The modification time, in ms since the epoch. */
   modified: number
 }
 
 /** An entry that its provider has listed to this node. */
 export interface ListedEntry extends Entry {
-  /** It belongs to a share for some peers only. Not a field on the wire. */
+  /** Whether the entry belongs to a restricted share. Not a field on the wire. */
   restricted?: true | undefined
-  /** If another share has the same name: a path that means only this one. Not a field on the wire. */
+  /** An unambiguous path, set if another share has the same name. Not a field on the wire. */
   uniquePath?: string | undefined
-  /** Of music in a share with tags: seconds, and bits per second. */
+  /** The duration in seconds and the bitrate in bits per second, for music in a share with tags. */
   duration?: number | undefined
   bitrate?: number | undefined
-  /** Its place in an album. */
+  /** The disc and track numbers within an album. */
   disc?: number | undefined
   track?: number | undefined
 }
 
-/** What tells two entries of one provider apart. */
+/** The fields that identify an entry among those of one provider. */
 export type EntryKey = Pick<Entry, 'cid' | 'path'>
 
-/** A path of one part. */
+/** A single path segment. */
 export const NAME = form.checked(form.text(MAX_PATH_BYTES), name => {
   checkPath(name)
   return !name.includes('/')
@@ -48,9 +48,9 @@ export const ENTRY = { toWire: entryToWire, fromWire: entryFromWire }
 export const ENTRY_KEY = { toWire: entryKeyToWire, fromWire: entryKeyFromWire }
 
 /**
- * Tells whether peers would take this entry. Not every file has a name that they do.
+ * Checks that peers would accept this entry. Some valid local file names are not accepted.
  *
- * @throws WireError with the field that is wrong
+ * @throws WireError naming the invalid field
  */
 export function checkEntry({ cid, path, size, mime, modified }: Entry): void {
   cidToBytes(cid)
@@ -93,25 +93,25 @@ export function entryKeyFromWire(wire: pb.EntryKey): EntryKey {
   return { cid: cidFromBytes(wire.cid), path }
 }
 
-/** UTF-8 of a path; throws for one that breaks the rules. */
+/** Encodes a path as UTF-8. Throws if the path is invalid. */
 function pathToBytes(path: string): Bytes {
   const bytes = textToBytes(path, 'path', MAX_PATH_BYTES)
   checkPath(path)
   return bytes
 }
 
-/** Throws as `pathToBytes`, without encoding the path. */
+/** Validates a path like `pathToBytes`, without encoding it. */
 export function checkOwnPath(path: string): void {
   checkText(path, 'path', MAX_PATH_BYTES)
   checkPath(path)
 }
 
-/** An empty part, `.`, `..`, or a NUL. */
+/** Matches an empty segment, `.`, `..`, or a NUL. */
 const BAD_PART = /(?:^|\/)\.{0,2}(?:\/|$)|\0/
 
 /**
- * A path of parts that are names: relative, and with no way out of the folder it is put into. A backslash is a character
- * like others; who writes files on a system where it is not must replace it.
+ * Checks that a path is relative and cannot escape the folder that it is resolved against. A backslash is an ordinary character,
+ * so code that writes files on a system where it is a separator must replace it.
  */
 function checkPath(path: string): void {
   let depth = 1
@@ -137,7 +137,7 @@ function mimeFromBytes(bytes: Uint8Array): string {
   return mime
 }
 
-/** Printable ASCII, because media types end up in HTTP headers. Empty: unknown. */
+/** Requires printable ASCII, because media types end up in HTTP headers. An empty string means unknown. */
 function checkMime(mime: string): void {
   if (!/^[ -~]*$/.test(mime)) throw new WireError({ code: 'malformed', field: 'mime' })
 }

@@ -1,16 +1,16 @@
 /**
- * What can be wrong with a message, received or about to be sent.
+ * Validation errors for incoming and outgoing messages.
  */
 
 export interface WireFault {
   code: 'malformed' | 'too-long' | 'too-many' | 'out-of-range' | 'unknown-message'
   /** Name of the field as in the message type; `frame` for the message as a whole. */
   field: string
-  /** The limit that was passed: bytes with `too-long`, items with `too-many`, a number's nearest bound with `out-of-range`. */
+  /** The limit that was exceeded: bytes with `too-long`, items with `too-many`, the nearest bound with `out-of-range`. */
   limit?: number
 }
 
-/** A message that breaks a rule of SPEC.md. Nothing else is thrown by a codec. Match on `fault.code`, not on the text. */
+/** Thrown for a message that violates SPEC.md. Codecs throw no other error. Match on `fault.code`, not on the text. */
 export class WireError extends Error {
   override readonly name = 'WireError'
   readonly fault: WireFault

@@ -1,27 +1,27 @@
 /**
- * Fields of messages between their form on the wire and the one in the types, each with its limit.
+ * Converts message fields between their wire and in-memory forms, and enforces their limits.
  */
 import { bytes as multiBytes } from 'multiformats'
 import { WireError } from './errors.ts'
 import { HASH_BYTES, MAX_PAGES } from './limits.ts'
 
-/** Bytes of a buffer that is not shared between threads, as the generated codecs want them. */
+/** Bytes backed by a non-shared ArrayBuffer, as the generated codecs require. */
 export type Bytes = Uint8Array<ArrayBuffer>
 
 const encoder = new TextEncoder()
-// protons would replace what is not UTF-8, and two texts on the wire would become one here.
+// protons would replace invalid UTF-8, so two different byte strings could decode to the same text.
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
 
 /** Largest number of a 32-bit field. */
 export const MAX_UINT32 = 0xffff_ffff
 
-/** `value` when it is a whole number from `min` to `max`; throws `out-of-range` otherwise. */
+/** Returns `value` if it is an integer from `min` to `max`; throws `out-of-range` otherwise. */
 export function integer(value: number, field: string, min: number, max: number): number {
   if (Number.isSafeInteger(value) && value >= min && value <= max) return value
   throw new WireError({ code: 'out-of-range', field, limit: value < min ? min : max })
 }
 
-/** A whole number from 0 up to what a JavaScript number holds exactly. */
+/** Returns `value` if it is a non-negative safe integer; throws `out-of-range` otherwise. */
 export function count(value: number, field: string): number {
   return integer(value, field, 0, Number.MAX_SAFE_INTEGER)
 }
@@ -48,7 +48,7 @@ export function textFromBytes(bytes: Uint8Array, field: string, maxBytes: number
   }
 }
 
-/** Digests, written one after the other, from their hex. */
+/** Decodes hex digests and concatenates them. */
 export function hashesToBytes(hashes: readonly string[]): Bytes {
   checkCount(hashes, 'hashes', MAX_PAGES)
   const bytes = new Uint8Array(hashes.length * HASH_BYTES)
@@ -75,7 +75,7 @@ export function hexToBytes(hex: string, field: string, length: number): Bytes {
   return multiBytes.fromHex(hex)
 }
 
-/** The number of a word: its place in the table, from 1. Numbers are on the wire, so a table only ever grows. */
+/** Returns a word's wire number: its 1-based position in the table. Tables are therefore append-only. */
 export function wordToNumber<Word extends string>(words: readonly Word[], word: Word, field: string): number {
   return integer(words.indexOf(word) + 1, field, 1, words.length)
 }
@@ -88,13 +88,13 @@ export function wordFromNumber<Word extends string>(
   return words[integer(number, field, 1, words.length) - 1] as Word
 }
 
-/** A copy of `bytes`, which must have this very length. A view would keep the whole frame in memory. */
+/** Returns a copy of `bytes`, which must have exactly this length. A view would keep the entire frame in memory. */
 export function fixedBytes(bytes: Uint8Array, field: string, length: number): Bytes {
   if (bytes.length !== length) throw new WireError({ code: 'malformed', field })
   return new Uint8Array(bytes)
 }
 
-/** A copy of `bytes`, of which there are from 1 to `max`. */
+/** Returns a copy of `bytes`, whose length must be from 1 to `max`. */
 export function nonEmptyBytes(bytes: Uint8Array, field: string, max: number): Bytes {
   if (bytes.length === 0) throw new WireError({ code: 'malformed', field })
   checkLength(bytes, field, max)

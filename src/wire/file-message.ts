@@ -17,27 +17,27 @@ import {
 
 export type FileRefusal = 'not-found' | 'busy' | 'not-allowed' | 'changed' | 'bad-request' | 'taken'
 
-/** What a file has beside its content, as its source tells it. */
+/** A file's metadata, as reported by its source. */
 export interface FileTraits {
-  /** When it was last changed, ms since the epoch. */
+  /** The modification time, in ms since the epoch. */
   modified?: number | undefined
-  /** It may be run as a program. */
+  /** Whether the file is executable. */
   executable?: boolean | undefined
-  /** Only its owner may read it. */
+  /** Whether only the file's owner may read it. */
   private?: boolean | undefined
 }
 
-/** Somebody who holds or fetches a file: a PeerId as text, with the addresses known for it. */
+/** A peer that has or is downloading a file: its PeerId as text, and its known addresses. */
 export interface KnownSource {
   peer: string
   addresses: string[]
 }
 
-/** What a client accepts besides plain blocks. */
+/** The optional responses that a client accepts besides plain blocks. */
 export interface BlockCapabilities {
-  /** `packed` answers, for the rest of the stream. */
+  /** The client accepts `packed` responses, for the rest of the stream. */
   zstd?: boolean | undefined
-  /** The refusal `taken`, because it also downloads from other downloaders. */
+  /** The client accepts the refusal `taken`, because it also downloads from other downloaders. */
   crowd?: boolean | undefined
 }
 
@@ -55,13 +55,16 @@ export interface RejectedBlock {
 
 export type FileRequest =
   /**
-   * Inner nodes of `root` from the root down, breadth first. Answer: `node` for each, then `end`.
-   * `slots` asks for only the shard of a folder at that path; a server may ignore it.
+   * Requests the inner nodes of `root` from the root down, breadth first. Response: `node` for each, then `end`.
+   * `slots` requests only the folder shard at that path; a server may ignore it.
    */
   | { type: 'get-manifest'; id: number; root: string; slots?: readonly number[] | undefined }
-  /** Which blocks are there, from block `first` (a multiple of HAVE_WINDOW_BLOCKS). Answer: `have`. */
+  /** Requests the server's block bitmap, from block `first` (a multiple of HAVE_WINDOW_BLOCKS). Response: `have`. */
   | { type: 'get-have'; id: number; root: string; first: number }
-  /** Blocks of `root` by index, each at most once. Answer: `block` or `refused` for each, in the order asked. `skip`: bytes that the client has of the first. */
+  /**
+   * Requests blocks of `root` by index, each at most once. Response: `block` or `refused` for each, in request order. `skip`: the
+   * number of bytes of the first block that the client already has.
+   */
   | ({
       type: 'get-blocks'
       id: number
@@ -69,17 +72,23 @@ export type FileRequest =
       blocks: number[]
       skip?: number | undefined
     } & BlockCapabilities)
-  /** Files of one block. Answer: `block` or `refused` for each, in the order asked, with its place in `roots` for `block`. */
+  /**
+   * Requests single-block files. Response: `block` or `refused` for each, in request order; the `block` field is the index in
+   * `roots`.
+   */
   | ({ type: 'get-leaves'; id: number; roots: string[] } & BlockCapabilities)
-  /** On a stream of its own. Answer: `pieces` whenever the server has more, or `end` when it has everything. */
+  /**
+   * Subscribes to the server's progress, on a dedicated stream. Response: `pieces` whenever the server has more, or `end` when it
+   * has everything.
+   */
   | { type: 'watch'; id: number; root: string }
-  /** Peers that hold or fetch `root`. Answer: `sources`. */
+  /** Requests the peers that have or are downloading `root`. Response: `sources`. */
   | { type: 'get-sources'; id: number; root: string }
-  /** What has not begun of request `id` need not come. No answer of its own. */
+  /** Cancels the responses to request `id` that have not started. Has no response of its own. */
   | { type: 'cancel'; id: number; rejected?: RejectedBlock | undefined }
 
 export type FileResponse =
-  /** `length` raw bytes of an inner node follow the frame. `restricted`: the server offers it to some peers only. */
+  /** `length` raw bytes of an inner node follow the frame. `restricted`: the server shares the file only with specific peers. */
   | {
       type: 'node'
       id: number
@@ -96,7 +105,10 @@ export type FileResponse =
       skip?: number | undefined
       restricted?: boolean | undefined
     } & FileTraits)
-  /** `length` bytes follow the frame. They decompress to `unpacked` bytes of whole answers, the first of them to `id`. */
+  /**
+   * `length` bytes follow the frame. They decompress to `unpacked` bytes of complete responses, the first of which is for request
+   * `id`.
+   */
   | { type: 'packed'; id: number; length: number; unpacked: number }
   /** Pieces that the server has obtained, of `total`. */
   | { type: 'pieces'; id: number; total: number; runs: PieceRun[] }
@@ -104,12 +116,14 @@ export type FileResponse =
   | { type: 'have'; id: number; first: number; bits: Uint8Array; total: number }
   | { type: 'sources'; id: number; sources: KnownSource[] }
   | { type: 'end'; id: number }
-  /** `block` set: only that block; unset: the whole request. `position`: place in the queue, from 1, with `busy`. */
+  /**
+   * Refuses only `block` if that is set, and otherwise the entire request. `position`: the 1-based queue position, with `busy`.
+   */
   | { type: 'refused'; id: number; reason: FileRefusal; block?: number; position?: number }
 
 export type FileMessage = FileRequest | FileResponse
 
-/** Numbers on the wire: place in the list, from 1. */
+/** Encoded on the wire as the 1-based position in the list. */
 const REFUSALS: readonly FileRefusal[] = [
   'not-found',
   'busy',
@@ -119,10 +133,10 @@ const REFUSALS: readonly FileRefusal[] = [
   'taken'
 ]
 
-/** Levels in the path to a shard. No valid folder has deeper shards. */
+/** The maximum depth of the path to a shard. No valid folder has deeper shards. */
 export const MAX_SLOT_PATH = 16
 
-/** Bytes in which MAX_FILE_BLOCKS blocks fit. */
+/** The maximum file size: MAX_FILE_BLOCKS full blocks. */
 const MAX_FILE_BYTES = MAX_FILE_BLOCKS * BLOCK_BYTES
 
 const { uint32: id, cid: root, optionalFlag: flag } = form
@@ -203,7 +217,7 @@ const MESSAGE = form.oneOf<FileMessage, pb.FileMessage>({
   })
 })
 
-/** Which side may send what is for the caller to check. */
+/** The caller must check that each message type comes from the side that may send it. */
 export const [encodeFileMessage, decodeFileMessage] = codecOf(
   pb.FileMessage,
   MESSAGE,

@@ -29,7 +29,7 @@ import {
 const REASONS = ['current', 'unknown', 'unavailable', 'ambiguous'] as const
 export type NoNewerVersionReason = (typeof REASONS)[number]
 
-/** A folder of one author. `path` is inside the share, and empty for all of it. */
+/** Identifies a folder of one author. `path` is relative to the share, and empty for the entire share. */
 export interface FolderId {
   share: string
   path: string
@@ -49,7 +49,7 @@ export interface Upstream {
 export interface FolderByName {
   cid: string
   name: string
-  /** Its path in the author's catalog, beginning with the name of the share. */
+  /** The folder's path in the author's catalog, beginning with the name of the share. */
   listed?: string | undefined
 }
 
@@ -70,7 +70,10 @@ export interface FolderVersion extends FolderId {
   /** ms since the epoch, by the author's clock. */
   issuedAt: number
   restricted: boolean
-  /** Hex hashes of the paths that are unavailable at the author, each with all below it. They are missing from `root`, but not deleted. */
+  /**
+   * Hex hashes of the paths that are unavailable at the author, each covering its subtree. They are missing from `root`, but not
+   * deleted.
+   */
   unreadable: string[]
   /** The runs that have changed the share, newest first. Versions up to 0.3.0 send none. */
   history?: HistoryPoint[] | undefined
@@ -78,7 +81,7 @@ export interface FolderVersion extends FolderId {
 
 export interface VersionRequest {
   author: PeerKey
-  /** Until a first version is known, the folder is named as its link names it. */
+  /** The folder. Until a first version is known, it is identified by the cid and name in its link. */
   folder: FolderId | FolderByName
   /** The sequence number that the sender has; 0 for none. */
   after: number
@@ -86,21 +89,25 @@ export interface VersionRequest {
   wait: boolean
   /** The envelope of the version `after`, so that an author that has lost its counter can continue above it. */
   held?: Uint8Array | undefined
-  /** The most marks that the sender accepts. Default: DEFAULT_UNREADABLE_PATHS. */
+  /** The maximum number of `unreadable` hashes that the sender accepts. Default: DEFAULT_UNREADABLE_PATHS. */
   maxUnreadable?: number | undefined
-  /** Asks for the folder's upstream instead of a version. */
+  /** Requests the folder's upstream instead of a version. */
   trace?: boolean | undefined
-  /** Asks for nothing: the packed hashes of the files that the creator of an inbox has on its disk. */
+  /**
+   * Makes the message a receipt instead of a request: the concatenated hashes of the files that an inbox's creator has stored.
+   */
   stored?: Uint8Array | undefined
-  /** To the author: how many files the sender keeps that the author has lost. */
+  /** Sent to the author: the number of files that the sender retains and the author has lost. */
   kept?: number | undefined
-  /** From the author: asks for this page, counted from 1, of what the receiver has of its oldest version after `after`. */
+  /**
+   * Sent by the author: requests this page, from 1, of the cids that the receiver has of its oldest version newer than `after`.
+   */
   keptPage?: number | undefined
 }
 
 export interface KeptPage {
   type: 'kept'
-  /** Of files and folders. */
+  /** The cids of files and folders. */
   cids: string[]
   hasMore: boolean
 }

@@ -1,5 +1,5 @@
 /**
- * Declares a message once, for both directions: each field names its form on the wire, and its limits.
+ * Declarative message codecs: each field declares its wire form and limits once, for both encoding and decoding.
  */
 import { WireError } from './errors.ts'
 import * as fields from './fields.ts'
@@ -10,9 +10,9 @@ import { MAX_ADDRESS_BYTES, MAX_NICKNAME_BYTES, QUERY_ID_BYTES } from './limits.
 export interface Form<Value, Wire> {
   toWire: (value: Value, field: string) => Wire
   fromWire: (wire: Wire, field: string) => Value
-  /** Of a list. The generated decoder enforces it before it allocates the items. */
+  /** The maximum length, if the value is a list. The generated decoder enforces it before allocating the items. */
   maxItems?: number | undefined
-  /** The same for the lists inside it, as that decoder takes them. */
+  /** The maximum lengths of nested lists, in the format that the generated decoder expects. */
   limits?: object | undefined
 }
 
@@ -29,7 +29,10 @@ type Variants<Message extends { type: string }, Wire> = {
   [Type in Message['type']]: Form<Body<Message, Type>, NonNullable<Wire[Camel<Type> & keyof Wire]>>
 }
 
-/** Fields that are undefined are left out, so that a decoded message equals the one that was sent. */
+/**
+ * Returns the form of a message with named fields. Undefined fields are omitted, so that a decoded message equals the one that
+ * was sent.
+ */
 export function record<Value, Wire>(
   forms: NoInfer<Fields<Value, Wire>>,
   check?: NoInfer<(value: Value) => void>
@@ -51,7 +54,10 @@ export function record<Value, Wire>(
   return check === undefined ? form : checked(form, check)
 }
 
-/** The type `get-pages` is the field `getPages` of a `oneof`. @param unknown - what any other kind is read as */
+/**
+ * Returns the form of a `oneof`; e.g. the type `get-pages` maps to the field `getPages`. @param unknown - the result of decoding
+ * an unknown type
+ */
 export function oneOf<Message extends { type: string }, Wire>(
   forms: Variants<Message, Wire>,
   unknown?: Message
@@ -201,12 +207,12 @@ export function contact(
 
 export const NO_BYTES = new Uint8Array()
 export const bool = symmetric<boolean>(value => value)
-/** True or absent, in a plain `bool`. */
+/** A flag that is true or absent, encoded as a plain `bool`. */
 export const flag = {
   toWire: (value?: boolean) => value === true,
   fromWire: (wire: boolean) => wire || undefined
 }
-/** The same in an `optional bool`, where false would take room. */
+/** A flag that is true or absent, encoded as an `optional bool`. False is omitted, because it would take up bytes. */
 export const optionalFlag = { toWire: trueOrAbsent, fromWire: trueOrAbsent }
 export const count = symmetric(fields.count)
 export const uint32 = integer(0, fields.MAX_UINT32)

@@ -1,5 +1,5 @@
 /**
- * Between bytes and the objects of the generated codecs. What those throw becomes a WireError here.
+ * Converts between bytes and the objects of the generated codecs, and wraps their errors in WireError.
  */
 
 import { type DecodeOptions, MaxLengthError } from 'protons-runtime'
@@ -7,33 +7,33 @@ import { WireError } from './errors.ts'
 import { checkLength } from './fields.ts'
 import type { Form } from './form.ts'
 
-/** One message of `generated/`. */
+/** The codec of one message type in `generated/`. */
 export interface GeneratedCodec<T> {
   encode(message: Partial<T>): Uint8Array
   decode(bytes: Uint8Array, options?: DecodeOptions<T>): T
 }
 
 export interface FrameRules<T> {
-  /** Name for errors. */
+  /** The name used in errors. */
   field: string
   maxBytes: number
-  /** Items of the lists, as protons takes them: `list` for its own items, `list$` for lists inside them. */
+  /** The maximum list lengths, in protons' format: `list` for a list's own items, `list$` for the lists nested in them. */
   lists?: DecodeOptions<T>['limits']
 }
 
-/** Parses `bytes`. The length is checked before, every list while it grows. */
+/** Parses `bytes`. Checks the frame length first, and each list's length during decoding. */
 export function parseFrame<T>(codec: GeneratedCodec<T>, bytes: Uint8Array, rules: FrameRules<T>): T {
   checkLength(bytes, rules.field, rules.maxBytes)
   try {
     return codec.decode(bytes, rules.lists === undefined ? {} : { limits: rules.lists })
   } catch (cause) {
     if (cause instanceof MaxLengthError) throw tooMany(cause, rules)
-    // Also what groups nested thousands deep do to the stack of the generated code.
+    // Also covers a stack overflow in the generated code, caused by protobuf groups nested thousands deep.
     throw new WireError({ code: 'malformed', field: rules.field }, { cause })
   }
 }
 
-/** Writes a message whose fields were checked; throws `too-long` when all of them together are too much for a frame. */
+/** Encodes a message whose fields have been validated. Throws `too-long` if the result exceeds the frame limit. */
 export function writeFrame<T>(
   codec: GeneratedCodec<T>,
   message: Partial<T>,
@@ -44,7 +44,7 @@ export function writeFrame<T>(
   return bytes
 }
 
-/** protons tells the list's name in the text of its error only. */
+/** Converts a MaxLengthError to a WireError. protons reports the list's name only in the error message. */
 function tooMany<T>(cause: MaxLengthError, rules: FrameRules<T>): WireError {
   const field = /"(\w+)"/.exec(cause.message)?.[1] ?? rules.field
   const limit = findLimit(rules.lists ?? {}, field)
@@ -63,7 +63,7 @@ function findLimit(limits: object, list: string): number | undefined {
   return undefined
 }
 
-/** The encoder and decoder of a declared message. @param field - its name in errors */
+/** Returns the encoder and decoder of a declared message. @param field - the message's name in errors */
 export function codecOf<Value, Wire>(
   generated: GeneratedCodec<NoInfer<Wire>>,
   form: Form<Value, Wire>,

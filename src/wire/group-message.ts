@@ -23,12 +23,12 @@ import { HASH_BYTES } from './limits.ts'
 export const INVITATION_SCHEME = 'p2pnode-group:'
 export const MAX_GROUP_NAME_BYTES = 256
 export const MAX_INVITATION_ADDRESSES = 8
-/** Invitations that a founder can issue, and so the length of a removal list. */
+/** The maximum number of invitations that a founder can issue, and therefore the maximum length of a removal list. */
 export const MAX_INVITATIONS = 1_000
 export const MAX_REMOVAL_LIST_BYTES = 40 * 1024
-/** There is more than one only if the founder has signed from an older backup. */
+/** A group has more than one removal list only if the founder has signed from an older backup. */
 export const MAX_REMOVAL_LISTS = 4
-/** The first frame comes from a peer that has proved nothing yet. */
+/** The limit for the first frame, which comes from a peer that has not yet proved its membership. */
 export const MAX_TICKET_FRAME_BYTES = 1024
 export const MAX_GROUP_FRAME_BYTES = MAX_REMOVAL_LISTS * MAX_REMOVAL_LIST_BYTES + MAX_TICKET_FRAME_BYTES
 const MAX_NODE_BYTES = 259
@@ -45,15 +45,15 @@ export interface Ticket {
 
 export interface GroupMessage {
   ticket?: Ticket | undefined
-  /** Of the removals that the sender knows; hex. */
+  /** The digest of the removals that the sender knows, in hex. */
   digest?: string | undefined
   removals: Uint8Array[]
   isRefused?: boolean
 }
 
-/** Where the members of a group meet. */
+/** The DHT parameters with which the members of a group find one another. */
 export interface RendezvousPoint {
-  /** The DHT topic derives from it. */
+  /** The secret from which the DHT topic is derived. */
   secret: Uint8Array
   /** Bootstrap nodes; empty for the public DHT. */
   nodes: string[]
@@ -139,19 +139,22 @@ export function formatInvitation({
   addresses,
   rendezvous
 }: InvitationLink): string {
-  const place = rendezvous && rendezvousToWire(rendezvous)
+  const wireRendezvous = rendezvous && rendezvousToWire(rendezvous)
   const fields = {
     invitation: nonEmptyBytes(invitation, 'invitation', MAX_STATEMENT_BYTES),
     secret: fixedBytes(secret, 'secret', SECRET_BYTES),
     name: textToBytes(name, 'name', MAX_GROUP_NAME_BYTES),
     addresses: ADDRESSES.toWire(addresses, 'addresses'),
-    ...(place && { rendezvousSecret: place.secret, rendezvousNodes: place.nodes })
+    ...(wireRendezvous && { rendezvousSecret: wireRendezvous.secret, rendezvousNodes: wireRendezvous.nodes })
   }
   const body = writeFrame(pb.InvitationLink, fields, LINK)
   return INVITATION_SCHEME + Buffer.concat([body, checksumOf(body)]).toString('base64url')
 }
 
-/** The checksum shows where a wrapped link ends, and the words after it begin. @throws WireError */
+/**
+ * Returns the decoded body of an invitation. The checksum shows where a wrapped link ends and any following words begin. @throws
+ * WireError
+ */
 function invitationBody(text: string): Buffer {
   let link = ''
   for (const piece of invitationIn(text)

@@ -5,30 +5,32 @@ import * as pb from './generated/catalog.js'
 import { HASH_BYTES, MAX_ENVELOPE_BYTES, MAX_HEAD_TTL_S, MAX_PAGES } from './limits.ts'
 import { LISTING, type ListingState } from './listing.ts'
 
-/** A provider's numbered statement about all its entries. What is signed is its encoding, which travels byte for byte. */
+/**
+ * A provider's versioned statement about all its entries. The signature covers its encoding, which is forwarded byte for byte.
+ */
 export interface Head {
   provider: PeerKey
   nickname: string
-  /** Grows with every statement: `max(last + 1, ms since the epoch)`. */
+  /** Increases with every head: `max(last + 1, ms since the epoch)`. */
   seq: number
-  /** Seconds from receipt for which it holds. */
+  /** How long the head is valid after receipt, in seconds. */
   ttlS: number
   files: number
   bytes: number
-  /** Bytes that the provider offers to keep for others and that are free. */
+  /** Reserved for the free space that the provider pledges for replicas, in bytes. Nodes currently send 0. */
   pledgeFree: number
   pageCount: number
   /** sha2-256 over the page hashes, in order. */
   pagesRoot: Uint8Array
-  /** Undefined: `integer`. */
+  /** Undefined means `whole`. */
   listing?: ListingState | undefined
-  /** How many of `files` are folders. Undefined: the provider is a released node, without the library protocol. */
+  /** How many of `files` are folders. Undefined if the provider is a legacy node without the library protocol. */
   folders?: number | undefined
-  /** Its files also match by their tags, which are not in its pages. */
+  /** Whether the provider's files also match by their tags, which are not in its pages. */
   hasTags?: true | undefined
-  /** The members of its group may keep its pages while it is offline. */
+  /** Whether the members of the provider's group may retain its pages while it is offline. */
   isKept?: true | undefined
-  /** Of a goodbye: the head whose pages stay kept. */
+  /** Only in a goodbye: the `seq` of the head whose pages the members continue to retain. */
   keepsSeq?: number | undefined
 }
 
@@ -55,5 +57,8 @@ const HEAD = form.record<Head, pb.Head>({
   keepsSeq: form.optional(form.count)
 })
 
-/** Payload of a signed envelope. Whether the signer is the provider, and whether `seq` is of our time, is for the caller to check. */
+/**
+ * Encodes and decodes the payload of a signed envelope. The caller must check that the signer is the provider, and that `seq` is
+ * a plausible time.
+ */
 export const [encodeHead, decodeHead] = codecOf(pb.Head, HEAD, MAX_ENVELOPE_BYTES, 'head')

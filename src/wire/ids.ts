@@ -1,6 +1,6 @@
 /**
- * Content ids and PeerIds: bytes on the wire, text everywhere else. Each id has one form of either kind; other spellings
- * of the same id are refused, or one thing would pass for two.
+ * Content ids and PeerIds: bytes on the wire, text everywhere else. Each id has one canonical binary form and one canonical text
+ * form. Other encodings are rejected, because one id could otherwise count as two.
  */
 import { hash } from 'node:crypto'
 import { base58btc } from 'multiformats/bases/base58'
@@ -16,12 +16,12 @@ import { HASH_BYTES, MAX_CID_BYTES, MAX_PEER_ID_BYTES } from './limits.ts'
 const IDENTITY = 0x00
 const SHA2_256 = 0x12
 
-/** Bytes of CIDv1, codec and hash code of less than 128, before a digest of 32 bytes. */
+/** The length of a CIDv1's prefix before a 32-byte digest, if its codec and hash code are below 128. */
 const SHORT_CID_PREFIX_BYTES = 4
 
-/** Bytes of a CIDv1 in base32. */
+/** Converts a base32 CIDv1 to bytes. */
 export function cidToBytes(cid: string, field = 'cid'): Bytes {
-  // Base 32 writes five bits to a character; one more says the base.
+  // Base32 encodes five bits per character, plus one character for the multibase prefix.
   if (cid.length > 1 + Math.ceil((MAX_CID_BYTES * 8) / 5)) {
     throw new WireError({ code: 'too-long', field, limit: MAX_CID_BYTES })
   }
@@ -31,13 +31,15 @@ export function cidToBytes(cid: string, field = 'cid'): Bytes {
   return bytes
 }
 
-/** Text of a binary CIDv1: base32. */
+/** Converts a binary CIDv1 to base32 text. */
 export function cidFromBytes(bytes: Uint8Array, field = 'cid'): string {
   checkCid(bytes, field)
   return base32Encode(bytes)
 }
 
-/** The 32 bytes by which an entry is put into a page: the digest inside the cid, or sha2-256 of a cid that has another length. */
+/**
+ * Returns the 32 bytes that assign an entry to a page: the cid's digest, or sha2-256 of the cid if its digest has another length.
+ */
 export function cidSortKey(bytes: Uint8Array): Uint8Array {
   // A view would make V8 move these few bytes off its heap.
   if (isShortCid(bytes)) return bytes.slice(SHORT_CID_PREFIX_BYTES)
@@ -45,7 +47,7 @@ export function cidSortKey(bytes: Uint8Array): Uint8Array {
   return digest.length === HASH_BYTES ? digest : hash('sha256', bytes, 'buffer')
 }
 
-/** The usual form: CIDv1, a codec of one byte, sha2-256. Saves the parsing of nearly all. */
+/** Whether a cid has the usual form: CIDv1, a one-byte codec, sha2-256. This fast path avoids parsing for nearly all cids. */
 function isShortCid(bytes: Uint8Array): boolean {
   return (
     bytes.length === SHORT_CID_PREFIX_BYTES + HASH_BYTES &&
@@ -63,13 +65,13 @@ function checkCid(bytes: Uint8Array, field: string): void {
     const { version, code, multihash: id } = CID.decode(bytes)
     return version === 1 ? CID.createV1(code, multihash.create(id.code, id.digest)).bytes : undefined
   })
-  // Numbers in a cid are varints, which can be written longer than need be.
+  // Rejects non-minimal encodings of the varints in a cid.
   if (shortest === undefined || !equal(shortest, bytes)) throw new WireError({ code: 'malformed', field })
 }
 
-/** Bytes of a PeerId: the multihash of its key. */
+/** Converts a PeerId to bytes: the multihash of its key. */
 export function peerToBytes(peer: PeerKey, field = 'peer'): Bytes {
-  // Base 58 writes more than five bits to a character.
+  // Base58 encodes more than five bits per character.
   if (peer.length > Math.ceil((MAX_PEER_ID_BYTES * 8) / 5)) {
     throw new WireError({ code: 'too-long', field, limit: MAX_PEER_ID_BYTES })
   }
@@ -78,7 +80,7 @@ export function peerToBytes(peer: PeerKey, field = 'peer'): Bytes {
   return bytes
 }
 
-/** Text of a PeerId: base 58, without a prefix. */
+/** Converts a binary PeerId to base58 text, without a multibase prefix. */
 export function peerFromBytes(bytes: Uint8Array, field = 'peer'): PeerKey {
   checkPeer(bytes, field)
   return base58btc.encode(bytes).slice(1)

@@ -34,35 +34,41 @@ export interface IndexHit {
   providers: IndexProvider[]
 }
 
-/** `enough`: others offer the same; `full`: no room under these words; `refused`: not by this server, or not from this provider. */
+/**
+ * `enough`: other providers already share the same content; `full`: no capacity left under these words; `refused`: the server
+ * does not accept this entry or this provider.
+ */
 export type StoreVerdict = (typeof VERDICTS)[number]
 
 export type IndexMessage =
-  /** `key`: hex. `text` of a query; empty: only nearer servers are asked for. */
+  /** `key`: hex. `text`: the query, or empty to request only closer servers. */
   | { type: 'find'; key: string; text: string }
-  /** `full`: there is, or was, more under this key. `closer`: servers nearer to it. `providers`: contacts of those in `hits`. */
+  /**
+   * `full`: more records exist, or existed, under this key. `closer`: servers closer to the key. `providers`: contacts of the
+   * providers in `hits`.
+   */
   | { type: 'found'; hits: IndexHit[]; full: boolean; closer: AddressedPeer[]; providers: AddressedPeer[] }
-  /** Entries of the sender, under one of their words or a pair of them. */
+  /** Stores the sender's entries under one of their words, or a pair of words. */
   | { type: 'store'; words: string[]; entries: Entry[]; lifeS: number; nickname: string; addresses: string[] }
-  /** A verdict for each entry, in their order. */
+  /** A verdict for each entry, in request order. */
   | { type: 'stored'; verdicts: StoreVerdict[]; closer: AddressedPeer[] }
-  /** The sender has these no more; without entries: any under these words; without words: any at all. */
+  /** Removes the sender's records. Without `entries`, removes all those under `words`; without `words`, removes all of them. */
   | { type: 'withdraw'; words: string[]; entries: EntryKey[] }
-  /** Records of others, which nodes of version 0.1.0 offer. */
+  /** Sent by nodes of version 0.1.0 to hand over other providers' records. */
   | { type: 'hand-over' }
-  /** Answer to `withdraw`: how many records went; to `hand-over`: 0. */
+  /** The response to `withdraw`, with the number of records removed, or to `hand-over`, with 0. */
   | { type: 'taken'; records: number }
   | { type: 'declined'; reason: 'over-rate' }
 
-/** Numbers on the wire: place in the list, from 1. */
+/** Encoded on the wire as the 1-based position in the list. */
 const VERDICTS = ['stored', 'enough', 'full', 'refused'] as const
 const REASONS = ['over-rate'] as const
 
-/** Contacts in one message: no more providers than hits that have eight each. A frame holds fewer. */
+/** The maximum number of provider contacts in one message. The frame size limit is reached first. */
 const MAX_CONTACTS = 1_024
 const MAX_TAKEN = 1_000_000
 
-/** Bytes that parts take in a message, with their tags and lengths. */
+/** The encoded size of each part of a message in bytes, including its tag and length. */
 export const partBytes = {
   hit: (hit: IndexHit): number => sizeIn(pb.IndexHit.encode(HIT.toWire(hit, 'hits'))),
   contact: (contact: AddressedPeer): number =>
@@ -75,7 +81,7 @@ const HIT = form.record<IndexHit, pb.IndexHit>({
   entry: ENTRY,
   providers: form.list(form.record({ peer: form.peer, nickname: form.nickname }), MAX_HIT_PROVIDERS, 1)
 })
-/** A word is part of a query, so it has no more bytes than one. */
+/** A word is part of a query, so it has the same length limit. */
 const WORD = form.text(MAX_QUERY_TEXT_BYTES)
 const closer = form.list(CONTACT, MAX_CLOSER_PEERS)
 
@@ -104,7 +110,7 @@ const MESSAGE = form.oneOf<IndexMessage, pb.IndexMessage>({
   declined: form.record({ reason: form.word(REASONS) })
 })
 
-/** @throws WireError `too-long` with the field `frame` for more than fits: index-packing.ts knows how much does */
+/** @throws WireError `too-long` with the field `frame` if the message exceeds a frame; index-packing.ts computes how much fits */
 export const [encodeIndexMessage, decodeIndexMessage] = codecOf(
   pb.IndexMessage,
   MESSAGE,
@@ -115,7 +121,7 @@ function sizeIn(part: Uint8Array): number {
   return part.length + 4
 }
 
-/** Not empty, and a pair in one order only, so that a key has one way to be written. */
+/** Checks that no word is empty and that a pair is sorted, so that each key has exactly one encoding. */
 function checkWords(words: readonly string[]): void {
   const [first, second] = words
   const isBad = words.includes('') || (first !== undefined && second !== undefined && first >= second)

@@ -1,5 +1,5 @@
 /**
- * How much of what a holder keeps fits into one answer.
+ * Packs as many of a holder's hits as fit into one response.
  */
 import type { PeerKey } from '../base/ports.ts'
 import {
@@ -18,33 +18,33 @@ type ContactOf = (peer: PeerKey) => AddressedPeer | undefined
 /** Tags and lengths around the parts of a message. */
 const SPARE_BYTES = 32
 
-/** As many of the hits as fit into one answer, in their order; `full` when some do not. */
+/** Returns a response with as many of the hits as fit, in order. Sets `full` if any are omitted. */
 export function packFound(
   { hits, full, closer }: { hits: readonly IndexHit[]; full: boolean; closer: AddressedPeer[] },
   contactOf: ContactOf
 ): Found {
   const message: Found = { type: 'found', hits: [], full, closer, providers: [] }
-  const told = new Set<PeerKey>()
-  let room = MAX_CONTROL_FRAME_BYTES - encodeIndexMessage(message).length - SPARE_BYTES
+  const included = new Set<PeerKey>()
+  let freeBytes = MAX_CONTROL_FRAME_BYTES - encodeIndexMessage(message).length - SPARE_BYTES
   for (const hit of hits) {
-    const contacts = untold(hit.providers, told, contactOf)
+    const contacts = newContacts(hit.providers, included, contactOf)
     const bytes = partBytes.hit(hit) + sizeOf(contacts)
-    if (bytes > room || message.hits.length === MAX_INDEX_HITS) return { ...message, full: true }
-    room -= bytes
+    if (bytes > freeBytes || message.hits.length === MAX_INDEX_HITS) return { ...message, full: true }
+    freeBytes -= bytes
     message.hits.push(hit)
     message.providers.push(...contacts)
-    for (const { peer } of contacts) told.add(peer)
+    for (const { peer } of contacts) included.add(peer)
   }
   return message
 }
 
-function untold(
+function newContacts(
   providers: readonly IndexProvider[],
-  told: ReadonlySet<PeerKey>,
+  included: ReadonlySet<PeerKey>,
   contactOf: ContactOf
 ): AddressedPeer[] {
   return providers.flatMap(({ peer }) => {
-    const contact = told.has(peer) ? undefined : contactOf(peer)
+    const contact = included.has(peer) ? undefined : contactOf(peer)
     return contact === undefined || contact.addresses.length === 0 ? [] : [contact]
   })
 }

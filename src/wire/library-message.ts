@@ -1,5 +1,5 @@
 /**
- * Messages of `/p2pnode/library/1.0.0`: one request to a provider, and one answer.
+ * Messages of `/p2pnode/library/1.0.0`: one request to a provider, and one response.
  */
 
 import { ENTRY } from './entry.ts'
@@ -19,17 +19,17 @@ import { GET_THUMBNAIL, THUMBNAIL, type Thumbnail, type ThumbnailRequest } from 
 
 export interface FindRequest {
   text: string
-  /** From the previous answer. */
+  /** The cursor from the previous response. */
   cursor?: string | undefined
   limit: number
-  /** Asks for `near`: from the public shares, or from all that the requester may see. */
+  /** Requests `near` matches, from the public shares or from all shares that the requester may see. */
   suggest?: 'public' | 'visible' | undefined
 }
 
 /** Some of a provider's own matches. A page without entries may have a cursor. */
 export interface FoundPage {
   entries: TaggedEntry[]
-  /** Undefined: there are no more matches. */
+  /** Undefined if there are no more matches. */
   cursor?: string | undefined
   listing: ListingState
   /** How many public files the provider has. */

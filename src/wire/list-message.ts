@@ -1,5 +1,5 @@
 /**
- * The `list` request of the library protocol, and its answer.
+ * The `list` request of the library protocol, and its response.
  */
 
 import { checkOwnPath, ENTRY, type Entry, MIME } from './entry.ts'
@@ -10,7 +10,7 @@ import { LISTING, type ListingState } from './listing.ts'
 import { AUDIO_FIELDS, type AudioProperties, TAGS, type Tags } from './tags.ts'
 
 export const MAX_FOLDER_ENTRIES = 16
-/** The limits of an answer to `newest`. */
+/** The limits of a response to `newest`. */
 export const MAX_NEW_FOLDERS = 20
 export const MAX_NEW_BYTES = 8_192
 const DEPTHS = ['item', 'children', 'all'] as const
@@ -19,12 +19,12 @@ export type Depth = (typeof DEPTHS)[number]
 
 export interface Position {
   path: string
-  /** Its id. */
+  /** The share id. */
   share: string
 }
 
 export interface FolderRequest {
-  /** Empty for all shares. Its first part is the name of a share, or its `uniqueName`. */
+  /** The path to list, or empty for all shares. Its first segment is a share's name or `uniqueName`. */
   path: string
   depth: Depth
   /** The last item of the previous page. */
@@ -38,20 +38,20 @@ export interface FolderRequest {
 
 /** A file, or a folder with the totals of the files below it. */
 export interface Item extends Position, AudioProperties, Pick<Entry, 'size' | 'mime' | 'modified'> {
-  /** Undefined for a folder that is not built. */
+  /** Undefined for a folder whose cid has not been computed. */
   cid?: string | undefined
   files: number
-  /** Of a folder: its entries in the catalog. */
+  /** The folder's own entries in the catalog, if the item is a folder. */
   entries: Entry[]
   restricted?: true | undefined
   /** The requester can see another share with the same name. */
   hasNamesake?: true | undefined
-  /** All those are copies, and its own share is not. */
+  /** Set if all other shares with the same name are downloads or replicas, and this item's share is not. */
   keepsName?: true | undefined
-  /** Its share is a download or a replica, so the provider is not its author. */
+  /** Set if the item's share is a download or a replica, so the provider is not its author. */
   isCopy?: true | undefined
   tags?: Tags | undefined
-  /** Only in an answer to `newest`: when most of the folder's files were first shared, ms since the epoch. */
+  /** Only in a response to `newest`: when most of the folder's files were first shared, in ms since the epoch. */
   since?: number | undefined
 }
 
@@ -59,9 +59,9 @@ export interface FolderPage {
   items: Item[]
   more: boolean
   listing: ListingState
-  /** Only in an answer to `newest`: the provider's time, ms since the epoch. */
+  /** Only in a response to `newest`: the provider's time, in ms since the epoch. */
   now?: number | undefined
-  /** Only in an answer to `newest`: older folders were left out. */
+  /** Only in a response to `newest`: set if older folders were omitted. */
   isCut?: true | undefined
 }
 
@@ -116,13 +116,15 @@ export function isFolder({ mime }: Pick<Item, 'mime'>): boolean {
   return mime === 'inode/directory'
 }
 
-/** The order of a listing. */
+/** Compares positions in listing order: by path, then by share id. */
 export function comparePositions(a: Position, b: Position): number {
   const [first, second] = a.path === b.path ? [a.share, b.share] : [a.path, b.path]
   return first < second ? -1 : Number(first > second)
 }
 
-/** Tells a share from others with its name: `Music~1a2b3c4d`, or `notes~1a2b3c4d.txt` for a file. */
+/**
+ * Returns a name that distinguishes a share from others with the same name: `Music~1a2b3c4d`, or `notes~1a2b3c4d.txt` for a file.
+ */
 export function uniqueName(name: string, share: string, isFile: boolean): string {
   const dot = isFile ? name.lastIndexOf('.') : -1
   return dot > 0 ? `${name.slice(0, dot)}~${share}${name.slice(dot)}` : `${name}~${share}`
@@ -133,12 +135,12 @@ export function uniquePath(item: Item): string {
   return uniqueName(name, item.share, name === item.path && !isFolder(item)) + item.path.slice(name.length)
 }
 
-/** Whether its plain path may mean another share. */
+/** Whether the item's plain path could resolve to another share. */
 export function needsUniquePath({ hasNamesake, keepsName }: Item): boolean {
   return hasNamesake === true && !keepsName
 }
 
-/** The name of a shared folder, from its `uniqueName`. */
+/** Returns the name of a shared folder, given its `uniqueName`. */
 export function plainName(name: string): string {
   return name.replace(/~[\da-f]{8}$/, '')
 }

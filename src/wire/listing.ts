@@ -13,7 +13,7 @@ export function listingToWire(listing: ListingState = 'whole'): number {
   return LISTINGS.indexOf(listing)
 }
 
-/** An unknown value does not claim completeness. */
+/** Decodes an unknown value as `partial`, so that it never implies a complete listing. */
 function listingFromWire(value: number): ListingState {
   return LISTINGS[value] ?? 'partial'
 }

@@ -25,12 +25,12 @@ export const MAX_DEVICE_STATES = 256
 export const MAX_DEVICE_RECORDS = 16
 export const MAX_DEVICE_ADDRESSES = 4
 export const MAX_MEMBERS_FRAME_BYTES = 96 * 1024
-/** Of the records in one message, together. */
+/** The maximum total size of the records in one message. */
 export const MAX_RECORDS_BYTES = 64 * 1024
-/** That one device has joined. */
+/** The maximum number of group folders that one device can join. */
 export const MAX_GROUP_FOLDERS = 32
 export const NONCE_BYTES = 16
-/** These three include the envelope. */
+/** The next three limits include the signed envelope. */
 const MAX_OPTION_BYTES = 4096
 const MAX_RECORD_BYTES = 24 * 1024
 const MAX_ANNOUNCEMENT_BYTES = 512
@@ -47,15 +47,15 @@ export interface DeviceRecord {
   nickname: string
   ticket: Ticket
   addresses: string[]
-  /** Hex. */
+  /** The device's DHT key, in hex. */
   dhtKey?: string | undefined
   folders?: FolderPointer[] | undefined
 }
 
 export interface FolderPointer {
-  /** The creator's envelope. */
+  /** The folder announcement, in the envelope signed by its creator. */
   announcement: Uint8Array
-  /** Empty if the device adds nothing. */
+  /** The id of the device's share in the folder. Empty if the device contributes no files. */
   share: string
 }
 
@@ -119,10 +119,10 @@ export const [encodeMembersMessage, decodeMembersMessage] = codecOf(
   MAX_MEMBERS_FRAME_BYTES
 )
 
-export function encodeInternetOption({ seq, isOn, ...place }: InternetOption): Uint8Array {
+export function encodeInternetOption({ seq, isOn, ...rendezvous }: InternetOption): Uint8Array {
   return writeFrame(
     pb.InternetOption,
-    { seq: count(seq, 'seq'), on: isOn, ...rendezvousToWire(place) },
+    { seq: count(seq, 'seq'), on: isOn, ...rendezvousToWire(rendezvous) },
     OPTION
   )
 }

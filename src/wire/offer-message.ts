@@ -6,16 +6,16 @@ import { MAX_OFFER_FRAME_BYTES, MAX_OFFER_NAMES } from './limits.ts'
 import type { SentItem } from './send-message.ts'
 
 export interface Proposal extends SentItem {
-  /** Identifies the offer, and fetches it once it is accepted. */
+  /** Identifies the offer, and is used to fetch its content once it is accepted. */
   code: string
   files: number
-  /** Of the first files. */
+  /** The names of the first few files. */
   names: string[]
 }
 
 export interface Reply {
   state: (typeof REPLIES)[number]
-  /** Of a failure. */
+  /** The reason for a failure. */
   reason?: string | undefined
 }
 

@@ -1,6 +1,6 @@
 /**
- * Pages: the canonical encoding of up to 256 entries of one provider. Equal entries give equal bytes, so the hash of a
- * page says whether two nodes know the same. SPEC.md, "Pages".
+ * Pages: the canonical encoding of up to 256 entries of one provider. Equal entries give equal bytes, so two nodes can compare a
+ * page by its hash. See SPEC.md, "Pages".
  */
 
 import { hash } from 'node:crypto'
@@ -19,7 +19,7 @@ const RULES: FrameRules<pb.Page> = {
   lists: { entries: MAX_PAGE_ENTRIES }
 }
 
-/** Field numbers of catalog.proto and entry.proto with their wire type: 0 a varint, 2 a length and bytes. */
+/** Field numbers of catalog.proto and entry.proto, with their wire type: 0 is a varint, 2 is length-delimited. */
 const ENTRIES_TAG = (1 << 3) | 2
 const CID_TAG = (1 << 3) | 2
 const PATH_TAG = (2 << 3) | 2
@@ -28,8 +28,8 @@ const MIME_TAG = (4 << 3) | 2
 const MODIFIED_TAG = 5 << 3
 
 /**
- * Where an entry belongs: 32 bytes of its cid (the digest inside), 32 bytes of its path (sha2-256 of the UTF-8).
- * Its bits, most significant first, are the way through the tree of pages.
+ * Returns the key that assigns an entry to a page: 32 bytes for its cid (the digest), then 32 bytes for its path (sha2-256 of the
+ * UTF-8). The key's bits, most significant first, are the path through the trie of pages.
  */
 export function pageKey(entry: EntryKey): Uint8Array {
   const cid = cidToBytes(entry.cid)
@@ -37,7 +37,7 @@ export function pageKey(entry: EntryKey): Uint8Array {
   return keyOf(cid, entry.path)
 }
 
-/** Below 0, 0 or above 0, as `a` comes before, with or after `b`. */
+/** Returns a negative number, 0 or a positive number if `a` sorts before, equal to or after `b`. */
 export function comparePageKeys(a: Uint8Array, b: Uint8Array): number {
   // Not Buffer.compare: a native call makes V8 move each key off its heap.
   for (let i = 0; i < a.length && i < b.length; i++)
@@ -46,19 +46,19 @@ export function comparePageKeys(a: Uint8Array, b: Uint8Array): number {
 }
 
 /**
- * The page of these entries, whatever their order.
+ * Encodes entries as a page. The order of `entries` does not matter.
  *
- * @throws WireError for none or more than MAX_PAGE_ENTRIES, for two with one key, for an entry that peers would refuse,
- * and `too-long` for more than MAX_PAGE_BYTES: 256 paths of 4 KiB do not fit into a frame
+ * @throws WireError for no entries or more than MAX_PAGE_ENTRIES, for duplicate keys, for an entry that peers would reject, and
+ *   `too-long` for more than MAX_PAGE_BYTES: 256 paths of 4 KiB do not fit into a frame
  *
- * @param keys - those of the entries, where they are at hand: computing them takes half of the time
+ * @param keys - the entries' page keys, if already known; computing them takes half of the encoding time
  */
 export function encodePage(entries: readonly Entry[], keys?: readonly Uint8Array[]): Uint8Array {
   checkCount(entries, 'entries', MAX_PAGE_ENTRIES)
   const keyed = entries.map((entry, i) => {
     checkEntry(entry)
     const { cid, path, size, mime, modified } = entry
-    // From Node's pool: an array of its own for each text takes longer than all the rest.
+    // Buffer.from uses Node's pool. Allocating a separate array for each string would take longer than all the other work.
     const wire = { cid: cidToBytes(cid), path: Buffer.from(path), size, mime: Buffer.from(mime), modified }
     return { wire, key: keys?.[i] ?? keyOf(wire.cid, wire.path) }
   })
@@ -67,7 +67,7 @@ export function encodePage(entries: readonly Entry[], keys?: readonly Uint8Array
   return writePage(keyed.map(({ wire }) => wire))
 }
 
-/** The entries in page order. Refuses bytes that `encodePage` would not have given for them. */
+/** Decodes a page into its entries, in page order. Rejects any encoding that `encodePage` would not have produced. */
 export function decodePage(bytes: Uint8Array): Entry[] {
   const { entries: wires } = parseFrame(pb.Page, bytes, RULES)
   const entries = wires.map(entryFromWire)
@@ -79,8 +79,8 @@ export function decodePage(bytes: Uint8Array): Entry[] {
 }
 
 /**
- * What `pb.Page.encode` gives, in a quarter of its time: a change of one entry encodes its whole page again, and a large
- * share does so hundreds of times in a row.
+ * Produces the same bytes as `pb.Page.encode`, in a quarter of the time. Changing one entry re-encodes its entire page, and a
+ * large share does so hundreds of times in a row.
  */
 function writePage(entries: readonly pb.Entry[]): Uint8Array {
   const lengths = entries.map(entryLength)
@@ -117,7 +117,7 @@ function writeBytes(page: Uint8Array, at: number, tag: number, bytes: Uint8Array
 function writeVarint(page: Uint8Array, at: number, tag: number, value: number): number {
   page[at++] = tag
   let rest = value
-  // Not shifted: sizes take more than 32 bits.
+  // Uses division instead of shifts, because sizes can exceed 32 bits.
   for (; rest >= 0x80; rest = Math.floor(rest / 0x80)) page[at++] = (rest % 0x80) | 0x80
   page[at++] = rest
   return at
@@ -128,7 +128,10 @@ export function pageHash(bytes: Uint8Array): string {
   return hash('sha256', bytes, 'hex')
 }
 
-/** What a head says about all pages: sha2-256 over their hashes (hex here, raw below the sum) in page order. */
+/**
+ * Returns a head's `pagesRoot`: sha2-256 over the page hashes in page order. The hashes are passed as hex, and hashed as raw
+ * bytes.
+ */
 export function pagesRoot(hashes: readonly string[]): Uint8Array {
   return new Uint8Array(hash('sha256', hashesToBytes(hashes), 'buffer'))
 }
@@ -136,7 +139,7 @@ export function pagesRoot(hashes: readonly string[]): Uint8Array {
 function keyOf(cid: Uint8Array, path: Uint8Array | string): Uint8Array {
   const key = new Uint8Array(2 * HASH_BYTES)
   key.set(cidSortKey(cid))
-  // As text, the digest takes a third of the time of a Buffer.
+  // Getting the digest as a string takes a third of the time of getting it as a Buffer.
   const digest = hash('sha256', path, 'binary')
   for (let i = 0; i < HASH_BYTES; i++) key[HASH_BYTES + i] = digest.charCodeAt(i)
   return key

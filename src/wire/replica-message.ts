@@ -21,21 +21,21 @@ export interface HolderContact {
   addresses: string[]
 }
 
-/** A question about one file. */
+/** A status request for one replica. */
 export interface KeepItem extends OrderKey {
-  /** The sender counts on this copy: the lease begins anew. */
+  /** Whether the sender relies on this replica, which renews the lease. */
   renew: boolean
-  /** All holders, when there are others than the receiver was told of. */
+  /** The full list of holders, if it has changed since the receiver was last notified. */
   holders: HolderContact[]
-  /** Asks the holder to check every byte of its copy against the cid. */
+  /** Requests that the holder verify every byte of its replica against the cid. */
   rehash?: boolean
 }
 
 export interface KeptItem {
   state: ReplicaState
-  /** That have arrived. */
+  /** The number of bytes that the holder has received. */
   bytes: number
-  /** The latest rehash since the holder started. Absent if the holder does not rehash for this asker. */
+  /** The state of the latest rehash since the holder started. Absent if the holder does not rehash for this requester. */
   rehash?: RehashState
   /** With `gone`: the author's signed revocation. */
   revocation?: Uint8Array
@@ -46,7 +46,7 @@ export interface DropItem extends OrderKey {
   revocation?: Uint8Array
 }
 
-/** A signed order of the asker, or its signed revocation. */
+/** An order or a revocation signed by the requester. */
 export interface ListedItem {
   cid: string
   envelope: Uint8Array
@@ -58,7 +58,9 @@ export type RehashState = (typeof REHASH_STATES)[number]
 export type ReplicaRefusal = (typeof REFUSALS)[number]
 
 export type ReplicaMessage =
-  /** `order`: in its envelope. `holders`: those that were asked before; the file is fetched from the last of them. */
+  /**
+   * `order`: a signed envelope. `holders`: the holders that were offered the file earlier; it is fetched from the last of them.
+   */
   | { type: 'offer'; order: Uint8Array; holders: HolderContact[] }
   | { type: 'keep'; items: KeepItem[] }
   | { type: 'drop'; items: DropItem[] }
@@ -68,10 +70,10 @@ export type ReplicaMessage =
   | { type: 'listed'; items: ListedItem[] }
   | { type: 'accepted'; leaseS: number }
   | { type: 'refused'; reason: ReplicaRefusal }
-  /** In the order of the question. */
+  /** The response to `keep`, in request order. */
   | { type: 'kept'; items: KeptItem[] }
 
-/** Numbers on the wire: place in the list, from 1. */
+/** Encoded on the wire as the 1-based position in the list. */
 const STATES = ['here', 'coming', 'gone'] as const
 const REHASH_STATES = ['none', 'running', 'passed'] as const
 const REFUSALS = ['full', 'unwilling', 'too-many', 'dropped', 'busy'] as const

@@ -13,7 +13,7 @@ import {
   SALT_BYTES
 } from './limits.ts'
 
-/** A file or folder as one author ordered it. */
+/** Identifies one author's order for a file or folder. */
 export interface OrderKey {
   cid: string
   author: PeerKey
@@ -21,13 +21,13 @@ export interface OrderKey {
 
 export interface ReplicaOrder extends OrderKey {
   name: string
-  /** Bytes that a copy takes at most. */
+  /** The maximum size of a replica, in bytes. */
   size: number
-  /** Besides the author's own. */
+  /** The number of replicas, not counting the author's original. */
   copies: number
-  /** Randomises placement, so that nobody can pick a PeerId that attracts a given file. */
+  /** Randomises placement, so that an attacker cannot pick a PeerId that attracts a given file. */
   salt: Uint8Array
-  /** ms since the epoch. It increases with each order for one key; absent counts as 0. */
+  /** The time of issue, in ms since the epoch. Increases with each order for one key; absent counts as 0. */
   issuedAt?: number | undefined
   origins?: PutOrigin[] | undefined
 }
@@ -37,7 +37,7 @@ export interface PutOrigin {
   /** Keyed hash of the path, in hex. */
   pathId: string
   name: string
-  /** ms since the epoch. */
+  /** The time of the put, in ms since the epoch. */
   putAt: number
 }
 

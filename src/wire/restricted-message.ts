@@ -20,7 +20,7 @@ export interface ListRequest {
   /** A query; empty for all entries. */
   text: string
   limit: number
-  /** Entries also match by their tags, and come with them. */
+  /** If set, entries also match by their tags, and the response includes the tags. */
   tags?: true | undefined
 }
 

@@ -5,11 +5,11 @@ import { codecOf } from './frame.ts'
 import * as pb from './generated/send.js'
 import { MAX_SEND_FRAME_BYTES, SHARE_BYTES, SID_BYTES, TAG_BYTES } from './limits.ts'
 
-/** What is sent: a file, or a folder. */
+/** The file or folder being sent. */
 export interface SentItem {
   cid: string
   name: string
-  /** Bytes. */
+  /** The size, in bytes. */
   size: number
 }
 
@@ -18,14 +18,14 @@ export type SendRefusal = (typeof REFUSALS)[number]
 /** A receiver's report. */
 export interface DeliveryReceipt {
   bytes: number
-  /** Everything is saved. */
+  /** Whether the receiver has saved all the content. */
   all: boolean
   /** How the download ended; absent while it runs. `corrupt`: the bytes did not match the cid. */
   outcome?: (typeof OUTCOMES)[number]
 }
 
 export type SendMessage =
-  /** `address`: a cid that is made of the number and the first word of the code. */
+  /** `address`: a cid derived from the number and the first word of the code. */
   | { type: 'ask'; address: string; sid: Uint8Array; share: Uint8Array }
   | { type: 'share'; share: Uint8Array }
   | { type: 'tag'; tag: Uint8Array }
@@ -35,11 +35,11 @@ export type SendMessage =
   | { type: 'refused'; reason: SendRefusal; changed?: { paths: string[]; total: number } }
   | ({ type: 'received' } & DeliveryReceipt)
 
-/** Numbers on the wire: place in the list, from 1. `unknown`: nothing is sent here under that address. */
+/** Encoded on the wire as the 1-based position in the list. `unknown`: this node has no send with that address. */
 const REFUSALS = ['unknown', 'wrong', 'busy', 'used', 'over'] as const
 const OUTCOMES = ['saved', 'partial', 'failed', 'corrupt'] as const
 
-/** Room in a frame for changed paths, and the encoding overhead of each, bytes. */
+/** The space for changed paths in a frame, and the encoding overhead per path, in bytes. */
 const MAX_CHANGED_BYTES = MAX_SEND_FRAME_BYTES - 32
 const PATH_OVERHEAD_BYTES = 3
 
@@ -79,10 +79,10 @@ export const [encodeSendMessage, decodeSendMessage] = codecOf(pb.SendMessage, ME
 export function stopMessage(changed: readonly string[]): SendMessage {
   const [first] = changed
   if (first === undefined) return { type: 'refused', reason: 'over' }
-  let room = MAX_CHANGED_BYTES
+  let freeBytes = MAX_CHANGED_BYTES
   const fitting = changed.filter(path => {
-    room -= Buffer.byteLength(path) + PATH_OVERHEAD_BYTES
-    return room >= 0
+    freeBytes -= Buffer.byteLength(path) + PATH_OVERHEAD_BYTES
+    return freeBytes >= 0
   })
   const paths = fitting.length > 0 ? fitting : [first.slice(first.lastIndexOf('/') + 1)]
   return { type: 'refused', reason: 'over', changed: { paths, total: changed.length } }

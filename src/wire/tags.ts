@@ -1,5 +1,5 @@
 /**
- * The tags of a music file. On the wire they are beside its entry, whose encoding is fixed by the hashes of pages.
+ * The tags of a music file. They are sent separately from its entry, because page hashes fix the encoding of entries.
  */
 import type { Entry } from './entry.ts'
 import { WireError } from './errors.ts'
@@ -11,11 +11,11 @@ export const TAG_FIELDS = ['artist', 'album', 'title'] as const
 export type TagField = (typeof TAG_FIELDS)[number]
 export type Tags = { [Field in TagField]?: string | undefined }
 
-/** What the header of a music file says about its audio, and about its place in an album. */
+/** The audio properties and the disc and track numbers from a music file's header. */
 export interface AudioProperties {
-  /** Seconds. */
+  /** The duration, in seconds. */
   duration?: number | undefined
-  /** Bits per second. */
+  /** The bitrate, in bits per second. */
   bitrate?: number | undefined
   disc?: number | undefined
   track?: number | undefined
@@ -28,7 +28,7 @@ export interface TaggedEntry extends Entry, AudioProperties {
   tags?: Tags | undefined
 }
 
-/** Between the track artist, the album artist and the composer. */
+/** Separates the track artist, the album artist and the composer in the `artist` tag. */
 export const ARTIST_SEPARATOR = '; '
 
 const TEXT = form.orEmpty(
@@ -40,7 +40,7 @@ const NUMBER = form.orEmpty(form.uint32, 0)
 export const AUDIO_FIELDS = { duration: NUMBER, bitrate: NUMBER, disc: NUMBER, track: NUMBER }
 const SOUND = form.record<AudioProperties, pb.Sound>(AUDIO_FIELDS)
 
-/** The texts that are present. */
+/** Returns the values of the tags that are set. */
 export function tagTexts(tags: Tags | undefined): string[] {
   return tags === undefined ? [] : TAG_FIELDS.flatMap(field => tags[field] ?? [])
 }
@@ -49,7 +49,7 @@ export function artistsOf(tags: Tags | undefined): string[] {
   return tags?.artist?.split(ARTIST_SEPARATOR) ?? []
 }
 
-/** Only the fields that are known. */
+/** Returns only the audio properties that are set. */
 export function audioPropertiesOf({ duration, bitrate, disc, track }: AudioProperties = {}): AudioProperties {
   return {
     ...(duration && { duration }),
@@ -59,7 +59,7 @@ export function audioPropertiesOf({ duration, bitrate, disc, track }: AudioPrope
   }
 }
 
-/** Adds the tags and the sound, unless the entry has its own. */
+/** Adds the tags and audio properties to an entry, unless it has its own. */
 export function withTags<Base extends object>(
   entry: Base,
   music: MusicMetadata | undefined
@@ -75,10 +75,10 @@ export function withTags<Base extends object>(
 
 /** The inverse of `withTags`. */
 export function musicOf(entry: Omit<TaggedEntry, keyof Entry>): MusicMetadata | undefined {
-  return entry.tags || hasSound(entry) ? { ...entry.tags, ...audioPropertiesOf(entry) } : undefined
+  return entry.tags || hasAudioProperties(entry) ? { ...entry.tags, ...audioPropertiesOf(entry) } : undefined
 }
 
-function hasSound({ duration, bitrate, disc, track }: AudioProperties): boolean {
+function hasAudioProperties({ duration, bitrate, disc, track }: AudioProperties): boolean {
   return Boolean(duration || bitrate || disc || track)
 }
 
@@ -94,7 +94,7 @@ export function withTagFields<
       return {
         ...message.toWire(value, field),
         ...(entry.tags && { tags: TAGS.toWire(entry.tags, 'tags') }),
-        ...(hasSound(entry) && { sound: SOUND.toWire(entry, 'sound') })
+        ...(hasAudioProperties(entry) && { sound: SOUND.toWire(entry, 'sound') })
       }
     },
     fromWire(wire, field) {
@@ -125,7 +125,7 @@ export function withTagFieldLists<
           entries.some(({ tags }) => tags) ? entries.map(({ tags }) => tags ?? {}) : [],
           'tags'
         ),
-        sounds: soundList.toWire(entries.some(hasSound) ? entries : [], 'sounds')
+        sounds: soundList.toWire(entries.some(hasAudioProperties) ? entries : [], 'sounds')
       }
     },
     fromWire(wire, field) {

@@ -1,5 +1,5 @@
 /**
- * The `get_thumbnail` request of the library protocol, and its answer.
+ * The `get_thumbnail` request of the library protocol, and its response.
  */
 
 import { FOLDER_KINDS, type FolderKind } from '../base/covers.ts'
@@ -7,16 +7,16 @@ import * as form from './form.ts'
 import type * as pb from './generated/library.js'
 import { REQUESTED_PATH } from './list-message.ts'
 
-/** The longer side in pixels, and the size of the JPEG. */
+/** The maximum length of the longer side in pixels, and the maximum JPEG size in bytes. */
 export const THUMBNAIL_LIMITS = {
   small: { pixels: 320, bytes: 32_000 },
   large: { pixels: 1_280, bytes: 250_000 }
 } as const
 export type ThumbnailSize = keyof typeof THUMBNAIL_LIMITS
 
-/** It has either `cid` or `folder`. */
+/** A request has exactly one of `cid` and `folder`. */
 export interface ThumbnailRequest {
-  /** Of a picture, or of a track with an embedded cover. */
+  /** The cid of a picture, or of a track with an embedded cover. */
   cid?: string | undefined
   /** A path as in `list`. */
   folder?: string | undefined
@@ -27,7 +27,7 @@ export interface ThumbnailRequest {
 export interface Thumbnail {
   /** Undefined if there is no picture that the requester may read, or if it cannot be decoded. */
   jpeg?: Uint8Array | undefined
-  /** Of a folder. */
+  /** The kind of folder, if the request was for a folder. */
   kind?: FolderKind | undefined
 }
 

@@ -1,6 +1,6 @@
 /**
- * How files last that nodes keep for one another, while nodes come and go, and some never come back. The rules are those of the
- * node; time passes in steps.
+ * Simulates the durability of replicated files while nodes go offline, return or leave permanently. Uses the real node's repair
+ * rules; time advances in discrete steps.
  */
 import { sample, seededRandom } from '../../base/random.ts'
 import {
@@ -16,19 +16,19 @@ import {
 const HOUR_MS = 3_600_000
 const STEPS_PER_DAY = 48
 const STEP_MS = (24 * HOUR_MS) / STEPS_PER_DAY
-/** Peers that a node is connected with. */
+/** The number of peers that a node is connected to. */
 const CONTACTS = 30
 
 export interface MonthOptions {
   nodes: number
   seed: number
-  /** Copies that each author orders. Every node puts one file. */
+  /** The number of replicas that each author orders. Every node puts one file. */
   copies: number
   days: number
-  /** Mean time online, and offline, ms. */
+  /** The mean duration of an online period and of an offline period, in ms. */
   onlineMs: number
   offlineMs: number
-  /** Part of the nodes that leave for good in a week, without a word. New ones take their places. */
+  /** The fraction of nodes that leave permanently each week, without notice. New nodes replace them. */
   leavingPerWeek: number
 }
 
@@ -43,15 +43,15 @@ export const MONTH_DEFAULTS: Omit<MonthOptions, 'copies'> = {
 
 export interface MonthReport {
   copies: number
-  /** Part of the files that somebody has who will come back, or is there. */
+  /** The fraction of files stored by at least one node that has not left permanently. */
   alive: number
-  /** The same for files whose author has left for good. */
+  /** The same fraction as `alive`, among files whose author has left permanently. */
   aliveWithoutAuthor: number
-  /** Part of the files that can be fetched at a moment of the last day. */
+  /** The fraction of files stored by an online node, averaged over the last day. */
   reachable: number
-  /** Copies of a file besides its author's, those of nodes that are offline included. */
+  /** The mean number of replicas per file, including those on offline nodes but not the author's original. */
   held: number
-  /** Files sent for repairs, for each node and day; of the whole time and of the last week. */
+  /** Files sent as repairs, per node and day: over the entire run, and over the last week. */
   repairs: number
   lastRepairs: number
 }
@@ -62,17 +62,17 @@ interface Machine {
   isGone: boolean
 }
 
-interface Placed extends Holder {
+interface SimHolder extends Holder {
   machine: Machine
 }
 
 interface SimFile extends ReplicatedFile {
   author: Machine
   isPut: boolean
-  holders: Placed[]
+  holders: SimHolder[]
 }
 
-/** Yields after each day. */
+/** Runs the simulation, yielding after each simulated day. */
 export function* replicaMonth(options: MonthOptions): Generator<number, MonthReport> {
   const { nodes, seed, copies, days } = options
   const random = seededRandom(seed)
@@ -89,20 +89,20 @@ export function* replicaMonth(options: MonthOptions): Generator<number, MonthRep
   for (let day = 0; day < days; day++) {
     if (day === days - 7) sentBeforeLastWeek = sent - placed
     for (let step = 0; step < STEPS_PER_DAY; step++) {
-      pass(machines, options, random)
+      applyChurn(machines, options, random)
       const online = machines.filter(({ isOnline }) => isOnline)
       for (const file of files) {
         const isFirst = !file.isPut && file.author.isOnline
         if (isFirst) file.isPut = true
-        const made = file.isPut ? care(file, online, random) : 0
-        sent += made
-        if (isFirst) placed += made
+        const created = file.isPut ? maintainReplicas(file, online, random) : 0
+        sent += created
+        if (isFirst) placed += created
         if (day === days - 1 && file.isPut) reachable += Number(hasFile(file, machine => machine.isOnline))
       }
     }
     yield day
   }
-  // An author that left before it was online has put nothing.
+  // An author that left without ever being online has not put its file.
   const put = files.filter(({ isPut }) => isPut)
   const isAlive = (file: SimFile): boolean => hasFile(file, ({ isGone }) => !isGone)
   const orphans = put.filter(({ author }) => author.isGone)
@@ -123,25 +123,30 @@ export function* replicaMonth(options: MonthOptions): Generator<number, MonthRep
 
 const NONE = new Uint8Array()
 
-/** Who goes, comes, or never comes back in one step. */
-function pass(
+/** Simulates one step of churn: nodes go offline, come online, or leave permanently and are replaced. */
+function applyChurn(
   machines: Machine[],
   { onlineMs, offlineMs, leavingPerWeek }: MonthOptions,
   random: { next(): number }
 ): void {
-  const leaves = 1 - (1 - leavingPerWeek) ** (1 / (7 * STEPS_PER_DAY))
-  const goes = 1 - Math.exp(-STEP_MS / onlineMs)
-  const comes = 1 - Math.exp(-STEP_MS / offlineMs)
+  const leaveChance = 1 - (1 - leavingPerWeek) ** (1 / (7 * STEPS_PER_DAY))
+  const offlineChance = 1 - Math.exp(-STEP_MS / onlineMs)
+  const onlineChance = 1 - Math.exp(-STEP_MS / offlineMs)
   for (const [i, machine] of machines.entries()) {
-    if (random.next() < leaves) {
+    if (random.next() < leaveChance) {
       Object.assign(machine, { isOnline: false, isGone: true })
       machines[i] = { key: `${machine.key}'`, isOnline: true, isGone: false }
-    } else if (random.next() < (machine.isOnline ? goes : comes)) machine.isOnline = !machine.isOnline
+    } else if (random.next() < (machine.isOnline ? offlineChance : onlineChance))
+      machine.isOnline = !machine.isOnline
   }
 }
 
-/** What those who have the file do in one step. Gives how many copies were sent. */
-function care(file: SimFile, online: readonly Machine[], random: Parameters<typeof sample>[2]): number {
+/** Simulates one step of polling and repair for a file. Returns the number of replicas sent. */
+function maintainReplicas(
+  file: SimFile,
+  online: readonly Machine[],
+  random: Parameters<typeof sample>[2]
+): number {
   const { author, holders, order } = file
   if (!hasFile(file, ({ isOnline }) => isOnline)) return 0
   if (author.isOnline) file.authorAwayMs = 0
@@ -152,8 +157,8 @@ function care(file: SimFile, online: readonly Machine[], random: Parameters<type
     else if (awayMs > 0) onResponse(file, peer, { state: 'here', bytes: 1 })
     alive += Number(machine.isOnline || awayMs + STEP_MS < REPLICA_DEFAULTS.repairAfterMs)
   }
-  const isCared = author.isOnline || file.authorAwayMs >= REPLICA_DEFAULTS.repairAfterMs
-  if (alive >= order.copies || !isCared) return 0
+  const hasRepairer = author.isOnline || file.authorAwayMs >= REPLICA_DEFAULTS.repairAfterMs
+  if (alive >= order.copies || !hasRepairer) return 0
   const { missing } = repairPlanOf(file, author.key, REPLICA_DEFAULTS)
   const contacts = sample(online, CONTACTS, random).filter(
     machine => machine !== author && !file.holders.some(holder => holder.machine === machine)
@@ -165,6 +170,6 @@ function care(file: SimFile, online: readonly Machine[], random: Parameters<type
   return chosen.length
 }
 
-function hasFile({ author, holders }: SimFile, is: (machine: Machine) => boolean): boolean {
-  return is(author) || holders.some(({ machine }) => is(machine))
+function hasFile({ author, holders }: SimFile, predicate: (machine: Machine) => boolean): boolean {
+  return predicate(author) || holders.some(({ machine }) => predicate(machine))
 }

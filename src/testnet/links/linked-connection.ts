@@ -43,7 +43,7 @@ export class LinkedConnection extends AbstractMultiaddrConnection {
     else this.onTransportClosed()
   }
 
-  /** Until it learns that the other end has closed, this end writes into the void, as a socket does. */
+  /** Discards data if the other end has closed and this end has not been notified yet, as a socket does. */
   sendData(data: Uint8ArrayList): SendResult {
     if (this.#inner.status === 'open') this.#inner.send(data)
     return { sentBytes: data.byteLength, canSendMore: true }

@@ -1,5 +1,5 @@
 /**
- * The links between the memory nodes of a test network: their delay and rate, cuts, and what crosses them.
+ * Emulates the links between the in-memory nodes of a test network: delay, rate limits, cuts and message tracing.
  */
 import { inspect } from 'node:util'
 import type { MultiaddrConnection, Upgrader } from '@libp2p/interface'
@@ -21,7 +21,7 @@ export class Links implements Disposable {
   readonly trace = new Trace(MAX_TRACED_MESSAGES)
   readonly #default: LinkConditions
   readonly #indexes = new Map<string, number>()
-  /** By `FROM>TO`. */
+  /** The two directions of each link, keyed by `FROM>TO`. */
   readonly #directions = new Map<string, Direction>()
 
   /** @throws RangeError for invalid conditions */
@@ -50,7 +50,7 @@ export class Links implements Disposable {
     }
   }
 
-  /** What `options` omit has the network's default. @throws RangeError for invalid conditions */
+  /** Sets the conditions of a link. Omitted options take the network's default. @throws RangeError for invalid conditions */
   set(a: number, b: number, options: LinkOptions): void {
     const conditions = conditionsOf(options, this.#default)
     for (const direction of this.#both(a, b)) direction.change((pipe, now) => pipe.set(conditions, now))

@@ -6,11 +6,11 @@ import { Uint8ArrayList } from 'uint8arraylist'
 import { describeMessage, PING_BYTES, PING_PROTOCOL } from './message-types.ts'
 
 export interface Message {
-  /** Such as `/p2pnode/search/1.0.0`. */
+  /** The protocol id, such as `/p2pnode/search/1.0.0`. */
   protocol: string
   /** The name of the message in its protocol, such as `query`. */
   type: string
-  /** With the length prefix and any file data, without the muxer's headers. */
+  /** The message size, including the length prefix and any file data but not the muxer's headers. */
   bytes: number
 }
 
@@ -72,7 +72,7 @@ class StreamReader {
   readonly #buffer = new Uint8ArrayList()
   #protocol = ''
   #isNegotiating = true
-  /** A message whose frame has been read, and how many of its raw bytes are still to come. */
+  /** The message whose frame has been read, and the number of its raw bytes that have not arrived yet. */
   #open: { message: Message; missing: number } | undefined
 
   constructor(onMessage: (message: Message) => void) {
@@ -127,7 +127,7 @@ function takeFrame(buffer: Uint8ArrayList): { payload: Uint8Array; bytes: number
   return undefined
 }
 
-/** A line of multistream-select: a protocol id, or `na`. No protobuf message begins like either. */
+/** Parses a multistream-select line: a protocol id, or `na`. No protobuf message begins like either. */
 function negotiationLine(payload: Uint8Array): string | undefined {
   const text = Buffer.from(payload.subarray(0, 256)).toString('latin1')
   return /^(\/[!-~]+|na)\n$/.test(text) ? text.slice(0, -1) : undefined

@@ -15,13 +15,13 @@ import { decodeSearchMessage } from '../../wire/search-message.ts'
 import { decodeSendMessage } from '../../wire/send-message.ts'
 import { decodeTwinMessage } from '../../wire/twin-message.ts'
 
-/** Its messages have a fixed size, and no length prefix. */
+/** Ping messages have a fixed size and no length prefix. */
 export const PING_PROTOCOL = '/ipfs/ping/1.0.0'
 export const PING_BYTES = 32
 
 const debug = debuglog('p2pnode')
 
-/** By protocol id without its version. */
+/** Message decoders, keyed by protocol id without its version. */
 const DECODERS: Record<string, (payload: Uint8Array) => { type: string; rawBytes?: number }> = {
   '/p2pnode/aggregate': decodeAggregateMessage,
   '/p2pnode/call': decodeCallMessage,
@@ -40,7 +40,10 @@ const DECODERS: Record<string, (payload: Uint8Array) => { type: string; rawBytes
   '/meshsub': ([tag = 0]) => ({ type: { 1: 'subscribe', 2: 'publish' }[tag >> 3] ?? 'control' })
 }
 
-/** `rawBytes` follow the frame, and belong to the message. The messages of other protocols have the type `message`. */
+/**
+ * Returns a message's type, and the number of raw bytes that follow its frame. Protocols without a decoder get the type
+ * `message`.
+ */
 export function describeMessage(protocol: string, payload: Uint8Array): { type: string; rawBytes: number } {
   const decode = DECODERS[protocol.slice(0, protocol.lastIndexOf('/'))]
   try {

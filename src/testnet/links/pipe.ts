@@ -1,5 +1,5 @@
 /**
- * One direction of an emulated link: a queue in front of a line with a rate and a delay. Pure.
+ * One direction of an emulated link: a send queue followed by a rate limit and a delay. Pure.
  */
 
 export interface LinkConditions {
@@ -26,11 +26,11 @@ interface Timed<Target> extends Packet<Target> {
 export class Pipe<Target> {
   #conditions: LinkConditions
   #isCut = false
-  /** `at`: when it was written. */
+  /** Packets waiting to be sent. `at` is the time of the write. */
   readonly #queued: Timed<Target>[] = []
-  /** `at`: when it arrives. */
+  /** Packets in flight. `at` is the arrival time. */
   readonly #inFlight: Timed<Target>[] = []
-  /** When the line has finished sending its last packet. */
+  /** The time at which the link finishes sending its last packet. */
   #freeAt = Number.NEGATIVE_INFINITY
 
   constructor(conditions: LinkConditions) {
@@ -51,7 +51,7 @@ export class Pipe<Target> {
     this.#queued.push({ ...packet, at: now })
   }
 
-  /** Removes and returns what has arrived by `now`, in order. */
+  /** Removes and returns the packets that have arrived by `now`, in order. */
   read(now: number): Packet<Target>[] {
     if (this.#isCut) return []
     this.#transmit(now)
@@ -59,13 +59,13 @@ export class Pipe<Target> {
     return this.#inFlight.splice(0, pending === -1 ? this.#inFlight.length : pending)
   }
 
-  /** Applies to all data that has not yet entered the line. */
+  /** Changes the conditions for all data that is not yet in flight. */
   set(conditions: LinkConditions, now: number): void {
     if (!this.#isCut) this.#transmit(now)
     this.#conditions = conditions
   }
 
-  /** Data is held, not lost: TCP would retransmit it after the outage. */
+  /** Interrupts the link. Data is held, not lost, because TCP would retransmit it after the outage. */
   cut(): void {
     this.#isCut = true
   }
