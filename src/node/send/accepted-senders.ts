@@ -1,11 +1,11 @@
 /**
- * The devices whose offers are accepted without a question, up to a daily limit.
+ * The devices whose offers are accepted without prompting the user, up to a daily limit.
  */
 import type { Clock, PeerKey } from '../../base/ports.ts'
 
-/** For each device. Larger offers wait for an answer. */
+/** The daily limit per device. An offer that would exceed it waits for the user's answer. */
 export const DAILY_BYTES = 2e9
-/** Every offer counts as at least this much, which limits their number. */
+/** Every offer counts as at least this size, which limits the number of offers per day. */
 const MIN_OFFER_BYTES = 2e6
 const DAY_MS = 24 * 60 * 60_000
 
@@ -45,7 +45,7 @@ export class AcceptedSenders {
     if (this.#peers.delete(peer)) await this.#store.save(this.list())
   }
 
-  /** An accepted offer counts against the limit. */
+  /** Decides whether an offer is accepted automatically. An accepted offer counts against the device's daily limit. */
   judge(peer: PeerKey, size: number): 'accept' | 'ask' | 'over-limit' {
     if (!this.#peers.has(peer)) return 'ask'
     const now = this.#clock.steadyNow()

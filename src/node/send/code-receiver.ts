@@ -1,5 +1,5 @@
 /**
- * Receives what somebody sends with a code, from that peer alone: as a download, or as a stream of bytes.
+ * Receives the files that a peer sends with a code, from that peer only, either as a download or as a stream of bytes.
  */
 
 import { join } from 'node:path'
@@ -21,14 +21,14 @@ import { type LinkLease, SenderLinks, type SenderLinksPorts } from './sender-lin
 import { CODE_MS } from './sends.ts'
 import { withWaitingReason } from './waiting-reason.ts'
 
-/** How long a caller waits by default for a sender that stopped responding, ms: a laptop whose lid was closed briefly. */
-const PATIENCE_MS = 5 * 60_000
-/** After a failure, the sender has this long to name a changed file as its cause, ms. */
-const EXPLANATION_MS = 2_000
+/** The default time to wait for a sender that has stopped responding, in ms. It covers a laptop that is briefly suspended. */
+const DEFAULT_TIMEOUT_MS = 5 * 60_000
+/** How long to wait after a failure for the sender to report a changed file as the cause, in ms. */
+const FAILURE_CAUSE_TIMEOUT_MS = 2_000
 /** How long to wait for the sender of an offer that was just accepted, ms. */
-const OFFERED_MS = 20_000
+const OFFER_TIMEOUT_MS = 20_000
 
-type Wanted = GetRequest & Pick<DownloadRequest, 'offer'> & { item?: SentItem }
+type ReceiveRequest = GetRequest & Pick<DownloadRequest, 'offer'> & { item?: SentItem }
 
 export interface CodeReceiverPorts extends SenderLinksPorts {
   downloads: Pick<Downloads, 'get' | 'add' | 'watch' | 'read' | 'cancel' | 'withCode' | 'endSend' | 'list'>
@@ -42,7 +42,7 @@ export interface CodeReceiverPorts extends SenderLinksPorts {
 }
 
 export interface SentContent extends Content {
-  /** Tells the sender that the file has arrived. @throws NodeError `incomplete` when it has changed there */
+  /** Notifies the sender that the file has arrived. @throws NodeError `incomplete` if the sender's file has changed */
   confirm(): Promise<void>
 }
 
@@ -61,14 +61,18 @@ export class CodeReceiver {
     this.#receipts = new Receipts(ports)
   }
 
-  /** Resumes the receipts of downloads from an earlier run. */
+  /** Clears the spool, and resumes sending receipts for the downloads of an earlier run. */
   async start(): Promise<void> {
     await this.#discard(this.#ports.spool)
     for (const record of this.#ports.downloads.withCode())
       await this.#restore(record, true).catch(this.#ports.onError)
   }
 
-  /** Call it before a download is resumed: it may have lost the link to its sender. @throws NodeError `unreachable`, or `no-source` when its send is over */
+  /**
+   * Restores the link to a download's sender. Call it before the download is resumed.
+   *
+   * @throws NodeError `unreachable`, or `no-source` if the send has ended
+   */
   async reconnect(id: string): Promise<void> {
     const { downloads } = this.#ports
     const record = downloads.withCode().find(each => each.id === id)
@@ -92,40 +96,44 @@ export class CodeReceiver {
     await this.#discard(this.#ports.spool)
   }
 
-  /** @throws NodeError as a download; `no-source` when nobody sends with this code; `incomplete` when a file changes */
+  /** @throws NodeError as a download does; `no-source` if no peer is sending with this code; `incomplete` if a file changes */
   async *get(request: GetRequest, { signal }: { signal: AbortSignal }): AsyncGenerator<GetEvent> {
     using lease = await this.#links.open(request.target, request, signal)
     yield* this.#receive(request, lease, signal)
   }
 
-  /** Downloads exactly what was proposed, whatever the sender names later. @throws as `get` */
+  /** Downloads exactly the proposed item, even if the sender later names a different one. @throws as `get` */
   async *getOffered(from: PeerKey, proposal: Proposal, signal: AbortSignal): AsyncGenerator<GetEvent> {
     const { code, size } = proposal
     using lease = await this.#links.restore(code, from, {}, false)
-    await lease.link.offer(OFFERED_MS, signal)
+    await lease.link.offer(OFFER_TIMEOUT_MS, signal)
     yield* this.#receive({ target: code, item: proposal, offer: { from, size } }, lease, signal)
   }
 
-  async *#receive(request: Wanted, lease: LinkLease, signal: AbortSignal): AsyncGenerator<GetEvent> {
-    const left = new AbortController()
+  async *#receive(request: ReceiveRequest, lease: LinkLease, signal: AbortSignal): AsyncGenerator<GetEvent> {
+    const finished = new AbortController()
     try {
       yield* withWaitingReason(
         this.#ports.clock,
-        this.#download(request, lease, AbortSignal.any([signal, left.signal, lease.link.failed]))
+        this.#download(request, lease, AbortSignal.any([signal, finished.signal, lease.link.failed]))
       )
     } catch (error) {
       signal.throwIfAborted()
       lease.link.reportFailure(error)
-      await acknowledged(this.#ports.clock, lease.link, EXPLANATION_MS, signal)
+      await waitForAcknowledgement(this.#ports.clock, lease.link, FAILURE_CAUSE_TIMEOUT_MS, signal)
       throw error
     } finally {
-      left.abort()
+      finished.abort()
     }
   }
 
-  /** Opens a sent file without keeping it. Reading all of it confirms it, unless `request.confirm` is false. @throws as `get` */
+  /**
+   * Opens a sent file without saving it. Reading the whole file confirms its arrival, unless `request.confirm` is false.
+   *
+   * @throws as `get`
+   */
   async open(request: ReadRequest, signal: AbortSignal): Promise<SentContent> {
-    const { timeoutMs = PATIENCE_MS } = request
+    const { timeoutMs = DEFAULT_TIMEOUT_MS } = request
     using opening = await this.#links.open(request.target, request, signal)
     const { link } = opening
     const item = await link.offer(timeoutMs, signal)
@@ -141,7 +149,7 @@ export class CodeReceiver {
     }
     const confirm = async (): Promise<void> => {
       link.report({ bytes: size, all: true, outcome: 'saved' })
-      await acknowledged(this.#ports.clock, link, timeoutMs, signal)
+      await waitForAcknowledgement(this.#ports.clock, link, timeoutMs, signal)
     }
     let spooled: Promise<Content> | undefined
     let readBytes = 0
@@ -169,26 +177,26 @@ export class CodeReceiver {
   }
 
   async *#download(
-    { item, ...request }: Wanted,
+    { item, ...request }: ReceiveRequest,
     lease: LinkLease,
     signal: AbortSignal
   ): AsyncGenerator<GetEvent> {
     const { downloads, clock } = this.#ports
     const { link, code } = lease
-    const { timeoutMs = PATIENCE_MS } = request
+    const { timeoutMs = DEFAULT_TIMEOUT_MS } = request
     const wanted = { ...request, ...fromSender(item ?? (await link.offer(timeoutMs, signal)), link), code }
     let bytesDone = -1
-    let movedAt = clock.steadyNow()
+    let progressedAt = clock.steadyNow()
     for (;;) {
       const before = { bytesDone, outages: link.outages }
       try {
         for await (const event of downloads.get(wanted, { signal })) {
-          if (event.bytesDone > bytesDone) [bytesDone, movedAt] = [event.bytesDone, clock.steadyNow()]
+          if (event.bytesDone > bytesDone) [bytesDone, progressedAt] = [event.bytesDone, clock.steadyNow()]
           if (event.type === 'progress') this.#receipts.follow(event.id, lease)
           else {
             // The caller may stop this node as soon as it sees `done`.
             link.report(receiptOf(event, link))
-            await acknowledged(this.#ports.clock, link, timeoutMs, signal)
+            await waitForAcknowledgement(this.#ports.clock, link, timeoutMs, signal)
             await this.#receipts.settle(event.id, lease)
             signal.throwIfAborted()
           }
@@ -200,11 +208,11 @@ export class CodeReceiver {
         if (signal.aborted && bytesDone < 0)
           for (const each of downloads.withCode())
             if (each.code === code) this.#receipts.follow(each.id, lease)
-        const leftMs = movedAt + timeoutMs - clock.steadyNow()
-        // A sender that was reachable all along and delivered nothing is not asleep.
+        const remainingMs = progressedAt + timeoutMs - clock.steadyNow()
+        // Retrying is futile if the sender stayed reachable and delivered nothing, because it was not asleep.
         const isFutile = bytesDone === before.bytesDone && link.outages === before.outages
-        if (signal.aborted || !hasFault(error, 'no-source') || isFutile || leftMs <= 0) throw error
-        await link.reconnect(leftMs, signal)
+        if (signal.aborted || !hasFault(error, 'no-source') || isFutile || remainingMs <= 0) throw error
+        await link.reconnect(remainingMs, signal)
       }
     }
   }
@@ -244,7 +252,7 @@ function fromSender({ cid, name }: SentItem, { peer }: SenderLink): DownloadRequ
   return { target: { cid, name, restricted: true }, sources: { only: peer } }
 }
 
-async function acknowledged(
+async function waitForAcknowledgement(
   clock: Clock,
   link: SenderLink,
   withinMs: number,

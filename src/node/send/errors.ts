@@ -1,11 +1,11 @@
 /**
- * Ways in which a send ends without having delivered everything.
+ * The errors with which a send ends before it has delivered everything.
  */
 import { formatPathList, NodeError } from '../api/errors.ts'
 
 /** Files were modified, deleted or became unreadable after they were selected. */
 export class FilesChanged extends NodeError {
-  /** As the receiver knows them. */
+  /** The paths of the changed files, as the receiver knows them. */
   readonly paths: readonly string[]
   readonly total: number
 

@@ -1,5 +1,5 @@
 /**
- * What other devices offer to this one. An offer lives in memory, for as long as its sender repeats it or its download runs.
+ * The transfer offers from other devices. An offer is held in memory for as long as its sender repeats it or its download runs.
  */
 
 import type { Clock, PeerKey, Random } from '../../base/ports.ts'
@@ -18,14 +18,14 @@ import { recipientNamed } from './recipient.ts'
 export const MAX_OFFERS_PER_DEVICE = 4
 const MAX_OFFERS = 64
 /** An offer that is not repeated for this long is dropped, ms. */
-const SILENCE_MS = 30_000
+const OFFER_TTL_MS = 30_000
 
 export interface IncomingOffersPorts {
   clock: Clock
   senders: AcceptedSenders
   receiving: Pick<CodeReceiver, 'getOffered'>
   downloads: Pick<Downloads, 'withCode' | 'watch' | 'cancel'>
-  /** A member that is not blocked. */
+  /** Whether the peer is a group member and is not blocked. */
   mayOffer(peer: PeerKey): boolean
   deviceOf(peer: PeerKey): OfferSender
   random: Random
@@ -40,7 +40,7 @@ interface Entry {
   proposal: Proposal
   reply: Reply
   isOverLimit?: boolean
-  /** Undefined once the sender has withdrawn it or fallen silent. */
+  /** Cancels the expiry timer. Undefined once the sender has withdrawn the offer or stopped repeating it. */
   cancelExpiry?: (() => void) | undefined
   download?: Promise<void> | undefined
 }
@@ -102,21 +102,24 @@ export class IncomingOffers implements OffersApi {
   answer(peer: PeerKey, message: OfferMessage): Reply {
     if (!this.#isRunning) return { state: 'busy' }
     if (message.type === 'reply' || !this.#ports.mayOffer(peer)) return { state: 'declined' }
-    const ofPeer = [...this.#entries].filter(entry => entry.peer === peer)
-    const known = ofPeer.find(({ proposal }) => proposal.code === message.code)
+    const peerEntries = [...this.#entries].filter(entry => entry.peer === peer)
+    const known = peerEntries.find(({ proposal }) => proposal.code === message.code)
     if (message.type === 'withdraw') {
       if (known !== undefined) this.#drop(known)
       return { state: 'declined' }
     }
-    if (known === undefined && (ofPeer.length >= MAX_OFFERS_PER_DEVICE || this.#entries.size >= MAX_OFFERS))
+    if (
+      known === undefined &&
+      (peerEntries.length >= MAX_OFFERS_PER_DEVICE || this.#entries.size >= MAX_OFFERS)
+    )
       return { state: 'busy' }
     const entry = known ?? this.#add(peer, message)
     entry.cancelExpiry?.()
-    entry.cancelExpiry = this.#ports.clock.timers.after(SILENCE_MS, () => this.#drop(entry))
+    entry.cancelExpiry = this.#ports.clock.timers.after(OFFER_TTL_MS, () => this.#drop(entry))
     return entry.reply
   }
 
-  /** Ends the offers, downloads and "always accept" of devices that were removed or blocked. */
+  /** Drops the offers, unfinished downloads and "always accept" setting of devices that were removed or blocked. */
   dropExcluded(): void {
     if (!this.#isRunning) return
     const { senders, downloads, mayOffer, onChange, onError } = this.#ports
@@ -131,7 +134,7 @@ export class IncomingOffers implements OffersApi {
   #add(peer: PeerKey, proposal: Proposal): Entry {
     const { senders, downloads, random, onChange, onError } = this.#ports
     const code = readCode(proposal.code)
-    // It would make this node contact a DHT.
+    // An Internet code would make this node contact a DHT.
     if (topicOf(code) !== undefined) throw new Error('an offer cannot have an Internet code')
     const entry: Entry = {
       id: Buffer.from(random.bytes(4)).toString('hex'),
@@ -150,7 +153,7 @@ export class IncomingOffers implements OffersApi {
     return entry
   }
 
-  /** Resolves when the download has begun. @param resumed - its id, if it began before a restart */
+  /** Downloads an offer, and resolves when the download has begun. @param resumed - the id of a download from before a restart */
   #receive(entry: Entry, resumed?: string): Promise<Download> {
     const { receiving, downloads, onChange, onFailure } = this.#ports
     const { signal } = this.#stopping
@@ -204,7 +207,9 @@ export class IncomingOffers implements OffersApi {
   }
 }
 
-/** A download waits for its disk indefinitely, but a sender should not. */
+/**
+ * Waits until a download is saved. Throws if it pauses with an error, so that the sender does not wait for the disk indefinitely.
+ */
 async function untilSaved(
   events: AsyncIterable<GetEvent>,
   onProgress: (download: Download) => void

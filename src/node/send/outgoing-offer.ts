@@ -1,5 +1,5 @@
 /**
- * Offers a send to one device. The offer is repeated until the send ends, so the receiver stores nothing, and may restart.
+ * Offers a send to one device. The offer is repeated until the send ends, so the receiver need not store it and can restart.
  */
 import { posix } from 'node:path'
 import { abortable } from '../../base/abort.ts'
@@ -16,16 +16,16 @@ import { sleep } from '../timing/timers.ts'
 import type { RecipientDevice } from './recipient.ts'
 import type { SendSession } from './send-session.ts'
 
-const MIN_PAUSE_MS = 100
-const MAX_PAUSE_MS = 3_000
-const REPLY_MS = 15_000
-const WITHDRAW_MS = 1_000
+const MIN_BACKOFF_MS = 100
+const MAX_BACKOFF_MS = 3_000
+const REPLY_TIMEOUT_MS = 15_000
+const WITHDRAW_TIMEOUT_MS = 1_000
 
 export interface OutgoingOfferPorts {
   clock: Clock
-  /** `needs-code`: the peer's version has no offers. */
+  /** Sends an offer message to a peer. Resolves to `needs-code` if the peer's version does not support offers. */
   request(peer: PeerKey, message: OfferMessage, signal: AbortSignal): Promise<Reply | { state: 'needs-code' }>
-  /** Why no files may be exchanged with a peer. */
+  /** Returns the reason why no files may be exchanged with a peer, if there is one. */
   obstacle(peer: PeerKey): string | undefined
   onError(error: unknown): void
 }
@@ -37,7 +37,7 @@ export function checkRecipient(to: RecipientDevice, ports: OutgoingOfferPorts): 
     throw forbidden(`cannot send to ${peerName(to)}: ${obstacle}`, 'recipient-excluded')
 }
 
-/** Rejects with the reason why the send has ended, or must end. */
+/** Repeats the offer until it rejects with the reason why the send has ended or must end. */
 export async function keepOffering(
   sending: SendSession,
   to: RecipientDevice,
@@ -50,40 +50,40 @@ export async function keepOffering(
   const proposal = { ...item, code: formatCode(sending.code), files: files.length, names }
   for (let attempt = 0; ; attempt++) {
     checkRecipient(to, ports)
-    using limit = timeLimit(ports.clock, REPLY_MS, ended)
+    using limit = timeLimit(ports.clock, REPLY_TIMEOUT_MS, ended)
     const reply = await ports
       .request(to.peerId, { type: 'propose', ...proposal }, limit.signal)
       .catch(error => void ports.onError(error))
     ended.throwIfAborted()
     if (reply?.state === 'declined')
       throw forbidden(`${peerName(to)} declined ${item.name}`, 'offer-declined')
-    if (reply?.state === 'failed') throw notSaved(item.name, to, reply)
+    if (reply?.state === 'failed') throw notSavedError(item.name, to, reply)
     sending.onOfferState(reply?.state ?? 'offline')
-    await sleep(ports.clock, backoffMs(attempt, MIN_PAUSE_MS, MAX_PAUSE_MS), { signal: ended })
+    await sleep(ports.clock, backoffMs(attempt, MIN_BACKOFF_MS, MAX_BACKOFF_MS), { signal: ended })
   }
 }
 
-/** Never rejects: an offer that is not repeated expires anyway. */
+/** Withdraws the offer. Never rejects, because an offer that is not repeated expires anyway. */
 export async function withdraw(
   { code }: SendSession,
   to: RecipientDevice,
   ports: OutgoingOfferPorts
 ): Promise<void> {
-  using limit = timeLimit(ports.clock, WITHDRAW_MS)
+  using limit = timeLimit(ports.clock, WITHDRAW_TIMEOUT_MS)
   await ports
     .request(to.peerId, { type: 'withdraw', code: formatCode(code) }, limit.signal)
     .catch(ports.onError)
 }
 
-function notSaved(name: string, to: RecipientDevice, reply: Reply): NodeError {
+function notSavedError(name: string, to: RecipientDevice, reply: Reply): NodeError {
   const cause = asReason(reply.reason)
   const isFull = cause === 'disk-full' || cause === 'disk-low'
-  const why = isFull
+  const explanation = isFull
     ? 'its disk is full'
     : cause === 'relay-quota-used'
       ? 'the relay has used its daily quota, which its owner can raise with the --relay SIZE option'
       : `its download ${cause ? `failed (${cause})` : 'failed or was cancelled'}`
-  const message = `${peerName(to)} did not save ${name}: ${why}; the file or folder must be sent again`
+  const message = `${peerName(to)} did not save ${name}: ${explanation}; the file or folder must be sent again`
   return new NodeError({
     code: 'incomplete',
     reason: isFull ? 'recipient-disk-full' : 'recipient-failed',

@@ -16,30 +16,37 @@ export interface ReceiptsPorts {
 
 export class Receipts {
   readonly #ports: ReceiptsPorts
-  /** By code and download id. */
-  readonly #following = new Map<string, Promise<void>>()
+  /** The running reporting tasks, keyed by code and download id. */
+  readonly #reporting = new Map<string, Promise<void>>()
 
   constructor(ports: ReceiptsPorts) {
     this.#ports = ports
   }
 
-  /** Call after the links have ended. */
+  /** Waits for the reporting tasks. Call it after the sender links have ended. */
   async stop(): Promise<void> {
-    await Promise.all(this.#following.values())
+    await Promise.all(this.#reporting.values())
   }
 
-  /** @param isSpool - the download only buffers the file for a reader, so its end proves nothing */
+  /**
+   * Starts reporting a download to its sender.
+   *
+   * @param isSpool - whether the download only buffers the file for a reader, so that its completion does not prove delivery
+   */
   follow(id: string, { code, renew }: LinkLease, isSpool = false): void {
     const key = `${code} ${id}`
-    if (this.#following.has(key)) return
-    const following = this.#report(id, renew, isSpool).catch(this.#ports.onError)
-    this.#following.set(
+    if (this.#reporting.has(key)) return
+    const reporting = this.#report(id, renew, isSpool).catch(this.#ports.onError)
+    this.#reporting.set(
       key,
-      following.finally(() => this.#following.delete(key))
+      reporting.finally(() => this.#reporting.delete(key))
     )
   }
 
-  /** Of a finished download. Until the sender has its receipt, the code is kept, so that a restart sends it again. */
+  /**
+   * Ends the send of a finished download once the link is settled. Until then the code is retained, so that the receipt is resent
+   * after a restart.
+   */
   async settle(id: string, { link, code }: LinkLease): Promise<void> {
     if (link.isSettled) await this.#ports.downloads.endSend(id, code, senderStopped())
   }
@@ -52,7 +59,7 @@ export class Receipts {
       for await (const event of downloads.watch(id, link.failed))
         link.report(receiptOf(isSpool ? { ...event, state: 'downloading' } : event, link))
     } catch (error) {
-      // That version of the content no longer exists.
+      // The files have changed, so the requested version of the content no longer exists.
       if (error instanceof FilesChanged) await downloads.cancel(id)
       else if (link.isOver) await downloads.endSend(id, lease.code, senderStopped())
       else link.reportFailure(error)

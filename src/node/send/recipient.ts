@@ -1,5 +1,5 @@
 /**
- * Finds the device that a send is for. Pure.
+ * Resolves the name of a send's recipient to a device. Does no I/O.
  */
 import { distinctNames, peersNamed } from '../../typed/peer-name.ts'
 import { badInput, formatPathList } from '../api/errors.ts'
@@ -10,18 +10,23 @@ export interface RecipientDevice {
 }
 
 export interface RecipientCandidate extends RecipientDevice {
-  /** Of its invitation; only the founder knows it. */
+  /** The label of the device's invitation. Only the group's founder knows it. */
   label?: string | undefined
-  /** Removed or hidden. Its successor often has the same name. */
+  /** Whether the device was removed or hidden. The device that replaces it often has the same name. */
   isRetired?: boolean
 }
 
-/** Labels count beside nicknames, so a device gets nothing by taking another member's name. @throws NodeError `bad-input` */
+/**
+ * Returns the device with the given name. Labels are matched as well as nicknames, so a device cannot intercept a send by taking
+ * another member's name.
+ *
+ * @throws NodeError `bad-input`
+ */
 export function recipientNamed(typed: string, devices: readonly RecipientCandidate[]): RecipientDevice {
   const aliases = devices.flatMap(device =>
     [device.nickname, device.label].map(name => ({ peerId: device.peerId, nickname: name, device }))
   )
-  // One at a time, so that names that differ only in case are ambiguous too.
+  // Each alias is matched separately, so that names that differ only in case are ambiguous too.
   const named = [
     ...new Set(aliases.flatMap(alias => (peersNamed(typed, [alias]).length > 0 ? alias.device : [])))
   ]

@@ -1,5 +1,5 @@
 /**
- * Turns the paths that a user named into the list of what is sent, and of what is left out.
+ * Expands the paths that the user named into the list of items to send and the list of excluded items.
  */
 
 import { basename, extname, isAbsolute, resolve } from 'node:path'
@@ -14,9 +14,9 @@ import { isInside } from '../share/share-refusals.ts'
 import { forEachLimit } from '../timing/for-each-limit.ts'
 import type { SendScanner } from './send-ports.ts'
 
-/** Arguments scanned at once. */
+/** The number of arguments that are scanned concurrently. */
 const CONCURRENT_SCANS = 16
-/** A longer ending is treated as part of the name, characters. */
+/** The maximum length of a file extension, in characters. A longer suffix is treated as part of the name. */
 const MAX_EXTENSION_CHARS = 16
 
 const PROBLEMS = {
@@ -26,11 +26,11 @@ const PROBLEMS = {
 }
 
 export interface SendSelection {
-  /** `holiday`, or `a.jpg and 2 more`. */
+  /** The display name, such as `holiday` or `a.jpg and 2 more`. */
   name: string
-  /** Path of the item that is offered; empty for the folder around several arguments. */
+  /** The path of the top-level item. Empty for the virtual folder that wraps several arguments. */
   root: string
-  /** Sorted by path, which starts with the name of the argument. */
+  /** The items to send, sorted by path. Each path starts with the name of its argument. */
   items: InventoryItem[]
   leftOut: ShareError[]
   /** Arguments that were numbered because an earlier one has the same name. */
@@ -39,7 +39,7 @@ export interface SendSelection {
 
 export interface SelectionPorts {
   scanner: SendScanner
-  /** These hold keys, and are never sent. */
+  /** The node's data folders, which contain keys and are never sent. */
   dataFolders: readonly string[]
 }
 
@@ -54,15 +54,15 @@ export async function select(
   const named = withUniqueNames([...new Set(paths)])
   const first = named[0]?.name ?? ''
   const isSingle = named.length === 1
-  const name = isSingle ? first : fitted(first, ` and ${named.length - 1} more`)
-  // The folder around several arguments takes one level.
+  const name = isSingle ? first : withSuffix(first, ` and ${named.length - 1} more`)
+  // The folder that wraps several arguments uses one level of depth.
   const maxDepth = MAX_PATH_DEPTH - (isSingle ? 0 : 1)
   const forbidden = await realPaths(dataFolders, scanner)
   const items: InventoryItem[] = []
   const leftOut: ShareError[] = []
   await forEachLimit(named, CONCURRENT_SCANS, async argument => {
     signal.throwIfAborted()
-    const real = await sendable(argument.path, scanner, forbidden)
+    const real = await resolveSendable(argument.path, scanner, forbidden)
     let isFound = false
     for await (const found of scanner.inventory(real, {
       signal,
@@ -93,7 +93,7 @@ export async function select(
   return { name, root: isSingle ? first : '', items: items.sort(byPath), leftOut, renamed }
 }
 
-/** Paths of the folders that contain nothing. */
+/** Returns the paths of the empty folders. */
 export function emptyFolders(items: readonly InventoryItem[]): string[] {
   const parents = new Set(items.map(({ path }) => path.slice(0, path.lastIndexOf('/') + 1)))
   return items.flatMap(({ kind, path }) => (kind === 'folder' && !parents.has(`${path}/`) ? path : []))
@@ -104,8 +104,12 @@ async function realPaths(paths: readonly string[], scanner: SendScanner): Promis
   return found.map((root, i) => (typeof root === 'string' ? (paths[i] as string) : root.real))
 }
 
-/** Returns the real path of an argument. */
-async function sendable(path: string, scanner: SendScanner, dataFolders: readonly string[]): Promise<string> {
+/** Checks that an argument can be sent, and returns its real path. */
+async function resolveSendable(
+  path: string,
+  scanner: SendScanner,
+  dataFolders: readonly string[]
+): Promise<string> {
   if (!isAbsolute(path)) throw refusal(path, 'is not an absolute path', 'relative-path')
   const root = await scanner.inspect(path)
   if (typeof root === 'string')
@@ -123,7 +127,7 @@ function refusal(path: string, problem: string, reason?: Reason): NodeError {
   return badInput('path', `cannot send: ${path} ${problem}`, reason)
 }
 
-/** The second `a.jpg` becomes `a (2).jpg`, unless another argument has that name. */
+/** Gives each argument a unique name. The second `a.jpg` becomes `a (2).jpg`, unless another argument has that name. */
 function withUniqueNames(paths: readonly string[]): SendSelection['renamed'] {
   const taken = new Set(paths.map(nameOf))
   const lastNumbers = new Map<string, number>()
@@ -144,11 +148,11 @@ function nameOf(path: string): string {
 
 function numbered(name: string, number: number): string {
   const extension = extname(name).length > MAX_EXTENSION_CHARS ? '' : extname(name)
-  return fitted(name.slice(0, name.length - extension.length), ` (${number})${extension}`)
+  return withSuffix(name.slice(0, name.length - extension.length), ` (${number})${extension}`)
 }
 
-/** Shortens `stem` until the result is a valid file name. */
-function fitted(stem: string, suffix: string): string {
+/** Appends `suffix` to `stem`, truncating `stem` so that the result fits in `MAX_NAME_BYTES`. */
+function withSuffix(stem: string, suffix: string): string {
   const { read } = new TextEncoder().encodeInto(
     stem,
     new Uint8Array(MAX_NAME_BYTES - Buffer.byteLength(suffix))

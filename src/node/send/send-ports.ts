@@ -1,5 +1,5 @@
 /**
- * What sending with a code needs from outside.
+ * The ports that sending with a code depends on.
  */
 import type { PeerKey } from '../../base/ports.ts'
 import type { Problem } from '../../base/reasons.ts'
@@ -16,7 +16,7 @@ import type {
 import type { ChangeSignal } from '../timing/change-signal.ts'
 
 export interface SendScanner extends Pick<ShareScanner, 'inspect' | 'facts'> {
-  /** The files and folders at and below a real path, and what is left out. */
+  /** Lists the files and folders at and below a real path, including the excluded ones. */
   inventory(
     root: string,
     options: ScanOptions
@@ -24,73 +24,80 @@ export interface SendScanner extends Pick<ShareScanner, 'inspect' | 'facts'> {
 }
 
 export interface SendStream {
-  /** What comes next; undefined when the other side has ended. Rejects when it breaks off, or is silent for `timeoutMs`. */
+  /**
+   * Returns the next message, or undefined if the peer has ended the stream. Rejects if the stream breaks or is idle for
+   * `timeoutMs`.
+   */
   read(options: { signal: AbortSignal; timeoutMs?: number }): Promise<SendMessage | undefined>
   write(message: SendMessage): Promise<void>
-  /** Ends our side; the other one then ends its own. Never rejects. */
+  /** Closes this side of the stream, after which the peer closes its side. Never rejects. */
   close(): Promise<void>
 }
 
 export interface SendLinks {
-  /** Reaches a peer, and opens a stream to it. */
+  /** Connects to a peer and opens a stream to it. */
   open(peer: PeerKey, signal: AbortSignal): Promise<SendStream>
-  /** Streams that others open. What `handler` rejects with ends the stream. */
+  /** Registers the handler for inbound streams. If `handler` rejects, its error ends the stream. */
   serve(handler: (peer: PeerKey, stream: SendStream) => Promise<void>): void
 }
 
-/** Where the sender of an Internet code is found. */
+/** Announces the sender of an Internet code in a DHT, so that receivers can find it. */
 export interface CodeAnnouncer {
   /** Bootstrap nodes; empty for the public DHT. */
   nodes: string[]
-  /** Keeps the topic announced until the node stops. @param onObstacle - why a receiver could not connect; undefined once one can */
+  /**
+   * Keeps the topic announced until the node stops.
+   *
+   * @param onObstacle - called with the reason why a receiver could not connect, and with undefined once receivers can connect
+   */
   announce(topic: Uint8Array, onObstacle: (obstacle: Problem | undefined) => void): void
 }
 
-/** The receiver's way to the sender of one Internet code, under an identity that it uses for nothing else. */
+/** Connects a receiver to the sender of one Internet code, under an identity that the receiver uses for nothing else. */
 export interface CodeRendezvous extends AsyncDisposable {
   self: PeerKey
   links: Pick<SendLinks, 'open'>
   /** Notified when a dial has ended. */
   changes: ChangeSignal
-  /** @throws NodeError `unreachable` when the DHT does not answer */
+  /** @throws NodeError `unreachable` if the DHT does not respond */
   check(signal: AbortSignal): Promise<void>
-  /** Peers that are announced under the code's address, once they are connected. */
+  /** Yields the peers that are announced under the code's topic, once they are connected. */
   find(signal: AbortSignal): AsyncIterable<PeerKey>
-  /** Why no sender is connected. */
+  /** Returns the reason why no sender is connected, if it is known. */
   obstacle(): Problem | undefined
-  /** From now on, downloads reach this peer only through the meeting. */
+  /** Routes all later download connections to this peer through the rendezvous. */
   route(peer: PeerKey): void
 }
 
 /** Bytes that are verified as they are read. */
 export type WebSendContent = Pick<Content, 'cid' | 'name' | 'size' | 'read'>
 
-/** A file or folder that goes to a browser. */
+/** A file or folder that is sent to a browser. */
 export interface WebSendItem extends Pick<InventoryItem, 'path' | 'mode' | 'modified'> {
   /** Absent for a folder. */
   content?: WebSendContent
 }
 
-/** What is for a browser that has no p2pnode behind it. */
+/** A send to a browser on a device that does not run p2pnode. */
 export interface WebSend {
-  /** Who sends. */
+  /** The sender's nickname. */
   nickname: string
   name: string
-  /** Resolves when all is hashed. */
+  /** Resolves to the items once all files are hashed. */
   items(): Promise<WebSendItem[]>
   /** Rejects when a file has changed, which also ends the send. */
   checkUnchanged(): Promise<void>
-  /** Any request with the right path. */
+  /** Called for every HTTP request with the correct path. */
   onRequest(): void
-  /** A browser starts a download. Dispose of the result when the response ends. */
+  /** Called when a browser starts a download. Dispose of the result when the response ends. */
   onReceiver(address: string): Disposable
   /** @param fraction - from 0 to 1 */
   onProgress(address: string, fraction: number): void
-  /** A response has ended, and the browser has been sent every byte. */
+  /** Called when a response has ended and every byte has been sent to the browser. */
   onSent(address: string): void
 }
 
 export interface WebSendServer {
-  /** Lets in whoever has the address that it gives, until that is disposed of. */
-  open(offer: WebSend): Promise<{ url: string } & AsyncDisposable>
+  /** Serves the send to any client that knows the returned URL, until the result is disposed of. */
+  open(send: WebSend): Promise<{ url: string } & AsyncDisposable>
 }

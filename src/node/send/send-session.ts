@@ -1,5 +1,5 @@
 /**
- * One send: who has proved its code, what each receiver has saved, and when it ends.
+ * The state of one send: which peers have proved its code, how much each receiver has saved, and when the send ends.
  */
 
 import type { Clock, PeerKey } from '../../base/ports.ts'
@@ -23,11 +23,11 @@ import { emptyFolders } from './selection.ts'
 import type { SentFiles } from './sent-files.ts'
 
 /**
- * How long a send stays open once nothing happens, after a transfer that did not prove arrival, ms. Phones request a
- * file again after asking their user, and a receiver that skipped files may want the rest.
+ * How long an idle send stays open after a transfer that did not prove arrival, in ms. Phones request a file again after
+ * prompting their user, and a receiver that skipped files may request the rest.
  */
 export const IDLE_MS = 30_000
-/** Left-out paths repeated in each progress event. The first and the last event list all. */
+/** The maximum number of excluded paths in each progress event. The first and the last event list all of them. */
 const MAX_REPEATED_ERRORS = 100
 const MODES_IGNORED =
   "the receiver's older version of p2pnode ignores private file permissions, so other users of that machine may be able to read the files"
@@ -35,15 +35,15 @@ const MODES_IGNORED =
 type OfferState = NonNullable<SendProgress['offer']>['state']
 
 interface Receiver {
-  /** Remembered, because the peer may disconnect. */
+  /** The peer's nickname, cached because the peer may disconnect. */
   nickname: string | null
   bytes: number
-  /** Undefined before its first report. For a browser, `arrived` only means that every byte was sent. */
+  /** Undefined until the receiver's first receipt. For a browser, `arrived` only means that every byte was sent. */
   verdict: DeliveryVerdict | undefined
   hasStarted: boolean
-  /** Its version ignores private modes. */
+  /** Whether the receiver runs an older version that ignores private file permissions. */
   isOlder?: boolean
-  /** Open streams or requests. */
+  /** The number of open streams or HTTP requests. */
   streams: number
   isBrowser: boolean
   meter: RateMeter
@@ -54,9 +54,9 @@ export interface SendSessionOptions {
   guard: CodeGuard
   files: SentFiles
   keep: boolean
-  /** The only device that may receive it. */
+  /** The only device that may receive the send. */
   to?: RecipientDevice | undefined
-  /** ms since the epoch. */
+  /** The time at which the code expires, in ms since the epoch. */
   endsAt: number
   /** Aborts when the send ends, with the reason. */
   ended: AbortSignal
@@ -92,7 +92,7 @@ export class SendSession {
   /** Resolves when everything is hashed and served. */
   item(): Promise<SentItem> {
     this.#item ??= this.files
-      .serve(asker => this.guard.isFor(asker))
+      .serve(requester => this.guard.isFor(requester))
       .then(item => {
         this.#isHashed = true
         this.changes.notify()
@@ -122,7 +122,10 @@ export class SendSession {
     this.changes.notify()
   }
 
-  /** A peer has proved the code, or a browser has requested the file. Dispose of the result when it disconnects. */
+  /**
+   * Called when a peer has proved the code or a browser has requested the file. Dispose of the result when the receiver
+   * disconnects.
+   */
   onReceiver(peer: PeerKey, isBrowser = false): Disposable {
     const { nicknameOf, clock } = this.#options
     const receiver = this.#receivers.get(peer) ?? {
@@ -145,7 +148,7 @@ export class SendSession {
     }
   }
 
-  /** @throws FilesChanged when the receiver's copy is no longer what the user has */
+  /** @throws FilesChanged if the user's files no longer match the content that was sent */
   async onReceipt(peer: PeerKey, receipt: DeliveryReceipt): Promise<void> {
     const receiver = this.#receivers.get(peer)
     if (receiver === undefined || receiver.verdict === 'arrived') return
@@ -201,7 +204,7 @@ export class SendSession {
     }
   }
 
-  /** Whether the send has succeeded. @throws NodeError when it has ended in another way */
+  /** Whether the send has succeeded. @throws NodeError if it has ended without success */
   isFinished(): boolean {
     const { keep, clock, endsAt, to } = this.#options
     this.ended.throwIfAborted()
@@ -213,32 +216,35 @@ export class SendSession {
         `${peerName(to)} did not receive the files within 24 hours; send them again`,
         'code-expired'
       )
-    const why = isGuessed
+    const cause = isGuessed
       ? `${MAX_WRONG_TAGS} wrong codes were tried: somebody may be guessing`
       : 'it expired after 24 hours'
-    throw unreachable(`the code no longer works, because ${why}; send again to get a new one`, 'code-expired')
+    throw unreachable(
+      `the code no longer works, because ${cause}; send again to get a new one`,
+      'code-expired'
+    )
   }
 
-  /** @throws NodeError `incomplete` when the receiver has settled for less than everything */
+  /** @throws NodeError `incomplete` if a receiver has finished without saving everything */
   #isDelivered(): boolean {
     const receivers = [...this.#receivers.values()]
     const isIdle =
       receivers.every(({ streams }) => streams === 0) && this.#options.clock.now() >= this.#activeAt + IDLE_MS
     if (receivers.some(({ verdict, isBrowser }) => verdict === 'arrived' && (isIdle || !isBrowser)))
       return true
-    const short = receivers.find(
+    const incomplete = receivers.find(
       ({ verdict }) =>
         verdict === 'no-empty-folders' || (isIdle && (verdict === 'partial' || verdict === 'unverified'))
     )
-    if (short === undefined) return false
-    const message = `${this.files.selection.name} was not delivered completely: ${this.#problemOf(short)}`
+    if (incomplete === undefined) return false
+    const message = `${this.files.selection.name} was not delivered completely: ${this.#problemOf(incomplete)}`
     throw new NodeError({ code: 'incomplete', message })
   }
 
   #problemOf({ verdict }: Receiver): string | undefined {
     switch (verdict) {
       case 'failed':
-        // The reply to the offer has the cause.
+        // The recipient's reply to the offer reports the cause instead.
         if (this.#options.to !== undefined && this.#offerState !== 'needs-code') return undefined
         return 'the download failed; the receiver can retry with the same code'
       case 'partial':

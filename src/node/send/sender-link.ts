@@ -1,6 +1,6 @@
 /**
- * A receiver's conversation with a sender that has proved the code. It reconnects until the send ends, so a sender that
- * sleeps or changes networks still gets its receipt.
+ * A receiver's link to a sender that has proved the code. It reconnects until the send ends, so a sender that sleeps or changes
+ * networks still gets its receipt.
  */
 import { backoffMs } from '../../base/backoff.ts'
 import type { Clock, PeerKey } from '../../base/ports.ts'
@@ -12,9 +12,9 @@ import { FilesChanged, senderStopped } from './errors.ts'
 import type { SendStream } from './send-ports.ts'
 import type { HandshakeResult } from './sender-search.ts'
 
-/** Pauses between two attempts to reconnect: the first and the longest, ms. */
-const MIN_PAUSE_MS = 250
-const MAX_PAUSE_MS = 5_000
+/** The initial and the maximum backoff between reconnection attempts, in ms. */
+const MIN_BACKOFF_MS = 250
+const MAX_BACKOFF_MS = 5_000
 
 type Offer = Extract<SendMessage, { type: 'offer' }>
 
@@ -32,7 +32,7 @@ export class SenderLink {
   readonly #ended = new AbortController()
   readonly #failed = new AbortController()
   #dropped = new AbortController()
-  /** Set from the proof until the stream breaks. */
+  /** The current stream. Set from the end of the handshake until the stream breaks. */
   #stream: SendStream | undefined
   #offer: Offer | undefined
   #receipt: DeliveryReceipt | undefined
@@ -49,23 +49,23 @@ export class SenderLink {
     return this.#failed.signal
   }
 
-  /** Everything has been reported as saved. */
+  /** Whether all files have been reported as saved. */
   get isComplete(): boolean {
     return this.#receipt?.all === true
   }
 
-  /** The sender has stopped, or the code has expired. A stop of this node does not end the send. */
+  /** Whether the sender has stopped or the code has expired. Stopping this node does not end the send. */
   get isOver(): boolean {
     const { aborted, reason } = this.#ended.signal
     return aborted && !hasFault(reason, 'stopping')
   }
 
-  /** The sender expects no further receipt for what was last reported. */
+  /** Whether the sender needs no further receipt, because it has acknowledged the last one or the send has ended. */
   get isSettled(): boolean {
     return this.#isAcknowledged || this.isOver
   }
 
-  /** How often the sender was found unreachable. */
+  /** The number of times that the sender was found unreachable. */
   get outages(): number {
     return this.#outages
   }
@@ -73,13 +73,13 @@ export class SenderLink {
   /** Runs until the send ends or `signal` aborts. Never rejects. @param proved - the first stream, if there is one */
   async run(proved: SendStream | undefined, signal: AbortSignal): Promise<void> {
     try {
-      let answer = proved ?? (await this.#ports.connect(signal))
+      let handshake = proved ?? (await this.#ports.connect(signal))
       for (let attempt = 0; ; attempt++) {
-        if (typeof answer !== 'string') await this.#listen(answer, signal)
-        else if (answer === 'unreachable' || answer === 'busy') this.#outages++
+        if (typeof handshake !== 'string') await this.#listen(handshake, signal)
+        else if (handshake === 'unreachable' || handshake === 'busy') this.#outages++
         else throw senderStopped()
-        await sleep(this.#ports.clock, backoffMs(attempt, MIN_PAUSE_MS, MAX_PAUSE_MS), { signal })
-        answer = await this.#ports.connect(signal)
+        await sleep(this.#ports.clock, backoffMs(attempt, MIN_BACKOFF_MS, MAX_BACKOFF_MS), { signal })
+        handshake = await this.#ports.connect(signal)
       }
     } catch (error) {
       const reason: unknown = signal.aborted ? signal.reason : error
@@ -89,23 +89,27 @@ export class SenderLink {
     }
   }
 
-  /** Waits for as long as the sender is hashing. @throws NodeError when it stops, or is unreachable for `patienceMs` */
-  async offer(patienceMs: number, signal: AbortSignal): Promise<Offer> {
+  /**
+   * Returns the sender's offer, waiting for as long as the sender is hashing.
+   *
+   * @throws NodeError if the sender stops, or is unreachable for `timeoutMs`
+   */
+  async offer(timeoutMs: number, signal: AbortSignal): Promise<Offer> {
     while (this.#offer === undefined) {
-      await this.#connected(patienceMs, signal)
-      await this.#until(() => this.#offer !== undefined || this.#stream === undefined, signal)
+      await this.#waitForConnection(timeoutMs, signal)
+      await this.#waitUntil(() => this.#offer !== undefined || this.#stream === undefined, signal)
     }
     return this.#offer
   }
 
-  /** Replaces the stream, which can look open long after the sender fell asleep. @throws as `offer` */
-  async reconnect(patienceMs: number, signal: AbortSignal): Promise<void> {
+  /** Replaces the stream, which can appear open long after the sender has gone to sleep. @throws as `waitForOffer` */
+  async reconnect(timeoutMs: number, signal: AbortSignal): Promise<void> {
     this.#dropped.abort()
     this.#stream = undefined
-    await this.#connected(patienceMs, signal)
+    await this.#waitForConnection(timeoutMs, signal)
   }
 
-  /** Sent now, and again after each reconnection. */
+  /** Sends a receipt now, and again after each reconnection. */
   report(receipt: DeliveryReceipt): void {
     if (this.isComplete) return
     if (receipt.bytes === this.#receipt?.bytes && receipt.outcome === this.#receipt.outcome) return
@@ -114,7 +118,7 @@ export class SenderLink {
     this.#sendReceipt()
   }
 
-  /** A node that stops is no failure: its download resumes. */
+  /** Reports a failed download, unless this node is stopping, in which case the download resumes later. */
   reportFailure(error: unknown): void {
     if (hasFault(error, 'stopping')) return
     const outcome = hasFault(error, 'bad-content') ? 'corrupt' : 'failed'
@@ -124,14 +128,14 @@ export class SenderLink {
   /** Waits until the sender has the final receipt, has stopped, or `signal` aborts. @throws FilesChanged */
   async acknowledged(signal: AbortSignal): Promise<void> {
     try {
-      await this.#until(() => this.#isAcknowledged, signal)
+      await this.#waitUntil(() => this.#isAcknowledged, signal)
     } catch (error) {
       if (error instanceof FilesChanged) throw error
       this.#ports.onError(error)
     }
   }
 
-  /** Returns when the stream breaks. @throws NodeError when the sender ends the send */
+  /** Handles the sender's messages until the stream breaks. @throws NodeError if the sender ends the send */
   async #listen(stream: SendStream, closed: AbortSignal): Promise<void> {
     this.#dropped = new AbortController()
     const signal = AbortSignal.any([closed, this.#dropped.signal])
@@ -184,20 +188,20 @@ export class SenderLink {
     }, this.#ports.onError)
   }
 
-  async #connected(patienceMs: number, signal: AbortSignal): Promise<void> {
-    const late = new AbortController()
+  async #waitForConnection(timeoutMs: number, signal: AbortSignal): Promise<void> {
+    const timeout = new AbortController()
     const message = 'the sender is not responding; retry when it is back online'
     using _ = disposableTimer(
       this.#ports.clock.timers.after(
-        patienceMs,
-        () => late.abort(new NodeError({ code: 'no-source', message })),
+        timeoutMs,
+        () => timeout.abort(new NodeError({ code: 'no-source', message })),
         KEEP_ALIVE
       )
     )
-    await this.#until(() => this.#stream !== undefined, AbortSignal.any([signal, late.signal]))
+    await this.#waitUntil(() => this.#stream !== undefined, AbortSignal.any([signal, timeout.signal]))
   }
 
-  async #until(isMet: () => boolean, signal: AbortSignal): Promise<void> {
+  async #waitUntil(isMet: () => boolean, signal: AbortSignal): Promise<void> {
     while (!isMet()) {
       this.#ended.signal.throwIfAborted()
       signal.throwIfAborted()

@@ -1,5 +1,5 @@
 /**
- * One link per code, shared by everything that uses it: callers, and downloads that continue without one.
+ * Maintains one sender link per code, shared by callers and by downloads that continue without a caller.
  */
 import type { PeerKey } from '../../base/ports.ts'
 import { CodeError, formatCode, readCode, type SendCode, topicOf } from '../../send/index.ts'
@@ -10,28 +10,28 @@ import { SenderLink } from './sender-link.ts'
 import { SenderSearch, type SenderSearchPorts } from './sender-search.ts'
 import { CODE_MS } from './sends.ts'
 
-/** How long to look for a sender by default, ms. */
+/** The default timeout for finding a sender, in ms. */
 const DEFAULT_TIMEOUT_MS = 30_000
 /** An unused link stays open for this long, ms: a reader makes several requests in a row. */
 const LINGER_MS = 1_000
 
 export interface SenderLinksPorts extends SenderSearchPorts {
-  /** For an Internet code. @throws NodeError `unreachable` when the DHT cannot be used */
+  /** Opens a DHT rendezvous for an Internet code. @throws NodeError `unreachable` if the DHT cannot be used */
   meet(topic: Uint8Array, rendezvous: readonly string[] | undefined): Promise<CodeRendezvous>
 }
 
 export interface SenderLinkOptions {
   timeoutMs?: number | undefined
-  /** Bootstrap nodes of the DHT, in place of the setting. */
+  /** The DHT bootstrap nodes, which override the configured ones. */
   rendezvous?: string[] | undefined
 }
 
 /** Keeps a link open until it is disposed. */
 export interface LinkLease extends Disposable {
   link: SenderLink
-  /** In its canonical spelling. */
+  /** The code in its canonical spelling. */
   code: string
-  /** Another lease on the same link. */
+  /** Returns another lease on the same link. */
   renew(): LinkLease
 }
 
@@ -41,7 +41,7 @@ interface Entry {
   closing: AbortController
   leases: Set<LinkLease>
   cancelLinger?: () => void
-  /** Held for a user who repeats the command after a restart, perhaps only after the download has finished. */
+  /** A lease that is held for a user who repeats the command after a restart, perhaps only after the download has finished. */
   reserved?: LinkLease
 }
 
@@ -60,7 +60,7 @@ export class SenderLinks {
     await Promise.all(this.#running)
   }
 
-  /** @throws NodeError `bad-input` for a misspelled code; `no-source` when nobody sends with it */
+  /** @throws NodeError `bad-input` for a misspelled code; `no-source` if no peer is sending with it */
   async open(
     text: string,
     { timeoutMs, rendezvous }: SenderLinkOptions,
@@ -72,12 +72,12 @@ export class SenderLinks {
     if (known === undefined) {
       const searching = AbortSignal.any([signal, this.#stopping.signal])
       await using opening = new AsyncDisposableStack()
-      const meeting = opening.use(await this.#meet(code, rendezvous))
-      await meeting?.check(searching)
-      const { peer, stream } = await this.#searchIn(meeting).find(code, withinMs, searching)
+      const codeRendezvous = opening.use(await this.#openRendezvous(code, rendezvous))
+      await codeRendezvous?.check(searching)
+      const { peer, stream } = await this.#createSearch(codeRendezvous).find(code, withinMs, searching)
       opening.move()
-      meeting?.route(peer)
-      return this.#lease(this.#add(code, peer, stream, meeting))
+      codeRendezvous?.route(peer)
+      return this.#lease(this.#add(code, peer, stream, codeRendezvous))
     }
     using lease = this.#lease(known)
     known.reserved?.[Symbol.dispose]()
@@ -95,15 +95,15 @@ export class SenderLinks {
     let entry = this.#entries.get(text)
     if (entry === undefined) {
       const code = codeOf(text)
-      const meeting = await this.#meet(code, rendezvous)
-      meeting?.route(peer)
-      entry = this.#add(code, peer, undefined, meeting)
+      const codeRendezvous = await this.#openRendezvous(code, rendezvous)
+      codeRendezvous?.route(peer)
+      entry = this.#add(code, peer, undefined, codeRendezvous)
     }
     if (isReserved) entry.reserved ??= this.#lease(entry)
     return this.#lease(entry)
   }
 
-  async #meet(
+  async #openRendezvous(
     code: SendCode,
     rendezvous: readonly string[] | undefined
   ): Promise<CodeRendezvous | undefined> {
@@ -111,16 +111,18 @@ export class SenderLinks {
     return topic && (await this.#ports.meet(topic, rendezvous))
   }
 
-  /** An Internet code is never looked up among this node's peers. */
-  #searchIn(meeting: CodeRendezvous | undefined): SenderSearch {
-    if (meeting === undefined) return new SenderSearch(this.#ports)
+  /**
+   * Creates the search for a sender. An Internet code is looked up only through its rendezvous, never among this node's peers.
+   */
+  #createSearch(codeRendezvous: CodeRendezvous | undefined): SenderSearch {
+    if (codeRendezvous === undefined) return new SenderSearch(this.#ports)
     return new SenderSearch({
       ...this.#ports,
-      self: meeting.self,
-      links: meeting.links,
-      find: (_address, signal) => meeting.find(signal),
-      joins: meeting.changes,
-      obstacle: () => meeting.obstacle(),
+      self: codeRendezvous.self,
+      links: codeRendezvous.links,
+      find: (_address, signal) => codeRendezvous.find(signal),
+      joins: codeRendezvous.changes,
+      obstacle: () => codeRendezvous.obstacle(),
       neighbours: () => 1,
       contacts: () => 1,
       unreachedBootstrap: () => []
@@ -131,10 +133,10 @@ export class SenderLinks {
     code: SendCode,
     peer: PeerKey,
     stream: SendStream | undefined,
-    meeting: CodeRendezvous | undefined
+    codeRendezvous: CodeRendezvous | undefined
   ): Entry {
     const { onError } = this.#ports
-    const search = this.#searchIn(meeting)
+    const search = this.#createSearch(codeRendezvous)
     const link = new SenderLink(peer, {
       clock: this.#ports.clock,
       connect: signal => search.ask(peer, code, signal),
@@ -142,10 +144,10 @@ export class SenderLinks {
     })
     const entry: Entry = { code: formatCode(code), link, closing: new AbortController(), leases: new Set() }
     this.#entries.set(entry.code, entry)
-    const life = timeLimit(this.#ports.clock, CODE_MS, entry.closing.signal, this.#stopping.signal)
-    const running = link.run(stream, life.signal).finally(async () => {
-      life[Symbol.dispose]()
-      await meeting?.[Symbol.asyncDispose]().then(undefined, onError)
+    const lifetime = timeLimit(this.#ports.clock, CODE_MS, entry.closing.signal, this.#stopping.signal)
+    const running = link.run(stream, lifetime.signal).finally(async () => {
+      lifetime[Symbol.dispose]()
+      await codeRendezvous?.[Symbol.asyncDispose]().then(undefined, onError)
       this.#running.delete(running)
     })
     this.#running.add(running)

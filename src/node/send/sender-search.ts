@@ -13,32 +13,35 @@ import { timeLimit } from '../timing/time-limit.ts'
 import type { SendLinks, SendStream } from './send-ports.ts'
 import { expected, type Sends } from './sends.ts'
 
-/** Each peer that claims an address can test one guess at the secret. */
+/** The maximum number of peers to try, because each peer that claims a code's address can test one guess at the secret. */
 export const MAX_RESPONDERS = 5
-/** How long one has for each answer, ms. */
-const ANSWER_MS = 5_000
-/** When one has refused, another with the same address may still come: a node that has just begun meets its neighbours, ms. */
-const OTHERS_MS = 3_000
-/** How long the same neighbours and the DHT are asked without a look at who has come since, ms. */
+/** The timeout for each handshake response, in ms. */
+const RESPONSE_TIMEOUT_MS = 5_000
+/**
+ * How long a search runs at least after a refusal, measured from its start, in ms. A node that has just started is still
+ * connecting to its neighbours, and may find another sender with the same address.
+ */
+const SETTLE_MS = 3_000
+/** The maximum duration of one round of queries to the neighbours and the DHT, in ms. The next round includes new neighbours. */
 const ROUND_MS = 6_000
-/** Pauses between two searches among the same neighbours: the first and the longest, ms. */
-const MIN_PAUSE_MS = 500
-const MAX_PAUSE_MS = 8_000
+/** The initial and the maximum backoff between two searches among the same neighbours, in ms. */
+const MIN_BACKOFF_MS = 500
+const MAX_BACKOFF_MS = 8_000
 
 export interface SenderSearchPorts {
   self: PeerKey
   links: Pick<SendLinks, 'open'>
   sends: Pick<Sends, 'openOwn'>
-  /** Peers that may have a cid. */
+  /** Finds the peers that may have a cid. */
   find(cid: string, signal: AbortSignal): AsyncIterable<PeerKey>
   neighbours(): number
   /** Notified when a neighbour joins. */
   joins: ChangeSignal
-  /** Nodes that are connected. */
+  /** Returns the number of connected peers. */
   contacts(): number
-  /** Bootstrap addresses without a connection. */
+  /** Returns the bootstrap addresses to which this node has no connection. */
   unreachedBootstrap(): string[]
-  /** What keeps this node from reaching a sender, such as a router or a proxy. */
+  /** Returns the problem that prevents this node from reaching a sender, such as a router or a proxy. */
   obstacle?(): Problem | undefined
   clock: Clock
   random: Random
@@ -55,7 +58,7 @@ export class SenderSearch {
     this.#ports = ports
   }
 
-  /** @throws NodeError `no-source` when nobody sends with this code, or not to this node */
+  /** @throws NodeError `no-source` if no peer is sending with this code, or if the sender refuses this node */
   async find(
     code: SendCode,
     timeoutMs: number,
@@ -65,39 +68,40 @@ export class SenderSearch {
     const own = sends.openOwn(code)
     if (own !== undefined) return { peer: self, stream: own }
     const tried = new Set<PeerKey>()
-    const settlesAt = clock.steadyNow() + OTHERS_MS
+    const settlesAt = clock.steadyNow() + SETTLE_MS
     let refusal: SendRefusal | undefined
     using limit = timeLimit(clock, timeoutMs, signal)
-    const over = limit.signal
+    const searchSignal = limit.signal
     const remainingMs = (): number =>
       refusal === undefined || refusal === 'busy' ? Number.POSITIVE_INFINITY : settlesAt - clock.steadyNow()
     try {
-      // A node that has no neighbour by then can still ask the DHT.
-      if (neighbours() === 0) await this.#nextJoin(joins.count, OTHERS_MS, over)
+      // A node that still has no neighbour after this wait can query the DHT.
+      if (neighbours() === 0) await this.#nextJoin(joins.count, SETTLE_MS, searchSignal)
       for (let attempt = 0; remainingMs() > 0; attempt++) {
         const seen = joins.count
-        for await (const peer of contacts() === 0 ? [] : this.#claimants(addressCid(code), over)) {
+        for await (const peer of contacts() === 0 ? [] : this.#claimants(addressCid(code), searchSignal)) {
           if (tried.has(peer) || tried.size >= MAX_RESPONDERS) continue
-          const answer = await this.ask(peer, code, over, tried)
-          if (typeof answer !== 'string') return { peer, stream: answer }
-          if (answer !== 'unknown' && answer !== 'unreachable') refusal = answer
+          const response = await this.ask(peer, code, searchSignal, tried)
+          if (typeof response !== 'string') return { peer, stream: response }
+          if (response !== 'unknown' && response !== 'unreachable') refusal = response
           else if (tried.has(peer)) refusal = 'wrong'
         }
         if (this.#ports.obstacle?.()?.reason === 'random-ports') break
-        const pauseMs = backoffMs(attempt, MIN_PAUSE_MS, MAX_PAUSE_MS)
-        // The sender may start only now, and a new neighbour may know it.
-        await this.#nextJoin(seen, Math.max(0, Math.min(pauseMs, remainingMs())), over)
+        const delayMs = backoffMs(attempt, MIN_BACKOFF_MS, MAX_BACKOFF_MS)
+        // The sender may start late, and a new neighbour may know it.
+        await this.#nextJoin(seen, Math.max(0, Math.min(delayMs, remainingMs())), searchSignal)
       }
     } catch (error) {
       signal.throwIfAborted()
-      if (!over.aborted) throw error
+      if (!searchSignal.aborted) throw error
     }
     const obstacle = refusal === undefined ? this.#ports.obstacle?.() : undefined
-    const { reason, message } = obstacle ?? whyNot(refusal, contacts(), this.#ports.unreachedBootstrap())
+    const { reason, message } =
+      obstacle ?? describeFailure(refusal, contacts(), this.#ports.unreachedBootstrap())
     throw new NodeError({ code: 'no-source', ...withReason(reason), message })
   }
 
-  /** @param tried - receives the peer once it has been able to test a guess */
+  /** Runs the code handshake with a peer. @param tried - the peer is added to this set once it has been able to test a guess */
   async ask(
     peer: PeerKey,
     code: SendCode,
@@ -106,24 +110,24 @@ export class SenderSearch {
   ): Promise<HandshakeResult> {
     const { self, sends, links, random, onError } = this.#ports
     if (peer === self) return sends.openOwn(code) ?? 'unknown'
-    const patience = { signal, timeoutMs: ANSWER_MS }
+    const readOptions = { signal, timeoutMs: RESPONSE_TIMEOUT_MS }
     let stream: SendStream | undefined
     let isProved = false
     try {
       stream = await links.open(peer, signal)
-      const asking = new ExchangeInitiator(code.secret, { asker: self, sender: peer }, random)
-      await stream.write({ type: 'ask', address: addressCid(code), ...asking.ask })
-      const answer = await stream.read(patience)
-      if (answer?.type === 'refused') return answer.reason
-      const share = expected('share', answer)
+      const initiator = new ExchangeInitiator(code.secret, { asker: self, sender: peer }, random)
+      await stream.write({ type: 'ask', address: addressCid(code), ...initiator.ask })
+      const response = await stream.read(readOptions)
+      if (response?.type === 'refused') return response.reason
+      const share = expected('share', response)
       if (share === undefined) return 'unreachable'
-      const tag = asking.prove(share.share)
+      const tag = initiator.prove(share.share)
       tried?.add(peer)
       await stream.write({ type: 'tag', tag })
-      const proof = await stream.read(patience)
+      const proof = await stream.read(readOptions)
       if (proof === undefined) return 'unreachable'
       if (proof.type === 'refused') return proof.reason
-      isProved = proof.type === 'tag' && asking.isProof(proof.tag)
+      isProved = proof.type === 'tag' && initiator.isProof(proof.tag)
       return isProved ? stream : 'wrong'
     } catch (error) {
       signal.throwIfAborted()
@@ -140,22 +144,22 @@ export class SenderSearch {
     signal.throwIfAborted()
   }
 
-  /** Those who are said to send something under an address now. */
+  /** Yields the peers that are reported to be sending under an address, for one search round. */
   async *#claimants(address: string, signal: AbortSignal): AsyncGenerator<PeerKey> {
-    const enough = new AbortController()
-    using round = timeLimit(this.#ports.clock, ROUND_MS, signal, enough.signal)
+    const finished = new AbortController()
+    using round = timeLimit(this.#ports.clock, ROUND_MS, signal, finished.signal)
     try {
       yield* this.#ports.find(address, round.signal)
     } catch (error) {
       signal.throwIfAborted()
       if (!round.signal.aborted) throw error
     } finally {
-      enough.abort()
+      finished.abort()
     }
   }
 }
 
-function whyNot(
+function describeFailure(
   refusal: SendRefusal | undefined,
   contacts: number,
   unreached: readonly string[]

@@ -1,5 +1,5 @@
 /**
- * What this node sends with codes: answers those who look for a code, and lets who proves it have the files.
+ * Manages this node's sends with codes. It responds to lookups of a code, and serves the files to peers that prove the code.
  */
 
 import { abortable } from '../../base/abort.ts'
@@ -29,25 +29,25 @@ import { SendSession } from './send-session.ts'
 import { SentFiles, type SentFilesPorts } from './sent-files.ts'
 import { streamPair } from './stream-pair.ts'
 
-/** The longest life of a code, ms. */
+/** The maximum lifetime of a code, in ms. */
 export const CODE_MS = 24 * 60 * 60_000
-/** Codes at the same time. */
+/** The maximum number of codes that are active at the same time. */
 const MAX_SENDS = 64
-/** How long an asker has for its question, and then for its tag, ms. */
-const ANSWER_MS = 10_000
+/** The timeout for a peer's `ask` message, and then for its `tag` message, in ms. */
+const HANDSHAKE_TIMEOUT_MS = 10_000
 /** Shortest interval between two progress events, ms. */
 const PROGRESS_MS = 100
 /** Rates and deadlines change with time alone, so they are refreshed at this interval, ms. */
 const REFRESH_MS = 1_000
 
 export interface SendsPorts extends SelectionPorts, SentFilesPorts, OutgoingOfferPorts {
-  /** The other devices of the group. @throws NodeError `bad-input` outside a group */
+  /** Returns the other devices of the group. @throws NodeError `bad-input` if this node is not in a group */
   devices(): RecipientCandidate[]
   nickname: string
   nicknameOf(peer: PeerKey): string | undefined
   links: SendLinks
   web: WebSendServer
-  /** @throws NodeError `unreachable` that says why the DHT cannot be used */
+  /** Opens a DHT announcer for an Internet code. @throws NodeError `unreachable`, with the reason why the DHT cannot be used */
   openBoard(nodes: readonly string[] | undefined, signal: AbortSignal): Promise<CodeAnnouncer>
   /** Whether only receivers on this node's network can look up a code. */
   isLocalOnly(): boolean
@@ -57,37 +57,37 @@ export interface SendsPorts extends SelectionPorts, SentFilesPorts, OutgoingOffe
 
 export class Sends {
   readonly #ports: SendsPorts
-  /** By the cid of their address. */
+  /** The active sends, keyed by the cid of their code's address. */
   readonly #open = new Map<string, SendSession>()
-  /** With receivers that have proved a code, or were made an offer. */
-  readonly #conversations = new Set<Promise<void>>()
+  /** The running exchanges with receivers that have proved a code or have been sent an offer. */
+  readonly #exchanges = new Set<Promise<void>>()
   #stopping = new AbortController()
 
   constructor(ports: SendsPorts) {
     this.#ports = ports
-    ports.links.serve((peer, stream) => this.#converse(peer, stream))
+    ports.links.serve((peer, stream) => this.#handleStream(peer, stream))
   }
 
   start(): void {
     this.#stopping = new AbortController()
   }
 
-  /** Resolves once the receivers have been told how their sends ended. */
+  /** Resolves once the receivers have been notified that their sends have ended. */
   async stop(): Promise<void> {
     this.#stopping.abort(stoppingError())
-    await Promise.allSettled(this.#conversations)
+    await Promise.allSettled(this.#exchanges)
   }
 
-  /** Cids by which askers look for this node. */
+  /** The address cids of the active codes, by which receivers look up this node. */
   get addresses(): string[] {
     return [...this.#open.keys()]
   }
 
   /**
-   * Sends until somebody has it all, or with `keep` until `signal` aborts.
+   * Sends until one receiver has saved everything or, with `keep`, until `signal` aborts.
    *
-   * @throws NodeError `bad-input` for a path; `unreachable` when nobody came, or too many with wrong codes;
-   * `incomplete` when a file changed, or the receiver did not save everything
+   * @throws NodeError `bad-input` for an invalid path; `unreachable` if the code expired or too many wrong codes were tried;
+   *   `incomplete` if a file changed, or the receiver did not save everything
    */
   async *send(request: SendRequest, { signal }: { signal: AbortSignal }): AsyncGenerator<SendEvent> {
     await using closing = new AsyncDisposableStack()
@@ -97,24 +97,28 @@ export class Sends {
       cause.addEventListener('abort', () => ended.abort(cause.reason), { signal: ended.signal })
     }
     const to = this.#recipientOf(request)
-    const board = request.internet ? await this.#ports.openBoard(request.rendezvous, ended.signal) : undefined
+    const announcer = request.internet
+      ? await this.#ports.openBoard(request.rendezvous, ended.signal)
+      : undefined
     const sending = await this.#begin(request, to, ended)
     if (to !== undefined) void this.#track(this.#offer(sending, to, ended))
     const topic = topicOf(sending.code)
-    if (topic !== undefined) board?.announce(topic, obstacle => sending.onObstacle(obstacle))
+    if (topic !== undefined) announcer?.announce(topic, obstacle => sending.onObstacle(obstacle))
     const { leftOut: errors, renamed } = sending.files.selection
     const code = formatCode(sending.code)
     yield {
       type: 'code',
       code,
       ...(to && { to: to.peerId }),
-      command: [`p2pnode get ${code}`, ...(board?.nodes ?? [])].join(' --rendezvous '),
-      ...(board ? { rendezvous: board.nodes } : this.#ports.isLocalOnly() && { isLocalOnly: true as const }),
+      command: [`p2pnode get ${code}`, ...(announcer?.nodes ?? [])].join(' --rendezvous '),
+      ...(announcer
+        ? { rendezvous: announcer.nodes }
+        : this.#ports.isLocalOnly() && { isLocalOnly: true as const }),
       ...(errors.length > 0 && { errors }),
       ...(renamed.length > 0 && { renamed })
     }
     if (request.web === true) {
-      const { url } = closing.use(await this.#ports.web.open(this.#webOffer(sending)))
+      const { url } = closing.use(await this.#ports.web.open(this.#createWebSend(sending)))
       yield { type: 'web', url }
     }
     yield* this.#progress(sending)
@@ -183,7 +187,7 @@ export class Sends {
     }
   }
 
-  #webOffer(sending: SendSession): WebSend {
+  #createWebSend(sending: SendSession): WebSend {
     const { nickname, onError } = this.#ports
     const { files } = sending
     const report = (address: string, receipt: DeliveryReceipt): void =>
@@ -201,7 +205,7 @@ export class Sends {
     }
   }
 
-  /** The answer to a search for one of our addresses. It says nothing of what is sent. */
+  /** Returns the hit for a search for the address of an active code. The hit reveals nothing about the files. */
   answer(text: string): WireHit | undefined {
     const cid = text.replace(/^cid:/, '')
     if (!this.#open.has(cid)) return undefined
@@ -210,7 +214,7 @@ export class Sends {
     return { entry, providers: [{ peer: self, nickname, how: 'own' }] }
   }
 
-  /** A stream to this node's own send with this code, past the proof; undefined when there is none. */
+  /** Opens a stream to this node's own send with this code, skipping the handshake. Undefined if there is no such send. */
   openOwn(code: SendCode): SendStream | undefined {
     const { self, onError } = this.#ports
     const sending = this.#open.get(addressCid(code))
@@ -220,33 +224,33 @@ export class Sends {
     return theirs
   }
 
-  #newCode(reach: 'lan' | 'internet'): SendCode {
+  #newCode(scope: 'lan' | 'internet'): SendCode {
     for (;;) {
-      const code = newCode(this.#ports.random, reach)
+      const code = newCode(this.#ports.random, scope)
       if (!this.#open.has(addressCid(code))) return code
     }
   }
 
-  async #converse(peer: PeerKey, stream: SendStream): Promise<void> {
+  async #handleStream(peer: PeerKey, stream: SendStream): Promise<void> {
     const { signal } = this.#stopping
-    const ask = expected('ask', await stream.read({ signal, timeoutMs: ANSWER_MS }))
+    const ask = expected('ask', await stream.read({ signal, timeoutMs: HANDSHAKE_TIMEOUT_MS }))
     if (ask === undefined) return
     const sending = this.#open.get(ask.address)
     if (!sending?.isOpenTo(peer)) return await stream.write({ type: 'refused', reason: 'unknown' })
-    if (await this.#prove(sending, peer, ask, stream)) await this.#serve(sending, peer, stream)
+    if (await this.#verifyPeer(sending, peer, ask, stream)) await this.#serve(sending, peer, stream)
   }
 
   async #serve(sending: SendSession, peer: PeerKey, stream: SendStream): Promise<void> {
-    await this.#track(this.#takeReceipts(sending, peer, stream).finally(() => stream.close()))
+    await this.#track(this.#handleReceipts(sending, peer, stream).finally(() => stream.close()))
   }
 
-  async #track(conversation: Promise<void>): Promise<void> {
-    this.#conversations.add(conversation)
-    await conversation.finally(() => this.#conversations.delete(conversation))
+  async #track(exchange: Promise<void>): Promise<void> {
+    this.#exchanges.add(exchange)
+    await exchange.finally(() => this.#exchanges.delete(exchange))
   }
 
-  /** Makes the offer, acknowledges each final receipt, and tells the receiver when the send ends. */
-  async #takeReceipts(sending: SendSession, peer: PeerKey, stream: SendStream): Promise<void> {
+  /** Sends the offer, acknowledges each final receipt, and notifies the receiver when the send ends. */
+  async #handleReceipts(sending: SendSession, peer: PeerKey, stream: SendStream): Promise<void> {
     const { ended } = sending
     using _ = sending.onReceiver(peer)
     try {
@@ -263,22 +267,22 @@ export class Sends {
     }
   }
 
-  /** Whether the peer has proved that it knows the code. */
-  async #prove(
+  /** Runs the handshake, and returns whether the peer has proved that it knows the code. */
+  async #verifyPeer(
     { guard, changes }: SendSession,
     peer: PeerKey,
     ask: Extract<SendMessage, { type: 'ask' }>,
     stream: SendStream
   ): Promise<boolean> {
     const { signal } = this.#stopping
-    const share = onlyPoints(() => guard.onAsk(peer, ask, this.#ports.clock.now()))
+    const share = mapCpaceError(() => guard.onAsk(peer, ask, this.#ports.clock.now()))
     if (typeof share === 'string') {
       await stream.write({ type: 'refused', reason: share })
       return false
     }
     try {
       await stream.write({ type: 'share', share })
-      const proof = expected('tag', await stream.read({ signal, timeoutMs: ANSWER_MS }))
+      const proof = expected('tag', await stream.read({ signal, timeoutMs: HANDSHAKE_TIMEOUT_MS }))
       if (proof === undefined) return false
       const tag = guard.onTag(peer, proof.tag)
       const isProved = typeof tag !== 'string'
@@ -291,7 +295,7 @@ export class Sends {
   }
 }
 
-/** @throws WireError for a message of another kind */
+/** Narrows a message to the expected type. @throws WireError for a message of another type */
 export function expected<Type extends SendMessage['type']>(
   type: Type,
   message: SendMessage | undefined
@@ -301,7 +305,7 @@ export function expected<Type extends SendMessage['type']>(
   throw new WireError({ code: 'unknown-message', field: 'frame' })
 }
 
-function onlyPoints<T>(work: () => T): T {
+function mapCpaceError<T>(work: () => T): T {
   try {
     return work()
   } catch (cause) {

@@ -19,7 +19,7 @@ import { FilesChanged } from './errors.ts'
 import { emptyFolders, type SendSelection } from './selection.ts'
 import type { SendScanner, WebSendItem } from './send-ports.ts'
 
-/** Files handed to the hasher at once: enough to fill its batches. */
+/** The number of files that are submitted to the hasher concurrently, which is enough to fill its batches. */
 const CONCURRENT_HASHES = 256
 const CONCURRENT_STATS = 32
 /** Smaller files are hashed about as quickly as they are looked up, so they bypass the cache. */
@@ -40,7 +40,7 @@ export interface SentFilesPorts {
 
 export class SentFiles {
   readonly selection: SendSelection
-  /** Bytes. */
+  /** The total size of the files, in bytes. */
   readonly size: number
   readonly hasPrivate: boolean
   readonly #ports: SentFilesPorts
@@ -63,7 +63,7 @@ export class SentFiles {
     this.size = this.#files.reduce((sum, { file }) => sum + file.size, 0)
   }
 
-  /** The user has paused all hashing. */
+  /** Whether the user has paused all hashing. */
   get isPaused(): boolean {
     return this.#ports.hasher.isPaused
   }
@@ -74,7 +74,7 @@ export class SentFiles {
   }
 
   /** Hashes the files and serves them to `audience`. @throws FilesChanged; NodeError `disk` */
-  async serve(audience: (asker: PeerKey) => boolean): Promise<SentItem> {
+  async serve(audience: (requester: PeerKey) => boolean): Promise<SentItem> {
     const { name, root, items } = this.selection
     const { signal } = this.#ended
     const tree = new FolderTree()
@@ -117,7 +117,11 @@ export class SentFiles {
     return this.#checking
   }
 
-  /** Finds changes that kept size and date. Runs once, because a receiver can trigger it. @throws FilesChanged */
+  /**
+   * Rehashes the files to detect changes that preserved size and date. Runs only once, because a receiver can trigger it.
+   *
+   * @throws FilesChanged
+   */
   rehash(): Promise<void> {
     this.#rehashing ??= this.#checkEach(
       async selected => (await this.#hash(selected)).root === this.#hashed.get(selected)?.root
@@ -125,7 +129,7 @@ export class SentFiles {
     return this.#rehashing
   }
 
-  /** The files, and the folders that their paths do not fully describe. Call after `serve`. */
+  /** Returns the items for a browser: all files, and the folders that are empty or private. Call it after `serve`. */
   offered(): WebSendItem[] {
     const { items } = this.selection
     const empty = new Set(emptyFolders(items))
@@ -187,7 +191,10 @@ export class SentFiles {
     }
   }
 
-  /** A cache that fails, as on a full disk, only costs time. */
+  /**
+   * Uses the hash cache for a file that is large enough. A cache error, e.g. on a full disk, is only logged, because it only
+   * costs time.
+   */
   #withCache<T>(sizeBytes: number, use: (cache: SentFilesPorts['cache']) => T): T | undefined {
     try {
       return sizeBytes < MIN_CACHED_BYTES ? undefined : use(this.#ports.cache)
@@ -198,7 +205,7 @@ export class SentFiles {
   }
 }
 
-/** Other users of the machine cannot read it. */
+/** Whether other users of the machine lack permission to read the item. */
 function isPrivate({ mode }: InventoryItem): boolean {
   return (mode & 0o004) === 0
 }

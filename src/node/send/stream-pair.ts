@@ -25,7 +25,7 @@ export function streamPair(): [SendStream, SendStream] {
       changes.notify()
     }
   })
-  const there: SendMessage[] = []
-  const back: SendMessage[] = []
-  return [end(back, there), end(there, back)]
+  const forward: SendMessage[] = []
+  const backward: SendMessage[] = []
+  return [end(backward, forward), end(forward, backward)]
 }

@@ -1,5 +1,5 @@
 /**
- * Explains a download by code that stands still.
+ * Adds a waiting reason to the progress events of a stalled download by code.
  */
 
 import type { Clock } from '../../base/ports.ts'
@@ -15,16 +15,16 @@ export async function* withWaitingReason(
   events: AsyncIterator<GetEvent>
 ): AsyncGenerator<GetEvent> {
   let last: GetEvent | undefined
-  let movedAt = clock.timers.uptime()
+  let progressedAt = clock.timers.uptime()
   for (let next = events.next(); ; ) {
-    const silence = Promise.withResolvers<undefined>()
-    using _ = disposableTimer(clock.timers.after(STALL_MS / 4, () => silence.resolve(undefined), KEEP_ALIVE))
-    const step = await Promise.race([next, silence.promise])
+    const timeout = Promise.withResolvers<undefined>()
+    using _ = disposableTimer(clock.timers.after(STALL_MS / 4, () => timeout.resolve(undefined), KEEP_ALIVE))
+    const step = await Promise.race([next, timeout.promise])
     if (step?.done === true) return
-    if (step !== undefined && hasMoved(last, step.value)) movedAt = clock.timers.uptime()
+    if (step !== undefined && hasProgressed(last, step.value)) progressedAt = clock.timers.uptime()
     last = step?.value ?? last
     const isStalled =
-      clock.timers.uptime() - movedAt >= STALL_MS &&
+      clock.timers.uptime() - progressedAt >= STALL_MS &&
       (last?.state === 'finding' || last?.state === 'downloading')
     if (isStalled && last?.type === 'progress') yield { ...last, waiting: 'waiting for the sender' }
     else if (step !== undefined) yield step.value
@@ -32,7 +32,7 @@ export async function* withWaitingReason(
   }
 }
 
-/** On a slow line only the rate shows the bytes of an unfinished block. */
-function hasMoved(before: GetEvent | undefined, now: GetEvent): boolean {
+/** Whether the download has progressed. On a slow connection, only the rate reflects the bytes of an unfinished block. */
+function hasProgressed(before: GetEvent | undefined, now: GetEvent): boolean {
   return now.bytesDone !== before?.bytesDone || now.rate > before.rate
 }

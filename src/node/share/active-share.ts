@@ -12,7 +12,7 @@ export interface FinishedDownload extends FetchedFolder {
   real: string
   placed: string[]
   isFollowed?: boolean
-  /** These no longer hold a file of the version. */
+  /** The paths that no longer hold a file of the downloaded version. */
   withdrawn: string[]
 }
 
@@ -21,32 +21,32 @@ export interface ActiveShare {
   readonly real: string
   readonly entries: ShareEntries
   readonly listing: ListingState
-  /** It has all its rows. */
+  /** Whether the share's rows in the index are complete. */
   readonly isKnown: boolean
-  /** Peers see only its top folder. */
+  /** Whether peers see only the share's top folder. */
   readonly isUnlisted?: boolean
   view(): Share
-  /** Reads what earlier runs have stored. */
+  /** Loads the state that earlier runs have stored. */
   load(): Promise<void>
-  receive(arrival: FinishedDownload): Promise<void>
-  /** At these paths inside, or anywhere. */
+  receive(download: FinishedDownload): Promise<void>
+  /** Reports a change at these paths inside the share, or anywhere in it if `inside` is omitted. */
   changed(inside?: readonly string[]): void
-  /** A block of the file at a path inside differs from its digest, although the file looks unchanged. */
+  /** Reports that a block of the file at `inside` does not match its digest, although the file appears unchanged. */
   distrust(inside: string): void
-  /** The index has lost its rows. */
+  /** Rebuilds the share's rows after the index has lost them. */
   startOver(): void
-  /** Looks at the root, and at everything if the last full check is older than `rescanMs`. */
+  /** Checks the root, and rescans the whole share if the last full check is older than `rescanMs`. */
   check(rescanMs: number): Promise<void>
-  /** Resolves when known changes are handled. @param withBusy - also files that are being written without a break */
+  /** Resolves when all known changes are handled. @param withBusy - also wait for files that are being written continuously */
   idle(withBusy?: boolean): Promise<void>
-  /** Whether a path inside is left out because it was received privately. */
+  /** Whether a path inside the share is excluded because it was received privately. */
   isWithheld?(inside: string): boolean
-  /** Only for a reshare: unshares its files at and below a real path inside. @returns whether there were any */
+  /** Unshares the files at and below a real path. Only reshares implement it. @returns whether there were any such files */
   unshareBelow?(real: string): Promise<boolean>
-  /** Only if it can be followed: the unavailable paths of a folder inside. */
+  /** Returns the unavailable paths of a folder inside the share. Only shares that can be followed implement it. */
   marksIn?(path: string): string[]
-  /** Ends its work. Its rows stay for the next run. */
+  /** Stops the share's work. Its rows are retained for the next run. */
   close(): Promise<void>
-  /** It has left the list for good. */
+  /** Called when the share has been permanently removed from the list. */
   onRemoved(): void
 }

@@ -1,5 +1,5 @@
 /**
- * Describes what a scan has left out, for the results of sends and drops.
+ * Describes the items that a scan has excluded, for the results of sends and drops.
  */
 import { withReason } from '../../base/reasons.ts'
 import type { ShareError } from '../api/api.ts'
@@ -10,7 +10,7 @@ export function leftOutError(found: FoundError | Ignored): ShareError {
   return { path: found.path, message: `ignored (${found.reason})`, reason: 'ignored', rule: found.reason }
 }
 
-/** Only the fields that the API publishes. */
+/** Returns the error with only the fields that the API exposes. */
 export function shareError({ path, message, reason, rule }: ShareError): ShareError {
   return { path, message, ...withReason(reason), ...(rule !== undefined && { rule }) }
 }

@@ -1,19 +1,19 @@
 /**
- * The paths that one share has published. One that has no entry now is either marked as unavailable, so that followers keep
- * their copy, or forgotten as deleted.
+ * Tracks the paths that one share has published. A path that no longer has an entry is either marked as unavailable, so that
+ * followers keep their local copy, or forgotten as deleted.
  */
 import { setImmediate as yieldToOthers } from 'node:timers/promises'
 import type { WaitingFile } from '../api/api.ts'
 import type { FileRow } from '../library/ports.ts'
 import type { PublishedStore } from './share-ports.ts'
 
-/** Changes that are collected for one transaction, unless a version is due first. */
+/** The number of changes that are batched into one transaction, unless a version is due first. */
 const MAX_UNSAVED = 5_000
-const COMPARED_AT_ONCE = 1_000
+const COMPARE_BATCH_SIZE = 1_000
 
 export type UnavailableReason = WaitingFile['why'] | 'lacking'
 
-/** In place of a cid, for a path that is known only from the hash cache. */
+/** The placeholder cid of a path whose content is unknown, e.g. because the path was recovered from the hash cache. */
 export const UNKNOWN_CONTENT = ''
 
 /** The rows of the share that are not withheld. */
@@ -27,9 +27,9 @@ export class PublishedPaths {
   readonly #share: string
   readonly #store: PublishedStore
   readonly #onError: (error: unknown) => void
-  /** Paths without an entry that `settle` has yet to judge, with their last cid. */
+  /** The paths without an entry that `settle` has not classified yet, each with its last cid. */
   #absent = new Map<string, string>()
-  /** By marked path: why, and the absent paths at or below it. */
+  /** For each path that is marked as unavailable, the reason and the absent paths at or below it. */
   readonly #marks = new Map<string, { why: UnavailableReason; paths: Map<string, string> }>()
   readonly #unsaved = new Map<string, string | null>()
   #saveAt = MAX_UNSAVED
@@ -51,12 +51,16 @@ export class PublishedPaths {
     return this.#marks
   }
 
-  /** False until `compare` has found the paths of earlier runs that have no row. Nothing may settle before. */
+  /** False until `compare` has found the paths of earlier runs that have no row. `settle` must not be called until then. */
   get isCompared(): boolean {
     return this.#isCompared
   }
 
-  /** Call it before the first scan. @param recover - finds the paths if none are stored, as after an upgrade or damage */
+  /**
+   * Loads the stored state. Call it before the first scan.
+   *
+   * @param recover - finds the paths if none are stored, e.g. after an upgrade or damage to the store
+   */
   async load(rows: ServedRows, recover: () => Promise<string[]>): Promise<void> {
     this.#isCompared = false
     this.#hasPublished = Boolean(this.#try(store => store.after(this.#share, '', 1).length))
@@ -68,7 +72,7 @@ export class PublishedPaths {
     this.save()
   }
 
-  /** The index has lost rows without `onRemoved`. */
+  /** Called when the index has lost rows without a call to `onRemoved`. */
   onRowsLost(): void {
     this.#isCompared = false
   }
@@ -83,7 +87,7 @@ export class PublishedPaths {
         if (current === undefined && !this.#isMarked(path)) this.#absent.set(path, cid)
         if (current === undefined) continue
         if (current !== cid) this.#set(path, current)
-        if (++matched % COMPARED_AT_ONCE === 0) await yieldToOthers(undefined, { signal })
+        if (++matched % COMPARE_BATCH_SIZE === 0) await yieldToOthers(undefined, { signal })
       }
       if (matched !== rows.count()) await this.#addAll(rows)
     } catch (error) {
@@ -92,25 +96,25 @@ export class PublishedPaths {
     }
   }
 
-  /** All that are not deleted. @throws if the store cannot be read */
+  /** Yields every published path that is not deleted, with its cid. @throws if the store cannot be read */
   *#all(): Generator<[path: string, cid: string]> {
     this.save()
     const unsaved = new Map(this.#unsaved)
     for (const [path, cid] of unsaved) if (cid !== null) yield [path, cid]
     for (let after: string | undefined = ''; after !== undefined; ) {
-      const some = this.#store.after(this.#share, after, COMPARED_AT_ONCE)
-      yield* some.filter(([path]) => !unsaved.has(path))
-      after = some.at(-1)?.[0]
+      const batch = this.#store.after(this.#share, after, COMPARE_BATCH_SIZE)
+      yield* batch.filter(([path]) => !unsaved.has(path))
+      after = batch.at(-1)?.[0]
     }
   }
 
-  /** All that are not deleted. @throws if the store cannot be read */
+  /** Returns every published path that is not deleted. @throws if the store cannot be read */
   paths(): Set<string> {
     return new Set(this.#all().map(([path]) => path))
   }
 
   onAdded(path: string, cid: string): void {
-    if (path !== '' && this.#take(path) !== cid) this.#set(path, cid)
+    if (path !== '' && this.#removeAbsent(path) !== cid) this.#set(path, cid)
   }
 
   onRemoved(path: string, cid: string): void {
@@ -119,13 +123,16 @@ export class PublishedPaths {
 
   /** Whether a path was last published with this content. */
   had(path: string, cid: string): boolean {
-    return this.#lastAt(path) === cid
+    return this.#lastCidAt(path) === cid
   }
 
-  /** The file has turned out to be a secret, so its having been published must not vouch for it. */
+  /**
+   * Forgets the cid of a file that has turned out to be a secret, so that its earlier publication cannot justify publishing it
+   * again.
+   */
   distrust(path: string): void {
-    if (!this.#lastAt(path)) return
-    if (this.#take(path) !== undefined) this.#absent.set(path, UNKNOWN_CONTENT)
+    if (!this.#lastCidAt(path)) return
+    if (this.#removeAbsent(path) !== undefined) this.#absent.set(path, UNKNOWN_CONTENT)
     this.#unsaved.set(path, UNKNOWN_CONTENT)
     this.save()
   }
@@ -137,13 +144,14 @@ export class PublishedPaths {
   }
 
   /**
-   * Call it only when the share is scanned, and before each version. Costs as much as the changes and the marks.
+   * Classifies each absent path as unavailable or deleted. Call it before each version, and only when the share is fully scanned.
+   * Its cost is proportional to the number of changes and marks.
    *
-   * @param whyAt - why exactly this path is unavailable, if it is
+   * @param reasonAt - returns the reason why this exact path is unavailable, if it is
    */
-  settle(whyAt: (path: string) => UnavailableReason | undefined): void {
+  settle(reasonAt: (path: string) => UnavailableReason | undefined): void {
     for (const [marked, mark] of this.#marks) {
-      const why = whyAt(marked)
+      const why = reasonAt(marked)
       if (why !== undefined) mark.why = why
       else {
         this.#marks.delete(marked)
@@ -151,10 +159,13 @@ export class PublishedPaths {
       }
     }
     for (const [path, cid] of this.#absent) {
-      const marked = [...foldersAbove(path), path].find(each => whyAt(each) !== undefined)
+      const marked = [...foldersAbove(path), path].find(each => reasonAt(each) !== undefined)
       if (marked === undefined) this.#unsaved.set(path, null)
       else {
-        const mark = this.#marks.get(marked) ?? { why: whyAt(marked) as UnavailableReason, paths: new Map() }
+        const mark = this.#marks.get(marked) ?? {
+          why: reasonAt(marked) as UnavailableReason,
+          paths: new Map()
+        }
         this.#marks.set(marked, mark)
         mark.paths.set(path, cid)
       }
@@ -164,7 +175,7 @@ export class PublishedPaths {
     this.save()
   }
 
-  /** What cannot be written now is written with the next change. */
+  /** Writes the unsaved changes. If that fails, they are written by a later call. */
   save(): void {
     if (this.#unsaved.size === 0) return
     this.#try(store => {
@@ -174,13 +185,13 @@ export class PublishedPaths {
     this.#saveAt = 2 * this.#unsaved.size + MAX_UNSAVED
   }
 
-  /** The share was removed. */
+  /** Deletes the stored paths of a share that was removed. */
   forget(): void {
     this.#unsaved.clear()
     this.#try(store => store.forget(this.#share))
   }
 
-  #lastAt(path: string): string | undefined {
+  #lastCidAt(path: string): string | undefined {
     return this.#unsaved.has(path)
       ? (this.#unsaved.get(path) ?? undefined)
       : this.#try(store => store.cidAt(this.#share, path))
@@ -190,11 +201,11 @@ export class PublishedPaths {
     if (this.#unsaved.set(path, cid).size >= this.#saveAt) this.save()
   }
 
-  /** @returns their number */
+  /** Records the paths of all served rows. @returns the number of paths */
   async #addAll(rows: ServedRows): Promise<number> {
     let count = 0
-    for (const some of rows.all()) {
-      for (const { path, cid, withheld } of some)
+    for (const batch of rows.all()) {
+      for (const { path, cid, withheld } of batch)
         if (path !== '' && withheld === undefined && ++count) this.#set(path, cid)
       await yieldToOthers()
     }
@@ -205,8 +216,8 @@ export class PublishedPaths {
     return [...foldersAbove(path), path].some(each => this.#marks.get(each)?.paths.has(path))
   }
 
-  /** Ends the absence of a path. @returns its last cid */
-  #take(path: string): string | undefined {
+  /** Removes a path from the absent and the marked paths. @returns its last cid */
+  #removeAbsent(path: string): string | undefined {
     const absent = this.#absent.get(path)
     if (this.#absent.delete(path) || this.#marks.size === 0) return absent
     for (const marked of [...foldersAbove(path), path]) {
@@ -229,7 +240,7 @@ export class PublishedPaths {
   }
 }
 
-/** Outermost first, without the share itself. */
+/** Returns the ancestor folders of a path, outermost first, without the share's root. */
 export function foldersAbove(path: string): string[] {
   const folders: string[] = []
   for (let slash = path.indexOf('/'); slash > 0; slash = path.indexOf('/', slash + 1))

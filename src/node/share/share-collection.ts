@@ -1,5 +1,5 @@
 /**
- * A share or reshare as the library knows it.
+ * Exposes a share or reshare to the library as a collection.
  */
 import type { ListingState } from '../../wire/listing.ts'
 import type { HoldOptions } from '../holdings/holdings.ts'
@@ -11,36 +11,36 @@ import { announcedName } from './share-name.ts'
 export class ShareCollection implements Collection {
   readonly id: string
   readonly terms: HoldOptions
-  readonly #offer: ActiveShare
+  readonly #share: ActiveShare
 
-  constructor(offer: ActiveShare, terms: HoldOptions) {
-    this.id = offer.saved.id
+  constructor(share: ActiveShare, terms: HoldOptions) {
+    this.id = share.saved.id
     this.terms = terms
-    this.#offer = offer
+    this.#share = share
   }
 
   get isShown(): boolean {
-    return this.#offer.entries.oldRows.isShown
+    return this.#share.entries.oldRows.isShown
   }
 
   get isUndecided(): boolean {
-    return this.#offer.entries.oldRows.isUndecided
+    return this.#share.entries.oldRows.isUndecided
   }
 
   get isUnlisted(): boolean | undefined {
-    return this.#offer.isUnlisted
+    return this.#share.isUnlisted
   }
 
   get hasTags(): boolean | undefined {
-    return this.#offer.saved.tags
+    return this.#share.saved.tags
   }
 
   get listing(): ListingState {
-    return this.#offer.listing
+    return this.#share.listing
   }
 
   listed(): ListedShare[] {
-    const { saved, entries, listing, marksIn } = this.#offer
+    const { saved, entries, listing, marksIn } = this.#share
     const { folders, fileAt, folderAt, namesIn, newestFolders } = entries
     const isCopy = marksIn === undefined || undefined
     const musicAt = saved.tags ? (inside: string) => entries.row(inside)?.tags : undefined

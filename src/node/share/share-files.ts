@@ -1,5 +1,5 @@
 /**
- * What one share keeps in memory about its files: those that have no row yet, and what was wrong with others.
+ * The in-memory state of one share's files: the files that have no row yet, and the errors of other files.
  */
 
 import { problemOf } from '../../base/reasons.ts'
@@ -14,41 +14,41 @@ import { announcedName } from './share-name.ts'
 import type { FileMetadata, FoundError, SavedShare } from './share-ports.ts'
 import { WITHHOLDING_REASONS } from './share-summary.ts'
 
-/** Errors that a share lists. Withheld files and other errors can each claim half of them. */
+/** The maximum number of errors that a share lists. Withheld files and other errors are each guaranteed half of the list. */
 const MAX_ERRORS = 100
 
-/** A file that was found, until its row is written. */
+/** A file that a scan has found, tracked until its row is written. */
 export interface KnownFile {
-  /** Inside the share; empty when the share is the file. */
+  /** The path inside the share. Empty if the share is a single file. */
   path: string
-  /** See `NewRow`. */
+  /** The file's actual location inside the share, if `path` leads through a symlink. See `NewRow`. */
   place?: string | undefined
   since: number | null
   file: FileMetadata
-  /** Set once it is hashed. */
+  /** Set once the file is hashed. */
   cid?: string | undefined
-  /** What the index knew about it, perhaps under another name. */
+  /** The hash that the index had cached for the file, perhaps under another name. */
   earlier?: CachedHash | undefined
-  /** The last scan that found it. */
+  /** The row merge of the last scan that found the file. */
   merge?: { keepRow(row: Pick<FileRow, 'id'>): void } | undefined
-  /** It could not be hashed; the errors say why. */
+  /** Whether hashing has failed. The share's errors give the reason. */
   failed?: boolean
-  /** Its state when it was found again while it was being hashed. */
+  /** The file's metadata if a scan found it again while it was being hashed. */
   seen?: FileMetadata | undefined
 }
 
-/** What each stage knows of the share that it works for. */
+/** The state and callbacks of a share that all stages of its pipeline use. */
 export interface ShareState {
   saved: SavedShare
   files: ShareFiles
   published: PublishedPaths
   /** Aborts when the share ends. */
   signal: AbortSignal
-  /** There are more files, or more of them is hashed. */
+  /** Called when more files have been found, or more data has been hashed. */
   onProgress(): void
-  /** The state of the share may be another one. */
+  /** Called when the state of the share may have changed. */
   onChange(): void
-  /** Scans a path inside again. */
+  /** Rescans a path inside the share. */
   lookAgain(path: string): void
 }
 
@@ -57,34 +57,34 @@ type Lateness = Extract<UnavailableReason, 'busy' | 'hashing'>
 
 export class ShareFiles {
   readonly section: SectionKey
-  /** Links that lead to nothing that is shared. They are not errors, but their paths are not deleted either. */
+  /** Symlinks whose target is not shared. They are not errors, but their paths are not published as deleted either. */
   readonly deadLinks = new Set<string>()
-  /** Files that wait to be hashed, and are not known by their path meanwhile. */
+  /** The totals of the files that are queued for hashing and are not tracked by path meanwhile. */
   backlog = { files: 0, bytes: 0 }
   readonly #saved: SavedShare
   readonly #index: FileIndex | undefined
   readonly #known = new Map<string, KnownFile>()
   /** The sizes of the rows that are about to be replaced or removed, by path. */
-  readonly #goneRows = new Map<string, number>()
-  /** By path, without duplicates. */
+  readonly #staleRows = new Map<string, number>()
+  /** The errors by path, without duplicates. */
   readonly #errors = new Map<string, KnownError[]>()
   /** Includes every folder that has errors below it. */
   readonly #errorFolders = new Set<string>()
   /** Paths with an error that withholds them, such as a possible secret. */
   readonly #protected = new Set<string>()
-  /** Paths that peers would not take. */
+  /** Paths that peers would reject. */
   readonly #refused = new Set<string>()
   /** Paths that peers can list and fetch, but that fit into no catalog page. */
   readonly #unannounced = new Set<string>()
   readonly #late = new Map<string, Lateness>()
   #errorCount = 0
-  #isCut = false
-  /** Of `#known`, and of `#goneRows`. */
+  #isTruncated = false
+  /** The total sizes of the files in `#known` and in `#staleRows`, respectively. */
   #bytes = 0
-  #goneBytes = 0
+  #staleBytes = 0
   readonly #counts = { unhashed: 0, hashed: 0, failed: 0 }
 
-  /** @param index - undefined for a share that is not offered */
+  /** @param index - undefined for a share that is not served */
   constructor(saved: SavedShare, index?: FileIndex) {
     this.#saved = saved
     this.#index = index
@@ -95,23 +95,23 @@ export class ShareFiles {
     return this.hashed + this.#known.size + this.backlog.files
   }
 
-  /** Files that have neither a row nor an error. */
+  /** The number of files that have neither a row nor an error. */
   get pending(): number {
     return this.#counts.unhashed + this.#counts.hashed + this.backlog.files
   }
 
-  /** Files that are with the hasher. */
+  /** The number of files that have been submitted for hashing and are not hashed yet. */
   get unhashed(): number {
     return this.#counts.unhashed
   }
 
-  /** Files that have a current row, and are not withheld. */
+  /** The number of files that have a current row and are not withheld. */
   get hashed(): number {
-    return Math.max(0, (this.#index?.section(this.section.id)?.files ?? 0) - this.#goneRows.size)
+    return Math.max(0, (this.#index?.section(this.section.id)?.files ?? 0) - this.#staleRows.size)
   }
 
   get hashedBytes(): number {
-    return Math.max(0, (this.#index?.section(this.section.id)?.bytes ?? 0) - this.#goneBytes)
+    return Math.max(0, (this.#index?.section(this.section.id)?.bytes ?? 0) - this.#staleBytes)
   }
 
   /** Pending files that the next version of the folder does not wait for, by path. */
@@ -119,40 +119,42 @@ export class ShareFiles {
     return this.#late
   }
 
-  /** All pending files, if any, are being written. */
+  /** Whether all pending files, if any, are still being written. */
   get isOnlyBusyLeft(): boolean {
-    return this.pending === this.#late.size && this.#late.values().every(why => why === 'busy')
+    return this.pending === this.#late.size && this.#late.values().every(reason => reason === 'busy')
   }
 
-  /** Some file is left out for lack of room, or cannot be announced. */
+  /** Whether a file is excluded because the share is full, or cannot be announced. */
   get hasRefused(): boolean {
-    return this.#isCut || this.#refused.size + this.#unannounced.size > 0
+    return this.#isTruncated || this.#refused.size + this.#unannounced.size > 0
   }
 
   get isCut(): boolean {
-    return this.#isCut
+    return this.#isTruncated
   }
 
-  /** Some file waits for `shares --confirm` after a restore. */
+  /** Whether a file is waiting for `shares --confirm` after a restore. */
   get awaitsConfirmation(): boolean {
     return this.withheldAt('').some(({ withheld }) => withheld === 'restored')
   }
 
-  /** The share is full. The error names the file's folder, because there may be millions of such files. */
+  /**
+   * Excludes a file because the share is full. The error names the file's folder, because there may be millions of such files.
+   */
   leaveOut(path: string, maxFiles: number): void {
     const folder = foldersAbove(path).at(-1)
-    const what = folder === undefined ? 'it is' : 'files in this folder are'
-    const message = `${what} left out: a share can contain at most ${maxFiles} files`
-    this.#isCut = true
-    // As for an unreadable path, followers keep their copies.
+    const subject = folder === undefined ? 'it is' : 'files in this folder are'
+    const message = `${subject} left out: a share can contain at most ${maxFiles} files`
+    this.#isTruncated = true
+    // Followers keep their local copies, as they do for an unreadable path.
     this.addError({ path: folder ?? path, message, isUnreadable: true })
   }
 
-  /** @returns whether that is news */
-  setLate(known: KnownFile, why: Lateness): boolean {
-    if (!this.isCurrent(known) || stageOf(known) !== 'unhashed' || this.#late.get(known.path) === why)
+  /** Marks a pending file as one that the next version does not wait for. @returns whether its state has changed */
+  setLate(known: KnownFile, reason: Lateness): boolean {
+    if (!this.isCurrent(known) || stageOf(known) !== 'unhashed' || this.#late.get(known.path) === reason)
       return false
-    this.#late.set(known.path, why)
+    this.#late.set(known.path, reason)
     return true
   }
 
@@ -165,8 +167,8 @@ export class ShareFiles {
   }
 
   /**
-   * Links to what is at and below some paths: they change with it. Those whose names can be written in two ways are left to
-   * the next scan of everything, since only the disk knows in which.
+   * Returns the symlinks whose targets are at or below `paths`, because they change with their targets. A link whose name differs
+   * between NFC and NFD is left to the next full scan, because only the file system knows which form it has.
    */
   linksTo(paths: ReadonlySet<string>): string[] {
     return [...(this.#index?.links(this.section.id) ?? []), ...this.#known.values()]
@@ -202,7 +204,7 @@ export class ShareFiles {
     this.addError({ path: known.path, ...problemOf(error), isUnreadable: true })
   }
 
-  /** Peers will not learn of a file. Its error says why. */
+  /** Records that a file will not be announced to peers. The file's error gives the reason. */
   onRefused(path: string): void {
     this.#refused.add(path)
   }
@@ -211,21 +213,21 @@ export class ShareFiles {
     this.#unannounced.add(path)
   }
 
-  /** The row no longer counts, although it is still in the index. */
+  /** Marks a row as stale, so that it is no longer counted although it is still in the index. */
   onRowGone({ path, size }: FileRow): void {
-    if (this.#goneRows.has(path)) return
-    this.#goneRows.set(path, size)
-    this.#goneBytes += size
+    if (this.#staleRows.has(path)) return
+    this.#staleRows.set(path, size)
+    this.#staleBytes += size
   }
 
   isRowGone(path: string): boolean {
-    return this.#goneRows.has(path)
+    return this.#staleRows.has(path)
   }
 
   onWritten(paths: Iterable<string>): void {
-    for (const path of this.#goneRows.size > 0 ? paths : []) {
-      this.#goneBytes -= this.#goneRows.get(path) ?? 0
-      this.#goneRows.delete(path)
+    for (const path of this.#staleRows.size > 0 ? paths : []) {
+      this.#staleBytes -= this.#staleRows.get(path) ?? 0
+      this.#staleRows.delete(path)
     }
   }
 
@@ -239,7 +241,7 @@ export class ShareFiles {
     for (const folder of foldersAbove(error.path)) this.#errorFolders.add(folder)
   }
 
-  /** The rows at and below a path that are left out because they are, or may be, private. */
+  /** Yields the rows at and below a path that are withheld because they are, or may be, private. */
   *withheldAt(path: string): Generator<FileRow, undefined> {
     const scope = new Set([path.normalize('NFC')])
     for (const row of this.#index?.withheldRows(this.section.id) ?? [])
@@ -250,7 +252,10 @@ export class ShareFiles {
     return this.#errors.has(path) || this.#isWithheld(path)
   }
 
-  /** Why exactly this path exists, or may exist, without an entry. For the empty path: a scan has failed as a whole. */
+  /**
+   * Returns the reason why this exact path exists, or may exist, without an entry. For the empty path, a reason means that a
+   * whole scan has failed.
+   */
   whyUnavailable(path: string): UnavailableReason | undefined {
     const errors = this.#errors.get(path) ?? []
     if (errors.some(({ isUnreadable }) => isUnreadable || path === '')) return 'unreadable'
@@ -258,13 +263,13 @@ export class ShareFiles {
     return this.#late.get(path)
   }
 
-  /** Forgets errors at and below some paths, or all. */
+  /** Clears the errors at and below `paths`, or all errors if it is omitted. */
   clearErrors(paths?: ReadonlySet<string>): void {
     if (paths === undefined || paths.has('')) {
       for (const all of [this.#errors, this.#errorFolders, this.#protected, this.#refused, this.#unannounced])
         all.clear()
       this.#errorCount = 0
-      this.#isCut = false
+      this.#isTruncated = false
       return
     }
     for (const path of this.#unannounced) if (isUnderAny(path, paths)) this.#unannounced.delete(path)
@@ -277,14 +282,14 @@ export class ShareFiles {
     }
   }
 
-  /** @param doubt - replaces the verdicts of the rows */
-  view(state: Share['state'], doubt?: LedgerGap): Share {
+  /** @param ledgerGap - if given, overrides the reason that is stored in each withheld row */
+  view(state: Share['state'], ledgerGap?: LedgerGap): Share {
     const { id, path, name, to } = this.#saved
     const isMissing = state === 'paused' && this.#errors.has('')
     const withheld = isMissing ? 0 : (this.#index?.section(id)?.withheld ?? 0)
-    const held = [...this.#withheldErrors(withheld > 0, doubt).take(MAX_ERRORS)]
-    const others = this.#otherErrors().take(Math.max(MAX_ERRORS - held.length, MAX_ERRORS / 2))
-    const errors = [...others, ...held].slice(0, MAX_ERRORS)
+    const withheldErrors = [...this.#withheldErrors(withheld > 0, ledgerGap).take(MAX_ERRORS)]
+    const others = this.#otherErrors().take(Math.max(MAX_ERRORS - withheldErrors.length, MAX_ERRORS / 2))
+    const errors = [...others, ...withheldErrors].slice(0, MAX_ERRORS)
     return {
       id,
       path,
@@ -304,16 +309,16 @@ export class ShareFiles {
     }
   }
 
-  /** Those of the share as a whole come first. */
+  /** Yields the errors that do not withhold a file, starting with the errors of the whole share. */
   *#otherErrors(): Generator<KnownError, undefined> {
     yield* this.#errors.get('') ?? []
     for (const [path, errors] of this.#errors) if (path !== '' && !this.#protected.has(path)) yield* errors
   }
 
-  *#withheldErrors(withRows: boolean, doubt: LedgerGap | undefined): Generator<KnownError, undefined> {
+  *#withheldErrors(withRows: boolean, ledgerGap: LedgerGap | undefined): Generator<KnownError, undefined> {
     for (const path of this.#protected) if (path !== '') yield* this.#errors.get(path) ?? []
     for (const { path, withheld } of withRows ? this.withheldAt('') : [])
-      if (withheld) yield { path, ...withheldIn(this.#saved.id, doubt ?? withheld) }
+      if (withheld) yield { path, ...withheldIn(this.#saved.id, ledgerGap ?? withheld) }
   }
 
   #unannouncedRemarks(): string[] {
@@ -346,7 +351,7 @@ export function stageOf({ failed, cid }: KnownFile): 'failed' | 'hashed' | 'unha
   return failed ? 'failed' : cid === undefined ? 'unhashed' : 'hashed'
 }
 
-/** Whether `path` is one of `paths` or lies below one. The empty path is the whole share. */
+/** Whether `path` is one of `paths` or is below one of them. The empty path is the whole share. */
 export function isUnderAny(path: string, paths: ReadonlySet<string>): boolean {
   if (paths.has('') || paths.has(path)) return true
   for (let slash = path.lastIndexOf('/'); slash > 0; slash = path.lastIndexOf('/', slash - 1)) {

@@ -1,5 +1,5 @@
 /**
- * The list of shares and reshares. Every change of it is saved and reported here.
+ * The list of shares and reshares. This module saves and reports every change to the list.
  */
 
 import { parse } from 'node:path'
@@ -24,11 +24,11 @@ import {
 import { containsReal, isInside, pathInside } from './share-refusals.ts'
 import { ShareUpdates } from './share-updates.ts'
 
-/** How often roots are looked at, ms: within it a drive that came back is noticed. */
-const CHECK_MS = 10_000
-/** How often everything is looked at, ms: what the watches missed. */
+/** The interval between checks of the share roots, in ms. A remounted drive is detected within this time. */
+const ROOT_CHECK_MS = 10_000
+/** The interval between full rescans, which find the changes that the watchers missed, in ms. */
 const RESCAN_MS = 5 * 60_000
-/** How often hashes that nothing needs are forgotten, ms. */
+/** The interval at which unused hashes are pruned, in ms. */
 const PRUNE_MS = 6 * 60 * 60_000
 
 type Kind = SavedShare['kind']
@@ -39,11 +39,11 @@ export class ShareList {
   readonly news: ShareUpdates
   readonly #ports: SharePorts
   readonly #saved = new Map<string, SavedShare>()
-  /** Those that are offered in this run. */
+  /** The shares that are served in this run, by id. */
   readonly #active = new Map<string, { offer: ActiveShare; open: Open; shelf: Disposable }>()
-  /** A scan may still report changes of these. Saving them would bring them back. */
+  /** Removed shares. A scan may still report changes to them, and saving those changes would restore the shares. */
   readonly #removed = new WeakSet<SavedShare>()
-  /** While an audience is being replaced: the other one. Only those who are in both have access. */
+  /** A share's second audience while its audience is being replaced. Only peers in both audiences have access. */
   readonly #otherAudiences = new WeakMap<SavedShare, Audience>()
   readonly #terms = new WeakMap<SavedShare, HoldOptions>()
   #prunedAt = Infinity
@@ -55,11 +55,11 @@ export class ShareList {
     this.network = options.group ?? OPEN_NETWORK
     this.news = new ShareUpdates(ports.clock, share => ports.emit({ type: 'share:updated', share }))
     ports.index.onLost(() => {
-      for (const offer of this.all()) offer.startOver()
+      for (const share of this.all()) share.startOver()
     })
   }
 
-  /** @param owners - each migrates and activates the items of its kind @throws NodeError `disk` */
+  /** @param owners - each owner migrates and activates the shares of its kind @throws NodeError `disk` */
   async load(owners: ReadonlyArray<{ load(): Promise<void> | void }>): Promise<void> {
     const all = await this.#ports.store.load()
     const before = JSON.stringify(all)
@@ -71,68 +71,70 @@ export class ShareList {
     if (JSON.stringify(all) !== before) this.save(all).catch(this.#onError)
   }
 
-  /** Except those of another network, and those that an old list has brought back. */
+  /**
+   * Activates the dormant shares of a kind, except shares of another network and revoked shares that an old list has restored.
+   */
   activate(kind: Kind, open: Open): void {
     for (const saved of this.dormant(kind))
       if (saved.network === this.network && !this.#ports.store.isRevoked(saved)) this.#track(saved, open)
   }
 
-  /** Nothing is scanned or served before this. */
+  /** Loads the active shares and starts their scans. Nothing is scanned or served before this call. */
   async start(): Promise<void> {
-    for (const offer of this.all()) await offer.load()
+    for (const share of this.all()) await share.load()
     if (this.all().some(({ saved }) => saved.to === 'lan')) await this.#ports.useLan()
-    this.#cancelTimer = this.#ports.clock.timers.every(CHECK_MS, () => this.#check(), KEEP_ALIVE)
-    for (const offer of this.all()) offer.changed()
-    this.#tidyUp().catch(this.#onError)
+    this.#cancelTimer = this.#ports.clock.timers.every(ROOT_CHECK_MS, () => this.#check(), KEEP_ALIVE)
+    for (const share of this.all()) share.changed()
+    this.#cleanUp().catch(this.#onError)
   }
 
   async stop(): Promise<void> {
     this.#cancelTimer?.()
     this.#cancelTimer = undefined
-    await Promise.all(this.all().map(offer => offer.close()))
+    await Promise.all(this.all().map(share => share.close()))
     this.news.flush()
   }
 
-  /** Oldest first. */
+  /** Returns the active shares, oldest first. */
   all(kind?: Kind): ActiveShare[] {
-    const offers: ActiveShare[] = []
+    const shares: ActiveShare[] = []
     for (const saved of this.#saved.values()) {
-      const offer = (kind ?? saved.kind) === saved.kind ? this.get(saved.id) : undefined
-      if (offer !== undefined) offers.push(offer)
+      const share = (kind ?? saved.kind) === saved.kind ? this.get(saved.id) : undefined
+      if (share !== undefined) shares.push(share)
     }
-    return offers
+    return shares
   }
 
-  /** Those at or above a real path, oldest first. */
+  /** Returns the active shares whose root is at or above a real path, oldest first. */
   around(real: string): ActiveShare[] {
-    return this.all().filter(offer => containsReal(offer.real, real))
+    return this.all().filter(share => containsReal(share.real, real))
   }
 
   get(id: string): ActiveShare | undefined {
     return this.#active.get(id)?.offer
   }
 
-  /** Also dormant ones. */
+  /** Returns all saved shares, including dormant ones. */
   listed(): Iterable<SavedShare> {
     return this.#saved.values()
   }
 
-  /** Not offered in this run. */
+  /** Returns the saved shares that are not served in this run. */
   dormant(kind: Kind): SavedShare[] {
     return [...this.#saved.values()].filter(saved => saved.kind === kind && !this.#active.has(saved.id))
   }
 
-  /** Also a dormant one. */
+  /** Whether an active or dormant share has this id. */
   hasId(id: string, kind?: Kind): boolean {
     return kind === undefined ? this.#saved.has(id) : this.#saved.get(id)?.kind === kind
   }
 
-  /** A file may have changed without an event, as when it is written through another hard link. */
+  /** Rechecks a file that may have changed without a watcher event, e.g. because it was written through another hard link. */
   lookAt(absolute: string, cause?: 'content'): void {
-    for (const offer of this.all().filter(({ real }) => isInside(real, absolute))) {
-      const inside = pathInside(offer.real, absolute)
-      if (cause === undefined) offer.changed([inside])
-      else offer.distrust(inside)
+    for (const share of this.all().filter(({ real }) => isInside(real, absolute))) {
+      const inside = pathInside(share.real, absolute)
+      if (cause === undefined) share.changed([inside])
+      else share.distrust(inside)
     }
   }
 
@@ -141,7 +143,7 @@ export class ShareList {
   ): SharePorts & EntriesPorts & RootPorts & { news: ShareUpdates; isStarted(): boolean } {
     const { clock, allows } = this.#ports
     const audiences = (): Audience[] => [saved.to, this.#otherAudiences.get(saved) ?? saved.to]
-    const isAllowed = (asker: PeerKey): boolean => audiences().every(to => allows(to, asker))
+    const isAllowed = (requester: PeerKey): boolean => audiences().every(to => allows(to, requester))
     const terms: HoldOptions = {
       get audience() {
         return audiences().every(to => to === 'all') ? 'all' : isAllowed
@@ -162,7 +164,7 @@ export class ShareList {
     }
   }
 
-  /** It is listed at once. @throws NodeError `disk`, and the list is as before */
+  /** Adds a share, which is listed immediately, before it is saved. @throws NodeError `disk`, leaving the list unchanged */
   async add<Opened extends ActiveShare>(
     { real, kind }: RootMetadata,
     terms: Omit<SavedShare, 'id' | 'path' | 'name'> & { id?: string },
@@ -172,32 +174,32 @@ export class ShareList {
     const named = (terms.isTree && terms.called) || real
     const name = shareName(named, kind, this.#namesLike(named, replaced))
     const id = this.#randomId()
-    const offer = this.#track({ id, path: real, name, network: this.network, ...terms }, open)
-    this.#ports.emit({ type: 'share:added', share: offer.view() })
-    await this.save([offer.saved], replaced).catch(async error => {
-      await this.#drop(offer.saved)
+    const share = this.#track({ id, path: real, name, network: this.network, ...terms }, open)
+    this.#ports.emit({ type: 'share:added', share: share.view() })
+    await this.save([share.saved], replaced).catch(async error => {
+      await this.#drop(share.saved)
       throw error
     })
     for (const saved of replaced) await this.#drop(saved)
-    if (terms.id !== undefined) await this.#ports.store.setRevoked(offer.saved, false).catch(this.#onError)
-    return offer
+    if (terms.id !== undefined) await this.#ports.store.setRevoked(share.saved, false).catch(this.#onError)
+    return share
   }
 
-  /** @throws NodeError `disk`, and it is still listed */
+  /** @throws NodeError `disk`, leaving the share listed */
   async remove(saved: SavedShare): Promise<void> {
     await this.save([], [saved])
     await this.#drop(saved)
   }
 
-  /** Keeps an old copy of the list, or a damaged journal, from bringing an audience back. */
+  /** Records that an audience is revoked, so that an old copy of the list or a damaged journal cannot restore it. */
   async revoke(grant: AudienceGrant): Promise<void> {
     await this.#ports.store.setRevoked(grant, true).catch(this.#onError)
     await this.compact()
   }
 
-  /** @throws NodeError `disk`, and the audience is unchanged */
-  async setAudience(offer: ActiveShare, to: Audience): Promise<void> {
-    const { saved } = offer
+  /** @throws NodeError `disk`, leaving the audience unchanged */
+  async setAudience(share: ActiveShare, to: Audience): Promise<void> {
+    const { saved } = share
     const { store, library } = this.#ports
     const before = saved.to
     this.#otherAudiences.set(saved, to)
@@ -217,17 +219,17 @@ export class ShareList {
     } finally {
       this.#otherAudiences.delete(saved)
       library.refresh()
-      this.#ports.emit({ type: 'share:updated', share: offer.view() })
+      this.#ports.emit({ type: 'share:updated', share: share.view() })
     }
   }
 
-  /** @throws NodeError `disk`, and the path is unchanged */
-  async move(offer: ActiveShare, root: RootMetadata, given: string | undefined): Promise<void> {
+  /** @throws NodeError `disk`, leaving the path unchanged */
+  async move(share: ActiveShare, root: RootMetadata, given: string | undefined): Promise<void> {
     const { real, kind } = root
-    const { saved } = offer
+    const { saved } = share
     const before = { path: saved.path, name: saved.name, given: saved.given, historyKey: saved.historyKey }
     const isSame = real === saved.path || isRootOf(saved, root)
-    await this.#withdraw(offer)
+    await this.#withdraw(share)
     try {
       saved.historyKey = isSame ? (saved.historyKey ?? saved.path) : this.#randomId()
       Object.assign(saved, { path: real, name: shareName(real, kind, this.#namesLike(real, [saved])), given })
@@ -245,7 +247,7 @@ export class ShareList {
     return Buffer.from(this.#ports.random.bytes(4)).toString('hex')
   }
 
-  /** The names of other shares that a share at a path could get. */
+  /** Returns the names of other shares that could collide with the name of a share at `real`. */
   #namesLike(real: string, except: readonly SavedShare[]): Set<string> {
     const stem = parse(real).name.normalize()
     const names = new Set<string>()
@@ -254,7 +256,7 @@ export class ShareList {
     return names
   }
 
-  /** Offers a withdrawn share again, unless it was removed meanwhile. */
+  /** Serves a withdrawn share again, unless it was removed meanwhile. */
   async #reopen(saved: SavedShare): Promise<void> {
     const { open } = this.#active.get(saved.id) ?? {}
     if (open === undefined) return
@@ -264,14 +266,14 @@ export class ShareList {
     next.changed()
   }
 
-  /** The user has changed its settings. @throws NodeError `disk` */
-  async update(offer: ActiveShare): Promise<void> {
-    await this.save([offer.saved])
+  /** Saves and reports a share whose settings the user has changed. @throws NodeError `disk` */
+  async update(share: ActiveShare): Promise<void> {
+    await this.save([share.saved])
     await this.compact()
-    this.#ports.emit({ type: 'share:updated', share: offer.view() })
+    this.#ports.emit({ type: 'share:updated', share: share.view() })
   }
 
-  /** Applies both lists or neither. @throws NodeError `disk` */
+  /** Saves the changes and the removals atomically. @throws NodeError `disk` */
   async save(changed: readonly SavedShare[], removed: readonly SavedShare[] = []): Promise<void> {
     for (const share of removed) this.#removed.add(share)
     try {
@@ -290,49 +292,54 @@ export class ShareList {
   }
 
   #track<Opened extends ActiveShare>(saved: SavedShare, open: Open<Opened>): Opened {
-    const offer = open(saved)
+    const share = open(saved)
     this.#saved.set(saved.id, saved)
-    const shelf = this.#ports.library.add(new ShareCollection(offer, this.#terms.get(saved) as HoldOptions))
-    this.#active.set(saved.id, { offer, open, shelf })
-    return offer
+    const collection = this.#ports.library.add(
+      new ShareCollection(share, this.#terms.get(saved) as HoldOptions)
+    )
+    this.#active.set(saved.id, { offer: share, open, shelf: collection })
+    return share
   }
 
   async #drop({ id, path }: SavedShare): Promise<void> {
-    const offer = this.get(id)
-    const withdrawn = offer && this.#withdraw(offer)
+    const share = this.get(id)
+    const withdrawn = share && this.#withdraw(share)
     this.#saved.delete(id)
     this.#active.delete(id)
     await withdrawn
-    offer?.entries.fetched.forgetAll()
-    offer?.onRemoved()
-    // Its turn comes before that of any later write, so there is no need to wait for it.
+    share?.entries.fetched.forgetAll()
+    share?.onRemoved()
+    // The drop is queued ahead of any later write, so there is no need to wait for it.
     for (const section of [id, entriesSection(id)]) this.#ports.index.drop(section).catch(this.#onError)
-    if (offer !== undefined) this.#ports.emit({ type: 'share:removed', id, path })
+    if (share !== undefined) this.#ports.emit({ type: 'share:removed', id, path })
   }
 
-  /** Nothing of it is served from the call on. */
-  async #withdraw(offer: ActiveShare): Promise<void> {
-    Object.assign(this.#terms.get(offer.saved) ?? {}, { isOver: true })
-    this.#active.get(offer.saved.id)?.shelf[Symbol.dispose]()
-    await offer.close()
-    offer.entries.fetched.release()
-    this.news.drop(offer.saved.id)
+  /** Closes a share. None of its content is served from the moment of the call. */
+  async #withdraw(share: ActiveShare): Promise<void> {
+    Object.assign(this.#terms.get(share.saved) ?? {}, { isOver: true })
+    this.#active.get(share.saved.id)?.shelf[Symbol.dispose]()
+    await share.close()
+    share.entries.fetched.release()
+    this.news.drop(share.saved.id)
   }
 
   /** Deletes the rows of shares that are no longer listed, as after leaving a group. */
-  async #tidyUp(): Promise<void> {
+  async #cleanUp(): Promise<void> {
     const { index, library, onScanned } = this.#ports
     for (const { id } of index.sections()) {
       const [share] = collectionOf(id)
       if (!this.#saved.has(share) && !library.has(share)) await index.drop(id)
     }
-    await Promise.all(this.all().map(offer => offer.idle()))
+    await Promise.all(this.all().map(share => share.idle()))
     if (this.#cancelTimer === undefined) return
     onScanned?.()
     await this.#prune()
   }
 
-  /** A share that is missing, dormant or being scanned will need its hashes later. */
+  /**
+   * Prunes unused hashes. The hashes of a share that is missing, dormant or being scanned are retained, because it will need
+   * them.
+   */
   async #prune(): Promise<void> {
     const { index, holdings, clock } = this.#ports
     this.#prunedAt = clock.timers.uptime()
@@ -343,7 +350,7 @@ export class ShareList {
   }
 
   #check(): void {
-    for (const offer of this.all()) offer.check(RESCAN_MS).catch(this.#onError)
+    for (const share of this.all()) share.check(RESCAN_MS).catch(this.#onError)
     // Joining or leaving a group folder changes which downloads are unlisted.
     this.#ports.library.refresh()
     if (this.#ports.clock.timers.uptime() - this.#prunedAt >= PRUNE_MS) this.#prune().catch(this.#onError)

@@ -1,6 +1,6 @@
 /**
- * Finds shares, and what is in them, by paths of this machine: by what a path leads to, whatever way. Where that is gone, the path
- * counts that was given when it was shared.
+ * Finds shares and their entries by local path. A path is matched by its real path. If it no longer exists, it is matched against
+ * the path that the user gave when sharing.
  */
 import { basename, dirname, isAbsolute, join, resolve } from 'node:path'
 import type { Entry } from '../../wire/entry.ts'
@@ -12,13 +12,13 @@ import type { ShareScanner } from './share-ports.ts'
 import { containsReal, isInside, pathInside } from './share-refusals.ts'
 
 export interface LocatedEntry extends Pick<Entry, 'cid' | 'name' | 'size'> {
-  /** Of a folder: how many published paths are missing from `cid` without being deleted. */
+  /** For a folder, the number of published paths that are missing from `cid` without being deleted. */
   unavailable?: number | undefined
-  /** Of a folder that can be followed. */
+  /** The folder's id, if it can be followed. */
   folder?: FolderId
 }
 
-/** The share that lies at a path. */
+/** Returns the share whose root is at a path. */
 export async function shareAt(
   path: string,
   shares: readonly ActiveShare[],
@@ -26,50 +26,51 @@ export async function shareAt(
 ): Promise<ActiveShare | undefined> {
   if (!isAbsolute(path)) return undefined
   const real = await realPath(path, scanner)
-  // Also when it leads elsewhere by now: who ends the share of a link means what he once shared by it.
-  for (const place of [...(real === undefined ? [] : [real]), ...givenPlaces(path, shares)]) {
-    const share = shares.find(({ real }) => real === place)
+  // The given path matches even if it now resolves elsewhere, because a user who unshares a symlink means the share made through
+  // it.
+  for (const candidate of [...(real === undefined ? [] : [real]), ...resolveByGivenRoots(path, shares)]) {
+    const share = shares.find(({ real }) => real === candidate)
     if (share !== undefined) return share
   }
   return undefined
 }
 
-/** Says what is at `target` instead of a share. */
+/** Returns the error for a `target` that is not a share. The message names the share that contains it, if there is one. */
 export async function noShareAt(
   target: string,
   shares: readonly ActiveShare[],
   scanner: Pick<ShareScanner, 'inspect'>
 ): Promise<NodeError> {
   const own = shares.filter(({ saved }) => saved.kind === 'share')
-  const [around] = isAbsolute(target) ? await sharesContaining(target, own, scanner) : []
-  const folder = around?.share.saved.path
+  const [containing] = isAbsolute(target) ? await sharesContaining(target, own, scanner) : []
+  const folder = containing?.share.saved.path
   const message =
     folder === undefined
       ? `${target} is not shared; see: p2pnode shares`
-      : `${target} is inside the share ${folder}; if it is not excluded yet, exclude it by adding the line /${around?.inside.replace(/[\\*?[\]]/g, '\\$&')} to ${join(folder, '.p2pignore')}`
+      : `${target} is inside the share ${folder}; if it is not excluded yet, exclude it by adding the line /${containing?.inside.replace(/[\\*?[\]]/g, '\\$&')} to ${join(folder, '.p2pignore')}`
   return new NodeError({ code: 'not-found', message, ...(folder === undefined && { reason: 'not-shared' }) })
 }
 
 /**
- * What a path is to peers.
+ * Returns the entry that peers see for a local path.
  *
- * @throws NodeError `not-found` when it is in no share, `conflict` when it is not hashed yet
+ * @throws NodeError `not-found` if the path is in no share, `conflict` if it is not hashed yet
  */
 export async function entryAt(
   path: string,
   shares: readonly ActiveShare[],
   scanner: Pick<ShareScanner, 'inspect'>
 ): Promise<LocatedEntry> {
-  const around = await sharesContaining(path, shares, scanner)
-  const [first] = around
+  const containing = await sharesContaining(path, shares, scanner)
+  const [first] = containing
   if (first === undefined)
     throw new NodeError({
       code: 'not-found',
       reason: 'not-shared',
       message: `${path} is not shared; share it with: p2pnode share PATH`
     })
-  // What was fetched into a fetched folder is a share of its own.
-  for (const { share, inside } of around) {
+  // A download inside a downloaded folder is a separate share, so every containing share is tried.
+  for (const { share, inside } of containing) {
     const found = share.entries.at(inside)
     if (found === undefined) continue
     const folder = { share: share.saved.id, path: inside.normalize('NFC') }
@@ -95,18 +96,21 @@ export function withheldFrom(path: string, { saved }: ActiveShare): string {
   return `${path} is left out of the share ${saved.path} because ${WITHHELD.private.message}`
 }
 
-/** Shares that a path lies in, each with the path inside it. A tree of downloads counts only where it offers something. */
+/**
+ * Returns the shares that contain a path, each with the relative path inside it. A tree of downloads matches only paths that it
+ * serves.
+ */
 export async function sharesContaining(
   path: string,
   shares: readonly ActiveShare[],
   scanner: Pick<ShareScanner, 'inspect'>
 ): Promise<{ share: ActiveShare; inside: string }[]> {
   const real = await realPath(path, scanner)
-  const places = real === undefined ? givenPlaces(path, shares) : [real]
-  return places.flatMap(place =>
+  const candidates = real === undefined ? resolveByGivenRoots(path, shares) : [real]
+  return candidates.flatMap(candidate =>
     shares
-      .filter(({ real }) => containsReal(real, place))
-      .map(share => ({ share, inside: pathInside(share.real, place) }))
+      .filter(({ real }) => containsReal(real, candidate))
+      .map(share => ({ share, inside: pathInside(share.real, candidate) }))
       .filter(
         ({ share: { saved, entries }, inside }) =>
           !saved.isTree || entries.hasFolder(inside.normalize()) || entries.row(inside.normalize())
@@ -114,20 +118,20 @@ export async function sharesContaining(
   )
 }
 
-/** The real path that a file at `path` has or would have. */
+/** Returns the real path that a file at `path` has, or would have if it existed. */
 export async function futureRealPath(path: string, scanner: Pick<ShareScanner, 'inspect'>): Promise<string> {
   if (dirname(path) === path) return resolve(path)
   return (await realPath(path, scanner)) ?? join(await futureRealPath(dirname(path), scanner), basename(path))
 }
 
-/** Undefined when nothing is there, or nothing that can be read. */
+/** Returns the real path, or undefined if the path is missing, unreadable or a special file. */
 async function realPath(path: string, scanner: Pick<ShareScanner, 'inspect'>): Promise<string | undefined> {
-  const there = await scanner.inspect(path)
-  return typeof there === 'string' ? undefined : there.real
+  const root = await scanner.inspect(path)
+  return typeof root === 'string' ? undefined : root.real
 }
 
-/** Where a path was, as far as it begins with one by which something was shared. */
-function givenPlaces(path: string, shares: readonly ActiveShare[]): string[] {
+/** Maps a path to real paths, using the shares whose saved or originally given root is a prefix of it. */
+function resolveByGivenRoots(path: string, shares: readonly ActiveShare[]): string[] {
   const text = resolve(path)
   return shares.flatMap(({ real, saved }) =>
     [saved.path, saved.given].flatMap(root =>

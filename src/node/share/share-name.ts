@@ -1,25 +1,25 @@
 /**
- * Names of shares: what peers see instead of a path, and what keeps two of one name apart on this node.
+ * Share names: the name that peers see instead of a path, and the unique name that distinguishes shares on this node.
  */
 import { basename } from 'node:path'
 import type { SavedShare } from './share-ports.ts'
 
-/** A share that has no name on this machine, such as the root of a drive. */
-const NAMELESS = 'files'
+/** The name of a share whose path has no base name, such as the root of a drive. */
+const DEFAULT_NAME = 'files'
 
-/** What peers see: the last part of the path, without a number that only this node needs. */
+/** Returns the name that peers see: `called` or the path's base name, without the number that makes it unique on this node. */
 export function announcedName({ called, path }: Pick<SavedShare, 'called' | 'path'>): string {
   return called ?? nameOf(path)
 }
 
 function nameOf(path: string): string {
-  return basename(path).normalize('NFC') || NAMELESS
+  return basename(path).normalize('NFC') || DEFAULT_NAME
 }
 
 /**
- * The last part of `path`, or with a number behind it when that is taken: `photos (2)`, `film (2).mp4`.
+ * Returns the base name of `path`, with a number appended if the name is taken: `photos (2)`, `film (2).mp4`.
  *
- * @param taken - names that other shares have
+ * @param taken - the names of the other shares
  */
 export function shareName(path: string, kind: 'file' | 'folder', taken: ReadonlySet<string>): string {
   const name = nameOf(path)

@@ -1,5 +1,5 @@
 /**
- * What may be shared: what is there, outside of the data folder, and in no other share.
+ * Checks whether a path may be shared. It must exist, be outside the data folder, and not overlap another share.
  */
 
 import { isAbsolute, relative, sep } from 'node:path'
@@ -10,10 +10,10 @@ import { badInput, type NodeError } from '../api/errors.ts'
 import type { RootMetadata, SavedShare, ShareScanner } from './share-ports.ts'
 
 /**
- * What lies at a path, if it may be shared as far as other shares let it.
+ * Returns the metadata of a path if it may be shared. Overlaps with other shares are not checked.
  *
  * @param path - absolute
- * @param dataFolder - nothing in there may be shared
+ * @param dataFolder - nothing inside it may be shared
  * @throws NodeError `bad-input` with field `path`
  */
 export async function inspectShareable(
@@ -35,7 +35,7 @@ export async function inspectShareable(
 }
 
 /**
- * @param real - of `path`
+ * @param real - the real path of `path`
  * @throws as `inspectShareable`
  */
 export function refuseOverlap(
@@ -48,16 +48,16 @@ export function refuseOverlap(
   for (const other of shares) {
     const { saved } = other
     if (containsReal(other.real, real)) {
-      // The share may leave this path out.
+      // The outer share may exclude this path, so the message does not claim that the path itself is shared.
       const subject = other.real === real ? path : `${path} is inside ${saved.path}, which`
-      const who = audienceName(saved.to, nicknameOf)
+      const audience = audienceName(saved.to, nicknameOf)
       const advice = `To change that, run: p2pnode share "${shellSafeName(saved.path, 'PATH')}" --to WHO`
       if (to === undefined && saved.to !== 'all')
-        throw refusal(`${subject} is already shared with ${who} only. ${advice}`, 'already-shared')
+        throw refusal(`${subject} is already shared with ${audience} only. ${advice}`, 'already-shared')
       const isSame = to === undefined || String(to) === String(saved.to)
       const remains = isSame
         ? ''
-        : `; ${other.real === real ? 'it' : 'that folder'} remains shared with ${who}. ${advice}`
+        : `; ${other.real === real ? 'it' : 'that folder'} remains shared with ${audience}. ${advice}`
       const excluded =
         isSame && other.real !== real ? ', except for excluded paths; shares cannot be nested' : ''
       throw refusal(`${subject} is already shared${excluded}${remains}`, 'already-shared')
@@ -74,7 +74,7 @@ function audienceName(to: Audience, nicknameOf?: (peer: string) => string | unde
   return to.map(peer => `${nicknameOf?.(peer) ?? ''}~${peer.slice(-4)}`).join(', ')
 }
 
-/** Whether `path` is `folder` or lies in it. Both real and absolute. */
+/** Whether `path` is `folder` or is inside it. Both paths must be real and absolute. */
 export function isInside(folder: string, path: string): boolean {
   const inside = relative(folder, path)
   return inside !== '..' && !inside.startsWith(`..${sep}`) && !isAbsolute(inside)
@@ -90,7 +90,7 @@ export function overlapsReal(a: string, b: string): boolean {
   return containsReal(a, b) || containsReal(b, a)
 }
 
-/** Path inside a folder, parts joined with `/`. Both real and absolute. */
+/** Returns the `/`-separated path of `path` relative to `folder`. Both paths must be real and absolute. */
 export function pathInside(folder: string, path: string): string {
   return relative(folder, path).split(sep).join('/')
 }

@@ -1,5 +1,5 @@
 /**
- * All shares together: how much there is, and what is wrong.
+ * Summarises all shares: their totals and their problems.
  */
 import { type Problem, type Reason, withReason } from '../../base/reasons.ts'
 import type { Share } from '../api/api.ts'
@@ -31,7 +31,7 @@ export const WITHHOLDING_REASONS: ReadonlySet<Reason | undefined> = new Set([
   'restricted-folder'
 ])
 
-/** One warning for each share that withholds files to protect them. */
+/** Returns one warning for each share that withholds files to protect them. */
 export function withheldOf(shares: readonly Share[]): Problem[] {
   return shares.flatMap(({ path, errors, moreErrors }) => {
     const [first, ...others] = errors.filter(({ reason }) => WITHHOLDING_REASONS.has(reason))
@@ -46,18 +46,18 @@ export function withheldOf(shares: readonly Share[]): Problem[] {
 }
 
 /**
- * What is wrong with shares as a whole; errors of single files are told with the share. A disk is often wrong for a
- * thousand downloads at once: they are one line.
+ * Returns the problems that affect whole shares; errors of single files are reported with their share. Identical messages are
+ * merged, because one disk problem often affects a thousand downloads.
  */
 export function problemsOf(shares: readonly Share[]): Problem[] {
-  const troubles = shares.flatMap(({ path, errors, warning, reason }) => {
+  const problems = shares.flatMap(({ path, errors, warning, reason }) => {
     const own = errors.filter(error => error.path === '')
     return [...own, ...(warning === null ? [] : [{ message: warning, reason }])].map(each => ({
       ...each,
       path
     }))
   })
-  return [...Map.groupBy(troubles, ({ message }) => message)].map(([message, all]) => {
+  return [...Map.groupBy(problems, ({ message }) => message)].map(([message, all]) => {
     const others = all.length === 1 ? '' : ` and ${all.length - 1} more`
     const advice = all[0]?.reason === 'path-missing' ? '; see: p2pnode shares' : ''
     return { message: `${all[0]?.path}${others}: ${message}${advice}`, ...withReason(all[0]?.reason) }

@@ -1,5 +1,5 @@
 /**
- * One share and its state. Files go one way: scan -> hashing -> the ledger's verdict -> rows of the index.
+ * One share and its state. Files pass through a pipeline: scan -> hashing -> classification by the private ledger -> index rows.
  *
  *   scanning ──all hashed──▶ ready ──change──▶ scanning
  *       └────────root missing──┴──▶ paused ──root back──▶ scanning
@@ -29,9 +29,9 @@ import type { ShareUpdates } from './share-updates.ts'
 import type { TagPorts } from './tags/ports.ts'
 import { ShareTags } from './tags/share-tags.ts'
 
-/** Files that wait and are named; the rest is counted. */
+/** The maximum number of waiting files that are listed by name. The rest are only counted. */
 const MAX_WAITING = 100
-/** With more downloaded files, scanning their whole folder is quicker. */
+/** If an update has changed more paths than this, rescanning the whole downloaded folder is faster. */
 const MAX_RESCANNED_PATHS = 200
 
 export interface ShareSyncPorts extends ScanPorts, HashingPorts, EntriesPorts {
@@ -41,7 +41,7 @@ export interface ShareSyncPorts extends ScanPorts, HashingPorts, EntriesPorts {
   scanner: ScanPorts['scanner']
   news: ShareUpdates
   destinations: Destinations
-  /** The published paths, if their record is lost. */
+  /** Recovers the published paths if their record is lost. */
   lastShared(): Promise<string[]>
   mimeOf(name: string): string
   isStarted(): boolean
@@ -50,7 +50,7 @@ export interface ShareSyncPorts extends ScanPorts, HashingPorts, EntriesPorts {
 
 export class ShareSync implements ActiveShare {
   readonly saved: SavedShare
-  /** What of it is announced. */
+  /** The share's announced entries. */
   readonly entries: ShareEntries
   readonly published: PublishedPaths
   readonly tags: ShareTags
@@ -59,7 +59,7 @@ export class ShareSync implements ActiveShare {
   readonly #files: ShareFiles
   readonly #hashing: ShareHashing
   readonly #scan: ShareScan
-  readonly #offered: ServedRows
+  readonly #servedRows: ServedRows
   #comparing: Promise<void> | undefined
   #kept: Share['kept']
   #recoveryRemark: string | undefined
@@ -87,7 +87,7 @@ export class ShareSync implements ActiveShare {
     this.entries = new ShareEntries(share, ports)
     this.tags = new ShareTags(share, ports)
     this.#hashing = new ShareHashing(share, ports, this.entries, (...hashed) => this.#onHashed(...hashed))
-    this.#offered = {
+    this.#servedRows = {
       count: () => ports.index.section(saved.id)?.files ?? 0,
       cidAt: path => {
         const row = ports.index.rowInScan(saved.id, path)
@@ -99,12 +99,12 @@ export class ShareSync implements ActiveShare {
     ports.destinations.shares.add(this)
   }
 
-  /** Real path, once the root was found. */
+  /** The share's real path, once the root has been found. */
   get real(): string {
     return this.#scan.root.real
   }
 
-  /** Also while it is missing. */
+  /** Whether the share is a folder. While the root is missing, this is inferred from the stored state. */
   get isFolder(): boolean {
     const { kind } = this.#scan.root
     return kind === undefined
@@ -116,7 +116,7 @@ export class ShareSync implements ActiveShare {
     return this.#scan.root.isMissing
   }
 
-  /** It withholds files after a restore, or has files that are not judged yet. */
+  /** Whether the share withholds files after a restore, or has files that are not classified yet. */
   get mayAwaitConfirmation(): boolean {
     return !this.isKnown || this.#files.awaitsConfirmation
   }
@@ -130,7 +130,7 @@ export class ShareSync implements ActiveShare {
 
   async load(): Promise<void> {
     await this.entries.load()
-    await this.published.load(this.#offered, this.#ports.lastShared)
+    await this.published.load(this.#servedRows, this.#ports.lastShared)
   }
 
   startOver(): void {
@@ -144,16 +144,16 @@ export class ShareSync implements ActiveShare {
     if (this.#ports.isStarted()) this.#scan.distrust(inside)
   }
 
-  async receive(arrival: FinishedDownload): Promise<void> {
-    const { real, placed, withdrawn, isUpdate, nodes } = arrival
-    await this.entries.fetched.add(pathInside(this.real, real).normalize(), arrival)
+  async receive(download: FinishedDownload): Promise<void> {
+    const { real, placed, withdrawn, isUpdate, nodes } = download
+    await this.entries.fetched.add(pathInside(this.real, real).normalize(), download)
     const paths = [...placed, ...withdrawn]
     const isFew = isUpdate && paths.length <= MAX_RESCANNED_PATHS
     this.changed((isFew ? paths : [real]).map(path => pathInside(this.real, path)))
     if (nodes !== undefined) this.entries.announceFolders()
   }
 
-  /** Asks the ledger about a file at a path inside. */
+  /** Classifies a file of the share with the private ledger. */
   judge(path: string, file: FileMetadata, cid: string, since?: number | null): PrivacyVerdict {
     const { saved, published } = this
     const { ledger, destinations } = this.#ports
@@ -166,7 +166,7 @@ export class ShareSync implements ActiveShare {
       isContribution: groupFolder !== undefined,
       isFirstScan: !published.hasPublished,
       wasPublished: where =>
-        this.#offered.cidAt(path) === cid ||
+        this.#servedRows.cidAt(path) === cid ||
         published.had(path, cid) ||
         (where === 'anywhere' && file.size > 0 && published.hasContent(cid))
     })
@@ -186,7 +186,7 @@ export class ShareSync implements ActiveShare {
       : undefined
   }
 
-  /** All its files, hashed or not, except the withheld ones. */
+  /** Returns all files of the share, hashed or not, except the withheld ones. */
   files(): Array<Pick<KnownFile, 'path' | 'file' | 'cid'>> {
     const rows = [...this.entries.rowsBelow('')]
       .flat()
@@ -197,12 +197,12 @@ export class ShareSync implements ActiveShare {
     ]
   }
 
-  /** Asks the ledger again about the withheld files. */
+  /** Rescans the share if it may have withheld files, so that the ledger classifies them again. */
   reconsider(): void {
     if (this.entries.rows.isBusy || this.#files.withheldAt('').some(() => true)) this.changed()
   }
 
-  /** Allows the files that are withheld at and below a path inside. @throws NodeError `disk` */
+  /** Releases the withheld files at and below a path inside the share for publication. @throws NodeError `disk` */
   async release(inside: string): Promise<void> {
     // A row lacks the inode number of a file on a disk that renumbers them.
     const rows = [...this.#files.withheldAt(inside)]
@@ -215,7 +215,7 @@ export class ShareSync implements ActiveShare {
     if (files.length > 0) this.changed()
   }
 
-  /** Whether a path inside is left out entirely because it was received privately. */
+  /** Whether a path inside the share is excluded entirely because it was received privately. */
   isWithheld(inside: string): boolean {
     return (
       this.#isIdle() &&
@@ -226,12 +226,12 @@ export class ShareSync implements ActiveShare {
 
   view(): Share {
     // The rows may carry the verdicts of a ledger that has been lost since.
-    const doubt = this.#wasIdle ? undefined : this.#ports.ledger.doubtIn(this.saved)
-    const files = this.#files.view(this.#state(), doubt)
+    const ledgerGap = this.#wasIdle ? undefined : this.#ports.ledger.doubtIn(this.saved)
+    const files = this.#files.view(this.#state(), ledgerGap)
     const { notes } = this.#scan
     const view = { ...files, ...notes, remarks: [...notes.remarks, ...files.remarks], ...this.#waiting() }
     if (this.saved.includeReceived) view.includeReceived = true
-    // An offer without a number applies only while the folder is missing.
+    // Without a file count, `kept` is shown only while the files are being fetched or the folder is missing.
     if (this.#kept && (this.#kept.files !== null || this.#kept.isFetching || this.isMissing))
       view.kept = this.#kept
     if (this.#recoveryRemark !== undefined) view.remarks = [...view.remarks, this.#recoveryRemark]
@@ -246,42 +246,47 @@ export class ShareSync implements ActiveShare {
     return this.entries.describe(this.tags.describe(view))
   }
 
-  /** A folder inside as its followers get it. It has no `root` while that could lack files that exist and are not marked. */
+  /**
+   * Returns a folder of the share as its followers receive it. `root` is undefined while it could lack files that exist and are
+   * not marked as unavailable.
+   */
   folderAt(path: string): { root: string | undefined; unreadable: string[] } {
     const { folder } = this.entries
-    const isBlocked = ['', ...foldersAbove(path), path].some(each => this.#whyUnavailable(each) !== undefined)
-    // Followers may have files that are newer than the backup, and must not take them for deleted.
+    const isBlocked = ['', ...foldersAbove(path), path].some(
+      each => this.#unavailableReason(each) !== undefined
+    )
+    // Followers may have files that are newer than the backup, and must not treat them as deleted.
     const { ledger } = this.#ports
     const isUnconfirmed = (ledger.isUnconfirmed || this.saved.doubt) && this.#files.awaitsConfirmation
     const hasVersion = this.#files.hashed > 0 || this.#isEmptied()
-    const isWhole =
+    const isComplete =
       !isUnconfirmed && this.#isSettled() && this.#isCompared() && folder.isCurrent && hasVersion
     return {
-      root: isWhole && !isBlocked ? this.entries.folderAt(path)?.cid : undefined,
+      root: isComplete && !isBlocked ? this.entries.folderAt(path)?.cid : undefined,
       unreadable: this.marksIn(path)
     }
   }
 
-  /** Nothing is known yet of the folders in it. */
+  /** Whether the first scan is still running, so that the share's folders are not known yet. */
   get isFirstScan(): boolean {
     return (
       this.entries.folder.cid === undefined && this.#scan.root.kind !== 'file' && this.#state() === 'scanning'
     )
   }
 
-  /** Whether each of its files has an entry. A rescan that has found nothing new does not count as scanning. */
+  /** Whether every file of the share has an entry. A rescan that has found nothing new does not count as scanning. */
   get listing(): ListingState {
     const isScanning = !this.#scan.hasRun || !this.#files.isOnlyBusyLeft || this.isFirstScan
     if (isScanning && !this.#scan.root.isMissing) return 'scanning'
     return this.#files.hasRefused ? 'partial' : this.tags.listing
   }
 
-  /** At any depth. */
+  /** Whether the share has a folder with this name, at any depth. */
   hasFolderNamed(name: string): boolean {
     return this.#ports.index.hasFolderNamed(this.saved.id, name)
   }
 
-  /** The unavailable paths of a folder inside, relative to it. */
+  /** Returns the unavailable paths in a folder of the share, relative to that folder. */
   marksIn(path: string): string[] {
     const prefix = path === '' ? '' : `${path}/`
     return [...this.published.marks.keys()].flatMap(each =>
@@ -289,29 +294,29 @@ export class ShareSync implements ActiveShare {
     )
   }
 
-  /** Something changed: at these paths inside, or anywhere. */
+  /** Reports a change at these paths inside the share, or anywhere in it if `inside` is omitted. */
   changed(inside?: readonly string[]): void {
     if (this.#ports.isStarted()) this.#scan.changed(inside)
   }
 
-  /** A look now and then: at the root, and everywhere when the last look was long ago. */
+  /** Runs the periodic check of the root, and rescans the whole share if the last full scan is older than `rescanMs`. */
   async check(rescanMs: number): Promise<void> {
     await this.#scan.check(rescanMs)
   }
 
-  /** Hashing was paused, or goes on. */
+  /** Called when hashing is paused or resumed. */
   onPause(): void {
     this.tags.resume()
     if (this.#files.pending > 0) this.#onChange()
   }
 
-  /** Resolves when all that is known to have changed is scanned and hashed, or when the share ends. */
+  /** Resolves when all known changes are scanned and hashed, or when the share is closed. */
   async idle(withBusy = false): Promise<void> {
     while (!this.#isIdle() || (withBusy && this.#files.pending > 0 && !this.#isStopped()))
       await new Promise<void>(resolve => this.#onIdle.push(resolve))
   }
 
-  /** Whether a disk that was mounted at a path inside is missing. */
+  /** Whether a disk that was mounted at this path inside the share is missing. */
   isDiskMissing(inside: string): boolean {
     return this.#scan.disks.missing.has(inside)
   }
@@ -329,7 +334,7 @@ export class ShareSync implements ActiveShare {
     return paths
   }
 
-  /** The paths that are withheld only because of a restore, a copy or damage. */
+  /** Returns the paths that are withheld only because the node's data was restored, copied or damaged. */
   unconfirmed(): string[] {
     return [...this.#files.withheldAt('')].flatMap(({ path, withheld }) =>
       withheld === 'private' ? [] : path
@@ -337,25 +342,25 @@ export class ShareSync implements ActiveShare {
   }
 
   /**
-   * Waits for the scan, and returns the paths that a confirmation would publish. Files that are being written are among them.
+   * Waits for the scan, and returns the paths that a confirmation would publish, including files that are being written.
    *
-   * @returns undefined if the scan has failed, or the root or a disk inside is missing
+   * @returns undefined if the scan has failed, or if the root or a disk inside the share is missing
    * @throws NodeError `conflict` while files wait for paused hashing
    */
   async toConfirm(): Promise<string[] | undefined> {
     const { root, disks } = this.#scan
-    const isAway = typeof (await root.inspect()) === 'string' || (await disks.hasChanged(root.real))
+    const isOffline = typeof (await root.inspect()) === 'string' || (await disks.hasChanged(root.real))
     await this.idle()
-    if (isAway || root.isMissing || this.#abort.signal.aborted) return undefined
+    if (isOffline || root.isMissing || this.#abort.signal.aborted) return undefined
     if (!this.#files.isOnlyBusyLeft)
       throw conflict(
         `nothing was confirmed, because hashing is paused and ${this.real} has unchecked files; first run: p2pnode scan --resume`
       )
-    const isJudged = this.isKnown && this.#whyUnavailable('') === undefined
-    return isJudged ? [...new Set([...this.unconfirmed(), ...this.#files.late.keys()])] : undefined
+    const isClassified = this.isKnown && this.#unavailableReason('') === undefined
+    return isClassified ? [...new Set([...this.unconfirmed(), ...this.#files.late.keys()])] : undefined
   }
 
-  /** Whether a folder is another directory than the share's, and has none of its published paths. */
+  /** Whether a folder is a different directory from the share's root, and contains none of the share's published paths. */
   async isUnrelatedTo(root: RootMetadata): Promise<boolean> {
     if (root.kind !== 'folder' || isRootOf(this.saved, root)) return false
     const has = async (path: string): Promise<boolean> =>
@@ -366,7 +371,7 @@ export class ShareSync implements ActiveShare {
     return byFolder.size > 0
   }
 
-  /** Ends the work; what was announced stays so. */
+  /** Stops the share's work without withdrawing its announced entries. */
   async close(): Promise<void> {
     this.#abort.abort(new Error('the share is closed'))
     this.#wakeIdle()
@@ -410,7 +415,10 @@ export class ShareSync implements ActiveShare {
     return this.#abort.signal.aborted || this.#scan.root.isMissing || this.#ports.queue.isPaused
   }
 
-  /** No change is half-way through: the folder is scanned, and only late files are not hashed. */
+  /**
+   * Whether no change is in progress: the folder is scanned, and the only unhashed files are those that a version does not wait
+   * for.
+   */
   #isSettled(): boolean {
     const { isRunning, root } = this.#scan
     if (root.kind !== 'folder' || root.isMissing || isRunning || this.#abort.signal.aborted) return false
@@ -424,7 +432,7 @@ export class ShareSync implements ActiveShare {
   #compare(): void {
     const { signal } = this.#abort
     this.#comparing ??= this.published
-      .compare(this.#offered, signal)
+      .compare(this.#servedRows, signal)
       .catch(error => this.#files.addError({ path: '', ...problemOf(error) }))
       .then(() => {
         this.#comparing = undefined
@@ -432,30 +440,30 @@ export class ShareSync implements ActiveShare {
       })
   }
 
-  /** The owner has deleted every file. */
+  /** Whether the owner has deleted every file. */
   #isEmptied(): boolean {
     const isEmpty = this.#files.size === 0 && this.published.marks.size === 0
     return isEmpty && this.#scan.root.hasHeldFiles && this.#ports.ledger.doubtIn(this.saved) !== 'damaged'
   }
 
-  #whyUnavailable(path: string): UnavailableReason | undefined {
+  #unavailableReason(path: string): UnavailableReason | undefined {
     if (this.isDiskMissing(path)) return 'disk-missing'
     if (this.#scan.lacking.has(path) && !this.entries.hasFolder(path)) return 'lacking'
     const files = this.#files
-    // Something is there that cannot be shared, such as a pipe or a link that leaves the share.
+    // The path exists but cannot be shared, e.g. because it is a pipe or a symlink that points outside the share.
     const isUnshareable = (files.hasError(path) || files.deadLinks.has(path)) && !this.entries.hasFolder(path)
     return files.whyUnavailable(path) ?? (isUnshareable ? 'unreadable' : undefined)
   }
 
   #waiting(): Pick<Share, 'waiting' | 'moreWaiting'> {
     const { marks } = this.published
-    const fresh = [...this.#files.late].filter(([path]) => !marks.has(path))
+    const unpublished = [...this.#files.late].filter(([path]) => !marks.has(path))
     const all: WaitingFile[] = [
-      // The share's warning covers the lacking paths.
+      // The share's warning already reports the paths that a replaced top folder lacks.
       ...marks
         .entries()
         .flatMap(([path, { why }]) => (why === 'lacking' ? [] : [{ path, why, wasPublished: true }])),
-      ...fresh.map(([path, why]) => ({ path, why, wasPublished: false }))
+      ...unpublished.map(([path, why]) => ({ path, why, wasPublished: false }))
     ]
     const waiting = all.slice(0, MAX_WAITING)
     return waiting.length === 0 ? {} : { waiting, moreWaiting: all.length - waiting.length }
@@ -473,13 +481,13 @@ export class ShareSync implements ActiveShare {
   }
 
   #settle(): void {
-    // After a failed scan, nothing is known to be deleted.
-    if (this.#whyUnavailable('') === undefined) {
+    // After a failed scan, no path can be assumed to be deleted.
+    if (this.#unavailableReason('') === undefined) {
       if (!this.#isCompared()) {
         this.#compare()
         return
       }
-      this.published.settle(path => this.#whyUnavailable(path))
+      this.published.settle(path => this.#unavailableReason(path))
     }
     this.entries.folder.settle()
   }

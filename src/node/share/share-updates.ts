@@ -1,13 +1,13 @@
 /**
- * Reports how shares look, a few times a second at most: a scan changes that with every file.
+ * Throttles reports of share state to a few per second, because a scan changes the state with every file.
  */
 import type { Clock } from '../../base/ports.ts'
 import type { Share } from '../api/api.ts'
 import { KEEP_ALIVE } from '../timing/timers.ts'
 
-/** Between two reports, and from a change after a silence to its report, ms. */
+/** The minimum interval between two reports, and the delay before the first report after an idle period, in ms. */
 const INTERVAL_MS = 100
-const FIRST_MS = 20
+const FIRST_DELAY_MS = 20
 
 export class ShareUpdates {
   readonly #clock: Clock
@@ -25,7 +25,7 @@ export class ShareUpdates {
     const { timers } = this.#clock
     this.#views.set(id, view)
     this.#cancelTimer ??= timers.after(
-      Math.max(FIRST_MS, this.#reportedAt + INTERVAL_MS - timers.uptime()),
+      Math.max(FIRST_DELAY_MS, this.#reportedAt + INTERVAL_MS - timers.uptime()),
       () => this.flush(),
       KEEP_ALIVE
     )

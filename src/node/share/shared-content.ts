@@ -15,12 +15,12 @@ export class SharedContent {
     this.#holdings = holdings
   }
 
-  /** What is offered to everybody. */
+  /** Returns the number and total size of the files that are shared with everyone. */
   totals(): { files: number; bytes: number } {
     const totals = { files: 0, bytes: 0 }
-    for (const offer of this.#list.all()) {
-      if (offer.saved.to !== 'all') continue
-      const { files, bytes } = offer.view()
+    for (const share of this.#list.all()) {
+      if (share.saved.to !== 'all') continue
+      const { files, bytes } = share.view()
       totals.files += files
       totals.bytes += bytes
     }
@@ -32,13 +32,13 @@ export class SharedContent {
     return this.#holdings.isInShare(cid) || this.#list.all().some(({ entries }) => entries.announces(cid))
   }
 
-  /** The files of the user's share at a real path. */
+  /** Returns the files of the user's share at a real path. */
   filesAt(real: string): ReturnType<ShareSync['files']> | undefined {
-    const offer = this.#list.all('share').find(each => each.real === real)
-    return offer instanceof ShareSync ? offer.files() : undefined
+    const share = this.#list.all('share').find(each => each.real === real)
+    return share instanceof ShareSync ? share.files() : undefined
   }
 
-  /** The cids of the user's public shares. */
+  /** Returns the root cids of the user's public shares. */
   openRoots(): string[] {
     return this.#list
       .all('share')

@@ -1,5 +1,5 @@
 /**
- * The folders of the user's shares, as followers and links name them.
+ * Resolves the folders of the user's shares that followers and links refer to.
  */
 
 import type { PeerKey } from '../../base/ports.ts'
@@ -23,14 +23,14 @@ export class SharedFolders {
     this.#ports = ports
   }
 
-  /** A folder that the user shares with a peer, for following it. */
+  /** Returns a folder for a peer to follow, or undefined if it is not shared with that peer. */
   folderFor(peer: PeerKey, { share, path }: FolderId): SharedFolder | undefined {
     const sync = this.#share(share)
     if (sync === undefined || !this.#ports.allows(sync.saved.to, peer)) return undefined
     return { share, path, restricted: sync.saved.to !== 'all', ...sync.folderAt(path) }
   }
 
-  /** The folder that a peer means by a cid and a name. Its link may be older than the folder's content. */
+  /** Finds the folder that a peer refers to by cid and name. The peer's link may be older than the folder's content. */
   findFolder(peer: PeerKey, wanted: FolderByName): ReturnType<typeof findFolder> {
     const allowed = this.#shares().filter(sync => this.#ports.allows(sync.saved.to, peer))
     return allowed.length === 0
@@ -38,7 +38,7 @@ export class SharedFolders {
       : findFolder(wanted, allowed, this.#ports.published.linked(wanted.cid))
   }
 
-  /** The only shared folder that has a cid now. */
+  /** Returns the shared folder that currently has this cid, if there is exactly one. */
   locateFolder(cid: string): Pick<LocatedEntry, 'folder' | 'unavailable'> {
     const [folder, another] = foldersWith(cid, this.#shares())
     if (folder === undefined || another !== undefined) return {}
@@ -48,7 +48,7 @@ export class SharedFolders {
     }
   }
 
-  /** Remembers which folder a link means, for followers that ignore the share in it. The link works without that. */
+  /** Records which folder a link refers to, for followers that ignore the link's share id. The link still works if this fails. */
   onLinked(cid: string, folder: FolderId): void {
     try {
       this.#ports.published.addLink(cid, folder)
@@ -57,7 +57,7 @@ export class SharedFolders {
     }
   }
 
-  /** Also when an empty directory has replaced it. */
+  /** Whether a share's root is missing or has been replaced by an empty directory. */
   isMissing(share: string): boolean {
     return this.#share(share)?.isMissing === true
   }
@@ -75,7 +75,7 @@ export class SharedFolders {
   }
 }
 
-/** The folders that have a cid now; one per share. */
+/** Returns the folders that currently have this cid, at most one per share. */
 function foldersWith(cid: string, shares: readonly ShareSync[]): FolderId[] {
   return shares.flatMap(({ saved, entries }) => {
     const path = entries.folder.cid === cid ? '' : entries.pathOf(cid)
@@ -84,10 +84,11 @@ function foldersWith(cid: string, shares: readonly ShareSync[]): FolderId[] {
 }
 
 /**
- * For a follower that knows no share id: it has a link of version 0.2.0, runs that version, or has seen the folder in a listing.
+ * Finds a folder for a follower that knows no share id, because it has a link from version 0.2.0, runs that version, or found the
+ * folder in a listing.
  *
- * @param shares - those that the asker may read
- * @param linked - the folders to which this node has made a link with the cid
+ * @param shares - the shares that the requester may read
+ * @param linked - the folders for which this node has created a link with the cid
  */
 function findFolder(
   { cid, name, listed }: FolderByName,
@@ -99,27 +100,29 @@ function findFolder(
   if (listed !== undefined) {
     const [first = '', ...rest] = listed.split('/')
     const path = rest.join('/')
-    const places = shares.filter(
+    const containing = shares.filter(
       ({ saved, entries }) => names.get(saved.id) === first && entries.hasFolder(path)
     )
-    const exact = places.filter(({ entries }) => entries.folderAt(path)?.cid === cid)
-    // Otherwise it is in a download that this node shares.
-    if (places.length > 0)
-      return onlyOf((exact.length > 0 ? exact : places).map(({ saved }) => ({ share: saved.id, path })))
+    const exact = containing.filter(({ entries }) => entries.folderAt(path)?.cid === cid)
+    // If no share contains the listed path, the folder is in a reshared download.
+    if (containing.length > 0)
+      return uniqueMatch(
+        (exact.length > 0 ? exact : containing).map(({ saved }) => ({ share: saved.id, path }))
+      )
   }
   const remembered = linked.filter(({ share }) => names.has(share))
   const matches = remembered.length > 0 ? remembered : foldersWith(cid, shares)
-  const called = matches.filter(
+  const sameName = matches.filter(
     ({ share, path }) => (path === '' ? names.get(share) : path.split('/').at(-1)) === name
   )
-  if (matches.length > 0) return onlyOf(called.length > 0 ? called : matches)
+  if (matches.length > 0) return uniqueMatch(sameName.length > 0 ? sameName : matches)
   if (linked.length > 0 || listed !== undefined) return 'unknown'
   // A share that is not listed yet may have the cid, or a folder of this name.
   if (shares.some(share => share.isFirstScan)) return 'unavailable'
-  const wholes = named(name).map(share => ({ share, path: '' }))
-  return shares.some(share => share.hasFolderNamed(name)) ? 'ambiguous' : onlyOf(wholes)
+  const roots = named(name).map(share => ({ share, path: '' }))
+  return shares.some(share => share.hasFolderNamed(name)) ? 'ambiguous' : uniqueMatch(roots)
 }
 
-function onlyOf([first, second]: readonly FolderId[]): FolderId | 'unknown' | 'ambiguous' {
+function uniqueMatch([first, second]: readonly FolderId[]): FolderId | 'unknown' | 'ambiguous' {
   return second === undefined ? (first ?? 'unknown') : 'ambiguous'
 }

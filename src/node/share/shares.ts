@@ -1,5 +1,5 @@
 /**
- * What the user does with shares. Commands that name an item of the list also apply to reshares.
+ * The user's operations on shares. Operations that name an item of the share list also apply to reshares.
  */
 
 import { basename, dirname, isAbsolute, join, resolve, sep } from 'node:path'
@@ -46,28 +46,30 @@ import { SharedFolders } from './shared-folders.ts'
 import { unsharePart } from './unshared-parts.ts'
 
 export interface SharesOptions {
-  /** Nothing in there may be shared. */
+  /** The node's data folder. Nothing inside it may be shared. */
   dataFolder: string
-  /** No share that contains it includes received files. */
+  /** The downloads folder. A share that contains it never includes received files. */
   downloadsFolder?: string | undefined
 }
 
 export interface ShareOptions {
   to?: Audience | undefined
-  /** Also what looks like a secret, such as a private key. */
+  /** Also shares files that look like secrets, such as private keys. */
   secrets?: boolean | undefined
-  /** Also the private downloads that were received until now. Inside an existing share: releases the files that are there. */
+  /**
+   * Also shares the private downloads received so far. For a path inside an existing share, releases the withheld files there.
+   */
   withPrivate?: boolean | undefined
   /** Whether the share publishes the files that are received from now on. Also changes an existing share. */
   includeReceived?: boolean | undefined
-  /** Whether its music is also found by artist, album and title. Also changes an existing share. */
+  /** Whether the share's music can also be found by artist, album and title. Also changes an existing share. */
   tags?: boolean | undefined
 }
 
 interface OwnShareOptions extends ShareOptions {
-  /** What peers see instead of the last part of the path. */
+  /** The name that peers see instead of the path's base name. */
   called?: string | undefined
-  /** Of a share that this node has lost, and that peers still follow. */
+  /** The id to reuse, from a share that this node has lost and that peers still follow. */
   id?: string | undefined
 }
 
@@ -89,18 +91,18 @@ export class Shares {
     this.#options = options
     this.#queue = new HashQueue(ports)
     this.content = new SharedContent(list, ports.holdings)
-    this.folders = new SharedFolders(() => this.#own(), ports)
+    this.folders = new SharedFolders(() => this.#userShares(), ports)
     this.#ledger = ports.ledger
     this.#ledger.onRelaxed(path => {
-      for (const sync of path === undefined ? this.#own() : this.#overlapping(dirname(path)))
+      for (const sync of path === undefined ? this.#userShares() : this.#overlapping(dirname(path)))
         sync.reconsider()
     })
   }
 
   async load(): Promise<void> {
-    await this.#handPathsToLedger(this.#list.dormant('share'))
+    await this.#migratePathsToLedger(this.#list.dormant('share'))
     this.#list.activate('share', this.#open)
-    await this.#updateIncluding()
+    await this.#updateIncludeReceived()
   }
 
   async stop(): Promise<void> {
@@ -110,7 +112,7 @@ export class Shares {
     this.#ports.published.close()
   }
 
-  async #handPathsToLedger(shares: readonly SavedShare[]): Promise<void> {
+  async #migratePathsToLedger(shares: readonly SavedShare[]): Promise<void> {
     try {
       await this.#ledger.import(shares)
       for (const share of shares) Object.assign(share, { withheld: undefined, incoming: undefined })
@@ -119,7 +121,10 @@ export class Shares {
     }
   }
 
-  /** The paths of a share that the hash cache of a release has listed as shared. It also lists withheld files, which must not be marked. */
+  /**
+   * Returns the paths of a share that an earlier version's hash cache lists as shared. That cache also lists withheld files,
+   * which are omitted because they must not be marked as unavailable.
+   */
   async #lastShared({ path: root }: SavedShare): Promise<string[]> {
     const { index, scanner, onCacheError } = this.#ports
     const excluded = new Set(this.#ledger.pathsWithin(root).map(({ path }) => path))
@@ -137,30 +142,30 @@ export class Shares {
   }
 
   list(): Share[] {
-    return this.#list.all().map(offer => {
-      const view = offer.view()
-      return this.#isInsideOther(offer) ? { ...view, remarks: [...view.remarks, MOVED_INTO_SHARE] } : view
+    return this.#list.all().map(share => {
+      const view = share.view()
+      return this.#isInsideOther(share) ? { ...view, remarks: [...view.remarks, MOVED_INTO_SHARE] } : view
     })
   }
 
   /** Whether the directory of a missing share is withheld by another share. */
-  #isInsideOther(offer: ActiveShare): boolean {
+  #isInsideOther(share: ActiveShare): boolean {
     const withholds = (outer: ShareSync): boolean =>
-      wasFoundIn(outer.saved, offer.saved) &&
+      wasFoundIn(outer.saved, share.saved) &&
       outer.view().errors.some(({ reason }) => reason === 'restricted-folder')
-    return offer instanceof ShareSync && offer.isMissing && this.#own().some(withholds)
+    return share instanceof ShareSync && share.isMissing && this.#userShares().some(withholds)
   }
 
-  /** @param target - its id or path @throws NodeError `not-found` */
+  /** @param target - the share's id or path @throws NodeError `not-found` */
   async find(target: string): Promise<Share> {
     return (await this.#find(target)).view()
   }
 
   warnings(): Problem[] {
-    const unconfirmed = this.#own().flatMap((sync): Problem[] => {
+    const unconfirmed = this.#userShares().flatMap((sync): Problem[] => {
       const { id, path, doubt: own } = sync.saved
-      const doubt = this.#doubtIn(sync)
-      // The ledger warns of its own doubt.
+      const doubt = this.#ledgerGapIn(sync)
+      // The ledger reports its own gap in a separate warning.
       if (!doubt || (!own && (this.#ledger.doubt || sync.unconfirmed().length === 0))) return []
       const { reason, message } = withheldIn(id, doubt)
       return [{ reason, message: `${path}: ${message}` }]
@@ -174,12 +179,12 @@ export class Shares {
     return [...unconfirmed, ...suspended]
   }
 
-  /** The user's shares that were made for another network, or that an old list has brought back. */
+  /** Returns the user's shares that were created for another network, or that were revoked and then restored by an old list. */
   suspended(): SavedShare[] {
     return this.#list.dormant('share')
   }
 
-  /** The share that would include a new file at a path. A reshared download includes none. */
+  /** Returns the share that would include a new file at a path. Reshared downloads never include new files. */
   async around(path: string): Promise<Share | undefined> {
     const real = await futureRealPath(path, this.#ports.scanner)
     return this.#overlapping(real)
@@ -188,10 +193,10 @@ export class Shares {
   }
 
   /**
-   * What a path of this machine is to peers.
+   * Returns the entry that peers see for a local path.
    *
    * @param path - absolute
-   * @throws NodeError `not-found` when it is in no share, `conflict` when it is not hashed yet
+   * @throws NodeError `not-found` if the path is in no share, `conflict` if it is not hashed yet
    */
   async locate(path: string): Promise<LocatedEntry> {
     return await entryAt(path, this.#list.all(), this.#ports.scanner)
@@ -202,32 +207,33 @@ export class Shares {
     path: string,
     { signal }: { signal: AbortSignal }
   ): Promise<Pick<Entry, 'cid' | 'name' | 'size'>> {
-    const around = await sharesContaining(path, this.#list.all(), this.#ports.scanner)
-    for (const { share, inside } of around) share.changed(inside === '' ? undefined : [inside])
-    const shares = around.map(({ share }) => share)
+    const containing = await sharesContaining(path, this.#list.all(), this.#ports.scanner)
+    for (const { share, inside } of containing) share.changed(inside === '' ? undefined : [inside])
+    const shares = containing.map(({ share }) => share)
     await abortable(Promise.all(shares.map(share => share.idle(true))), signal)
     return await entryAt(path, shares, this.#ports.scanner)
   }
 
   /**
-   * What sharing a path would offer, and what not and why. Also of a share: its owner may have other rules now.
+   * Previews which files a share of a path would include, and which it would exclude and why. Also works for an existing share,
+   * whose ignore rules may have changed.
    *
-   * @param options.secrets - as for `share`; without it as it is shared, if it is
-   * @throws NodeError as `share` for other paths
+   * @param options.secrets - as for `share`; defaults to the setting of the existing share, if there is one
+   * @throws NodeError as `share` does, for a path that is not an existing share
    */
   async *preview(
     path: string,
     { signal, secrets, withPrivate }: { signal: AbortSignal } & Pick<ShareOptions, 'secrets' | 'withPrivate'>
   ): AsyncGenerator<SharePreview> {
     const root = await inspectShareable(path, this.#ports.scanner, this.#options.dataFolder)
-    const others = this.#own().filter(
+    const others = this.#userShares().filter(
       ({ real }) => real !== root.real && !(withPrivate && containsReal(real, root.real))
     )
     this.#refuseOverlap(path, root.real, others)
-    const shared = this.#own().find(({ real }) => real === root.real)
+    const shared = this.#userShares().find(({ real }) => real === root.real)
     const leaveOutSecrets = !(secrets ?? (shared !== undefined && shared.saved.secrets === undefined))
-    const terms = { id: '', ...this.#inheritedDoubt() }
-    const judge = ({ path, file }: FoundFile): PrivacyVerdict => {
+    const terms = { id: '', ...this.#inheritedLedgerGap() }
+    const classify = ({ path, file }: FoundFile): PrivacyVerdict => {
       if (path === '' || withPrivate === true) return 'own'
       const cid = this.#ports.index.recall(file)?.cid ?? ''
       return (
@@ -239,25 +245,28 @@ export class Shares {
       shared?.saved ?? { to: 'all', network: this.#list.network },
       this.#list.listed()
     )
-    yield* previewOf(root.real, this.#ports.scanner, { signal, leaveOutSecrets, isRestricted }, judge)
+    yield* previewOf(root.real, this.#ports.scanner, { signal, leaveOutSecrets, isRestricted }, classify)
   }
 
   #refuseOverlap(path: string, real: string, shares: ShareSync[], to?: Audience): void {
-    const around = shares.find(share => share.real !== real && containsReal(share.real, real))
-    if (around?.isWithheld(pathInside(around.real, real)))
-      throw refusal(withheldFrom(path, around), 'left-out')
+    const containing = shares.find(share => share.real !== real && containsReal(share.real, real))
+    if (containing?.isWithheld(pathInside(containing.real, real)))
+      throw refusal(withheldFrom(path, containing), 'left-out')
     refuseOverlap(path, real, shares, to, this.#ports.nicknameOf)
   }
 
-  /** Whether a path, which need not exist yet, is inside or around something that the user shares. */
+  /** Whether a path, which need not exist yet, is inside one of the user's shares or contains one. */
   overlaps(path: string): Promise<boolean> {
     return this.#ports.destinations.overlapsShare(path)
   }
 
-  /** The downloads folder may have moved into a share since that was set to include received files. */
-  async #updateIncluding(): Promise<void> {
+  /**
+   * Updates the ledger's list of shares that include received files. The downloads folder may have moved into such a share, which
+   * disqualifies it.
+   */
+  async #updateIncludeReceived(): Promise<void> {
     const ids: string[] = []
-    for (const { saved, real } of this.#own())
+    for (const { saved, real } of this.#userShares())
       if (saved.includeReceived && !(await this.#containsDownloads(real))) ids.push(saved.id)
     this.#ledger.includedIn = ids
   }
@@ -271,12 +280,12 @@ export class Shares {
   }
 
   /**
-   * Publishes what was withheld only because of a restore, a copy or damage. If none is unconfirmed, publishes the files that
-   * replaced top folders lack as deleted. It waits for a scan, so that its result lists every such file. A share
-   * that is missing, or has an unmounted disk, stays unconfirmed.
+   * Publishes the files that were withheld only because the node's data was restored, copied or damaged. If no share is
+   * unconfirmed, publishes the files that replaced top folders lack as deleted. Waits for a scan, so that the result lists every
+   * such file. A share that is missing, or has an unmounted disk, stays unconfirmed.
    *
-   * @param replaced - a share: only its deletions are published, and nothing that is withheld
-   * @param scope - a share; all by default
+   * @param replaced - a share for which only the deletions are published, and no withheld files
+   * @param scope - the share to confirm; all shares by default
    * @throws NodeError `disk`, `not-found`; `conflict` while files wait for paused hashing
    */
   async confirm(
@@ -286,13 +295,13 @@ export class Shares {
   ): Promise<Share[]> {
     const target = replaced ?? scope
     const named = target === undefined ? undefined : await this.#find(target)
-    const syncs = this.#own().filter(sync => (named ?? sync) === sync)
-    for (const sync of syncs) if (this.#ledger.isUnconfirmed || this.#doubtIn(sync)) sync.changed()
+    const syncs = this.#userShares().filter(sync => (named ?? sync) === sync)
+    for (const sync of syncs) if (this.#ledger.isUnconfirmed || this.#ledgerGapIn(sync)) sync.changed()
     await abortable(Promise.all(syncs.map(sync => sync.idle())), signal)
-    const isInDoubt =
-      (named === undefined && this.#ledger.isUnconfirmed) || syncs.some(sync => this.#doubtIn(sync))
+    const isUnconfirmed =
+      (named === undefined && this.#ledger.isUnconfirmed) || syncs.some(sync => this.#ledgerGapIn(sync))
     const confirmed =
-      isInDoubt && replaced === undefined
+      isUnconfirmed && replaced === undefined
         ? await this.#confirmWithheld(syncs, signal)
         : new Map(syncs.map(sync => [sync.saved.id, { published: [], deleted: sync.confirmLacking() }]))
     return this.list().map(share =>
@@ -300,25 +309,28 @@ export class Shares {
     )
   }
 
-  /** The other shares take over the ledger's doubt. */
+  /**
+   * Confirms the withheld files of the shares in `scope`. Shares that stay unconfirmed record the ledger's gap in their own
+   * state.
+   */
   async #confirmWithheld(
     scope: readonly ShareSync[],
     signal: AbortSignal
   ): Promise<Map<string, Share['confirmed']>> {
     const confirmed = new Map<string, Share['confirmed']>()
-    for (const sync of scope.filter(sync => this.#doubtIn(sync))) {
+    for (const sync of scope.filter(sync => this.#ledgerGapIn(sync))) {
       const published = await abortable(sync.toConfirm(), signal)
       if (published !== undefined) confirmed.set(sync.saved.id, { published, deleted: [] })
     }
-    const doubtful = this.#own().filter(sync => this.#doubtIn(sync))
-    for (const sync of doubtful)
-      sync.saved.doubt = confirmed.has(sync.saved.id) ? undefined : this.#doubtIn(sync)
-    await this.#list.save(doubtful.map(({ saved }) => saved))
+    const unconfirmed = this.#userShares().filter(sync => this.#ledgerGapIn(sync))
+    for (const sync of unconfirmed)
+      sync.saved.doubt = confirmed.has(sync.saved.id) ? undefined : this.#ledgerGapIn(sync)
+    await this.#list.save(unconfirmed.map(({ saved }) => saved))
     await this.#ledger.confirm()
     return confirmed
   }
 
-  #doubtIn(sync: ShareSync): LedgerGap | undefined {
+  #ledgerGapIn(sync: ShareSync): LedgerGap | undefined {
     const ledger = this.#ledger
     const mayLackRecords =
       ledger.isUnrecorded(sync.real) || (ledger.isUnconfirmed && sync.mayAwaitConfirmation)
@@ -327,42 +339,42 @@ export class Shares {
 
   /** See `SavedShare.historyKey`. */
   historyKey(id: string): string {
-    const offer = this.#list.get(id)
-    return offer?.saved.historyKey ?? offer?.view().path ?? ''
+    const share = this.#list.get(id)
+    return share?.saved.historyKey ?? share?.view().path ?? ''
   }
 
-  /** The real paths of all shares, also of those that are missing on disk. */
+  /** Returns the real paths of all active shares, including shares that are missing on disk. */
   paths(): string[] {
     return this.#list.all().map(({ real }) => real)
   }
 
   #overlapping(real: string): ShareSync[] {
-    return this.#own().filter(share => overlapsReal(share.real, real))
+    return this.#userShares().filter(share => overlapsReal(share.real, real))
   }
 
-  /** Nothing is hashed until `resumeHashing`. Shares that wait for it are `paused`. */
+  /** Pauses hashing until `resumeHashing` is called. Shares with pending files are `paused` meanwhile. */
   pauseHashing(): Share[] {
     this.#queue.pause()
-    for (const sync of this.#own()) sync.onPause()
+    for (const sync of this.#userShares()) sync.onPause()
     return this.list()
   }
 
   resumeHashing(): Share[] {
     this.#queue.resume()
-    for (const sync of this.#own()) sync.onPause()
+    for (const sync of this.#userShares()) sync.onPause()
     return this.list()
   }
 
   /**
-   * Adds a share. Resolves before it is scanned; it survives a restart then.
+   * Adds a share. Resolves once the share is saved, before it is scanned.
    *
    * @param path - absolute
-   * @throws NodeError `bad-input` with field `path`; `disk` when it could not be kept, and nothing is shared
+   * @throws NodeError `bad-input` with field `path`; `disk` if the share could not be saved, in which case nothing is shared
    */
   async share(path: string, options: OwnShareOptions = {}): Promise<Share> {
     const { scanner } = this.#ports
-    const isAway = (await scanner.inspect(path)) === 'missing'
-    const known = isAway ? await shareAt(path, this.#own(), scanner) : undefined
+    const isMissing = (await scanner.inspect(path)) === 'missing'
+    const known = isMissing ? await shareAt(path, this.#userShares(), scanner) : undefined
     if (known !== undefined) refuseOverlap(path, known.real, [known], options.to, this.#ports.nicknameOf)
     const root = await inspectShareable(path, scanner, this.#options.dataFolder)
     if (options.includeReceived === true && root.kind !== 'folder')
@@ -375,18 +387,18 @@ export class Shares {
         `${path} contains the downloads folder, so sharing it would publish everything that you receive; to share individual files: p2pnode share --with-private PATH`,
         'contains-downloads'
       )
-    const existing = this.#changedBy(root.real, options)
+    const existing = this.#shareToUpdate(root.real, options)
     if (existing !== undefined) return await this.#change(existing, root.real, options)
     if (options.to === 'lan') await this.#ports.useLan()
     const isPrivate = root.kind === 'file' && (await this.#ledger.isPrivate(root.real))
-    this.#refuseOverlap(path, root.real, this.#own(), options.to)
+    this.#refuseOverlap(path, root.real, this.#userShares(), options.to)
     const replaced = [
       ...this.#list.all().flatMap(({ real, saved }) => (containsReal(root.real, real) ? saved : [])),
       ...this.suspended().filter(each => overlapsReal(each.path, root.real))
     ]
     const secrets = options.secrets === true ? undefined : 'left-out'
     const terms = {
-      ...this.#inheritedDoubt(),
+      ...this.#inheritedLedgerGap(),
       ...(options.id && !this.hasId(options.id) && { id: options.id }),
       kind: 'share',
       to: options.to ?? 'all',
@@ -399,23 +411,26 @@ export class Shares {
       includeReceived: options.includeReceived || undefined,
       tags: options.tags
     } as const
-    // No waiting from the check to here: two calls for one path must not both pass it.
+    // There must be no `await` between the overlap check and this call, or two calls for one path could both pass the check.
     const sync = await this.#list.add(root, terms, this.#open, replaced)
-    if (options.includeReceived) await this.#updateIncluding()
+    if (options.includeReceived) await this.#updateIncludeReceived()
     sync.changed()
     await this.#unshareDownloads(root.real)
-    if (terms.to !== 'all') await this.#unshareArriving(root.real, containsReal)
+    if (terms.to !== 'all') await this.#unshareUnfinished(root.real, containsReal)
     return { ...sync.view(), ...(isPrivate && { remarks: [RECEIVED_PRIVATELY] }) }
   }
 
-  /** A new share may be the new place of a missing share whose files are unconfirmed. */
-  #inheritedDoubt(): Pick<SavedShare, 'doubt'> {
-    const doubt = this.#own().find(({ saved }) => saved.doubt !== undefined)?.saved.doubt
+  /**
+   * Returns the ledger gap that a new share inherits, because it may be the new location of a missing share with unconfirmed
+   * files.
+   */
+  #inheritedLedgerGap(): Pick<SavedShare, 'doubt'> {
+    const doubt = this.#userShares().find(({ saved }) => saved.doubt !== undefined)?.saved.doubt
     return doubt === undefined ? {} : { doubt }
   }
 
-  /** The share around a path, if the options change what it does with private downloads or tags, and nothing else. */
-  #changedBy(
+  /** Returns the share that contains a path, if the options change only how that share handles private downloads or tags. */
+  #shareToUpdate(
     real: string,
     { to, secrets, withPrivate, includeReceived, tags }: ShareOptions
   ): ShareSync | undefined {
@@ -451,32 +466,32 @@ export class Shares {
       sync.tags.startOver()
       throw error
     })
-    await this.#updateIncluding()
+    await this.#updateIncludeReceived()
     return sync.view()
   }
 
   /**
-   * Ends a share and withdraws its entries.
+   * Removes a share and withdraws its entries.
    *
-   * @param target - id or path of it
-   * @throws NodeError `not-found`; `disk` when it would be there again after a restart, and it is still shared
+   * @param target - the share's id or path
+   * @throws NodeError `not-found`; `disk` if the removal could not be saved, in which case the share remains
    */
   async unshare(target: string): Promise<Share> {
-    const foreign = this.suspended().find(({ id, path, given }) => [id, path, given].includes(target))
-    if (foreign !== undefined) {
-      await this.#list.remove(foreign)
-      return new ShareFiles(foreign).view('paused')
+    const suspended = this.suspended().find(({ id, path, given }) => [id, path, given].includes(target))
+    if (suspended !== undefined) {
+      await this.#list.remove(suspended)
+      return new ShareFiles(suspended).view('paused')
     }
     const real =
       this.#list.get(target)?.real ??
       (isAbsolute(target) ? await futureRealPath(target, this.#ports.scanner) : '')
     const branch = await this.#unshareDownloads(real)
-    const arriving = await this.#unshareArriving(real, (a, b) => a === b)
+    const unfinished = await this.#unshareUnfinished(real, (a, b) => a === b)
     let sync: ActiveShare
     try {
       sync = await this.#find(target)
     } catch (error) {
-      const ended = reasonOf(error) === 'not-shared' ? (arriving ?? branch) : undefined
+      const ended = reasonOf(error) === 'not-shared' ? (unfinished ?? branch) : undefined
       if (ended === undefined) throw error
       return new ShareFiles(ended).view('paused')
     }
@@ -491,31 +506,31 @@ export class Shares {
   }
 
   /**
-   * Offers a share to another audience. Nothing is scanned, and peers who keep their access notice nothing.
+   * Changes the audience of a share. Peers that keep their access are not affected, and the share's files are not hashed again.
    *
-   * @throws NodeError `not-found`; `disk`, and the audience is unchanged
+   * @throws NodeError `not-found`; `disk`, leaving the audience unchanged
    */
   async setAudience(target: string, to: Audience): Promise<Share> {
     const { saved } = await this.#find(target)
     return await this.#changes.run(saved.id, async () => {
       if (to === 'lan') await this.#ports.useLan()
-      const offer = await this.#find(saved.id)
+      const share = await this.#find(saved.id)
       if (to !== 'all') {
-        await this.#unshareDownloads(offer.real)
-        await this.#unshareArriving(offer.real, containsReal)
+        await this.#unshareDownloads(share.real)
+        await this.#unshareUnfinished(share.real, containsReal)
       }
-      await this.#list.setAudience(offer, to)
-      for (const sync of this.#own()) if (sync.saved.keptOut !== undefined) sync.changed()
+      await this.#list.setAudience(share, to)
+      for (const sync of this.#userShares()) if (sync.saved.keptOut !== undefined) sync.changed()
       return (await this.#find(saved.id)).view()
     })
   }
 
   /**
-   * Continues a share at another path, with the same id and terms.
+   * Moves a share to another path, keeping its id and settings.
    *
-   * @param target - its id or former path
+   * @param target - the share's id or former path
    * @param ifRelated - refuses a folder that has none of the share's files
-   * @throws NodeError `not-found`; `conflict` for a group folder; otherwise as `share`, and the share is unchanged
+   * @throws NodeError `not-found`; `conflict` for a group folder; otherwise as `share`, leaving the share unchanged
    */
   async move(target: string, path: string, ifRelated = false): Promise<Share> {
     const { destinations } = this.#ports
@@ -530,7 +545,7 @@ export class Shares {
     return old !== share.path && this.configured.has(old) ? { ...share, configured: true } : share
   }
 
-  /** As `move`, also for the subfolder of a group folder. */
+  /** Like `move`, but also accepts the subfolder of a group folder. */
   setPath(id: string, path: string, ifRelated = false): Promise<Share> {
     return this.#changes.run(id, async () => {
       const root = await inspectShareable(path, this.#ports.scanner, this.#options.dataFolder)
@@ -543,7 +558,7 @@ export class Shares {
           `${path} is a ${root.kind}, but the share ${sync.real} is not a ${root.kind}`,
           'different-kind'
         )
-      const others = this.#own().filter(other => other !== sync)
+      const others = this.#userShares().filter(other => other !== sync)
       const occupant = others.find(({ real }) => real === root.real)
       if (occupant !== undefined)
         throw refusal(
@@ -564,15 +579,15 @@ export class Shares {
         if (containsReal(root.real, real)) await this.#list.remove(saved)
       await this.#unshareDownloads(root.real)
       await this.#list.move(sync, root, resolve(path) === root.real ? undefined : resolve(path))
-      await this.#updateIncluding()
+      await this.#updateIncludeReceived()
       return (await this.#find(id)).view()
     })
   }
 
   /**
-   * Looks for changes. Resolves when they are hashed and reported.
+   * Scans for changes. Resolves when they are hashed and reported.
    *
-   * @param target - id or path of one share; all by default
+   * @param target - the id or path of one share; all shares by default
    * @throws NodeError `not-found`
    */
   async scan(target: string | undefined, options: { signal: AbortSignal }): Promise<Share[]> {
@@ -585,9 +600,9 @@ export class Shares {
   }
 
   /**
-   * Declares that a disk which was mounted inside a share is gone for good, so that followers delete its files.
+   * Declares that a disk which was mounted inside a share is permanently removed, so that followers delete its files.
    *
-   * @param path - its mount point
+   * @param path - the disk's mount point
    * @throws NodeError `not-found`; `disk`
    */
   async forgetDisk(path: string): Promise<Share> {
@@ -609,25 +624,28 @@ export class Shares {
     this.#list.lookAt(absolute)
   }
 
-  /** Also one that is not served in this run. */
+  /** Whether a share has this id, even if it is not served in this run. */
   hasId(id: string): boolean {
     return this.#list.hasId(id)
   }
 
-  /** Withdraws the files at and below a path from the reshares around it. @returns them as one item, if there were any */
+  /**
+   * Withdraws the files at and below a path from the reshares that contain it. @returns one item for all those files, if there
+   * were any
+   */
   async #unshareDownloads(real: string): Promise<SavedShare | undefined> {
     let ended: SavedShare | undefined
-    for (const offer of this.#list.around(real))
-      if (offer.real !== real && (await offer.unshareBelow?.(real)))
-        ended = { id: '', path: real, name: basename(real), kind: 'download', to: offer.saved.to }
+    for (const share of this.#list.around(real))
+      if (share.real !== real && (await share.unshareBelow?.(real)))
+        ended = { id: '', path: real, name: basename(real), kind: 'download', to: share.saved.to }
     return ended
   }
 
   /**
-   * Withdraws a path from the unfinished downloads, which serve their files without a reshare. If the path `covers` a whole download, that
-   * gets the id of a reshare that is not listed, as if that had been unshared.
+   * Withdraws a path from the unfinished downloads, which serve their files without a reshare. If the path `covers` a whole
+   * download, that download is given the id of an unlisted reshare, as if the reshare had been unshared.
    */
-  async #unshareArriving(
+  async #unshareUnfinished(
     real: string,
     covers: (real: string, download: string) => boolean
   ): Promise<SavedShare | undefined> {
@@ -653,8 +671,8 @@ export class Shares {
     throw await noShareAt(target, shares, this.#ports.scanner)
   }
 
-  #own(): ShareSync[] {
-    return this.#list.all().filter(offer => offer instanceof ShareSync)
+  #userShares(): ShareSync[] {
+    return this.#list.all().filter(share => share instanceof ShareSync)
   }
 
   readonly #open = (saved: SavedShare): ShareSync =>

@@ -1,13 +1,18 @@
 /**
- * The parts of a downloaded folder that the user has unshared. Each is recorded like a smaller download that was unshared: as a
- * copy without rows, so that the choice also applies to what updates and later downloads save there.
+ * The parts of a downloaded folder that the user has unshared. Each part is recorded like a smaller unshared download, as a local
+ * copy without rows, so that the choice also applies to files that updates and later downloads save there.
  */
 import { hash } from 'node:crypto'
 import { join } from 'node:path'
 import { type LocalCopy, type PlacedIndex, savedPathOf, UNKNOWN_SHARE } from '../placed/placed-index.ts'
 import { containsReal } from './share-refusals.ts'
 
-/** Durable after `placed.sync`. @param inside - a file or subfolder of the copy @returns whether anything was still shared there */
+/**
+ * Unshares part of a local copy. The change is durable after `placed.sync`.
+ *
+ * @param inside - a file or subfolder of the local copy
+ * @returns whether anything at that path was still shared
+ */
 export function unsharePart(id: string, inside: string, placed: PlacedIndex): boolean {
   const copy = placed.copy(id)
   if (!copy?.isFolder) return false

@@ -1,6 +1,7 @@
 /**
- * Downloaded folders inside a share whose names on disk no longer yield their cid: a file got a portable name or a number, or
- * other files are mixed in. Each is served from its stored directory nodes for as long as the share has all of its files.
+ * Downloaded folders inside a share whose names on disk no longer yield their cid, because a file was given a portable or
+ * numbered name, or other files were added. Each folder is served from its stored directory nodes for as long as the share has
+ * all of its files.
  */
 import type { Entry } from '../../../wire/entry.ts'
 import type { Holdings, HoldOptions } from '../../holdings/holdings.ts'
@@ -9,27 +10,27 @@ import { type VerifiedFolder, verifyFolder } from '../../holdings/verified-folde
 import type { ListedContent } from '../../library/folder-pages.ts'
 import type { SavedShare } from '../share-ports.ts'
 
-/** Per share; the oldest is forgotten. */
+/** The maximum number of folders per share. The oldest is forgotten first. */
 const MAX_FOLDERS = 256
 
 export interface FetchedPorts {
   holdings: Holdings
   terms: HoldOptions
   folders: FolderStore
-  /** `saved` changed. */
+  /** Called when `saved` has changed. */
   onSaved(): void
   onError(error: unknown): void
 }
 
 export interface FetchedFolder {
-  /** Undefined if the names on disk are known to yield its cid. */
+  /** The folder's directory nodes. Undefined if the names on disk are known to yield its cid. */
   nodes: FolderNodes | undefined
-  /** Earlier versions at its path are no longer served. */
+  /** Whether the folder replaces the earlier versions at its path, which are then no longer served. */
   isUpdate: boolean
 }
 
 export interface FolderEntry extends Pick<Entry, 'cid' | 'size'> {
-  /** Inside the share. */
+  /** The path inside the share. */
   path: string
   files: number
 }
@@ -37,7 +38,7 @@ export interface FolderEntry extends Pick<Entry, 'cid' | 'size'> {
 export class FetchedFolders {
   readonly #saved: SavedShare
   readonly #ports: FetchedPorts
-  /** By cid. */
+  /** The verified folders, by cid. */
   readonly #known = new Map<string, VerifiedFolder & { path: string }>()
   #held: Disposable | undefined
 
@@ -46,7 +47,7 @@ export class FetchedFolders {
     this.#ports = ports
   }
 
-  /** Reads those of earlier runs. Never rejects: the files of a damaged one are still shared. */
+  /** Loads the folders of earlier runs. Never rejects, because the files of a damaged folder are still shared. */
   async load(): Promise<void> {
     for (const { path, cid } of this.#saved.folders ?? []) {
       try {
@@ -60,7 +61,7 @@ export class FetchedFolders {
 
   /** @param built - the cid that the names on disk yield, if it is known @throws NodeError `disk` */
   async add(path: string, { nodes, isUpdate }: FetchedFolder, built?: string): Promise<void> {
-    // A node that does not serve has not read them.
+    // A node that does not serve shares has not loaded the folders yet.
     if (this.#known.size === 0) await this.load()
     const old = [...this.#known.values()].filter(each => isUpdate && each.path === path)
     if (old.length > 0) this.#forget(old.map(({ cid }) => cid))
@@ -72,7 +73,7 @@ export class FetchedFolders {
     this.#forget([...this.#known.keys()].slice(0, -MAX_FOLDERS))
   }
 
-  /** Serves exactly those whose files are all present, and forgets those that the share yields by itself. */
+  /** Serves only the folders whose files are all present, and forgets the folders whose cid the share's own files yield. */
   refresh({
     folderAt,
     sizeOf
@@ -84,14 +85,14 @@ export class FetchedFolders {
     const sizes = new Map<string, number | undefined>()
     const isPresent = (cid: string): boolean =>
       sizes.set(cid, sizes.get(cid) ?? sizeOf(cid)).get(cid) !== undefined
-    const whole = [...this.#known.values()].filter(
+    const complete = [...this.#known.values()].filter(
       ({ path, files }) => folderAt(path) !== undefined && files.every(({ cid }) => isPresent(cid))
     )
     this.#held = this.#ports.holdings.hold(
-      { folders: whole.flatMap(({ folders }) => folders) },
+      { folders: complete.flatMap(({ folders }) => folders) },
       this.#ports.terms
     )
-    return whole.map(({ path, cid, files }) => ({
+    return complete.map(({ path, cid, files }) => ({
       path,
       cid,
       files: files.length,
@@ -103,15 +104,15 @@ export class FetchedFolders {
     this.#held?.[Symbol.dispose]()
   }
 
-  /** The share was removed. */
+  /** Deletes the stored folders of a share that was removed. */
   forgetAll(): void {
     for (const { cid } of this.#saved.folders ?? []) this.#delete(cid)
   }
 
   #forget(cids: readonly string[]): void {
     for (const cid of cids) this.#delete(cid)
-    const left = [...this.#known.values()].map(({ path, cid }) => ({ path, cid }))
-    this.#saved.folders = left.length > 0 ? left : undefined
+    const remaining = [...this.#known.values()].map(({ path, cid }) => ({ path, cid }))
+    this.#saved.folders = remaining.length > 0 ? remaining : undefined
     this.#ports.onSaved()
   }
 

@@ -1,5 +1,5 @@
 /**
- * The folders of a set of files as IPFS has them. Add all files and folders first, then build: a built tree must not change.
+ * Builds the IPFS directories of a set of files. Add all files and folders before building, because a built tree must not change.
  */
 import { firstIndex } from '../../../base/first-index.ts'
 import {
@@ -18,7 +18,7 @@ import { runInSlices } from '../../timing/run-in-slices.ts'
 
 interface TreeFile {
   cid: string
-  /** Bytes. */
+  /** The size in bytes. */
   size: number
   modified?: number | undefined
 }
@@ -29,29 +29,29 @@ interface Folder {
   files: Map<string, TreeFile>
   folders: Map<string, Folder>
   sorted: string[] | undefined
-  /** Of all files below it. `newest` is undefined after the newest was removed. */
+  /** The totals of all files below the folder. `newest` is undefined after the newest file was removed. */
   count: number
   size: number
   newest: number | undefined
-  /** Its nodes are made again when somebody asks for them. */
+  /** The built directory. Its nodes are encoded again on request. */
   built: BuiltDirectory | undefined
-  /** As version 0.1.0 built it, where that gives another cid: links of that time lead there. */
+  /** The directory as version 0.1.0 built it, if that gives a different cid. Links from that version refer to this cid. */
   earlier: BuiltDirectory | undefined
   builder: DirectoryBuilder
   earlierBuilder: DirectoryBuilder | undefined
-  /** Sums of `linkBytes`: of the files, of the built subfolders, and of those as version 0.1.0 built them. */
+  /** The sums of `linkBytes` for the files, for the built subfolders, and for the subfolders as version 0.1.0 built them. */
   fileBytes: number
   folderBytes: number
   earlierFolderBytes: number
-  /** Subfolders that have `earlier`. */
+  /** The number of subfolders that have `earlier` set. */
   earlierFolders: number
 }
 
 export class FolderTree {
   readonly #root: Folder = emptyFolder('', undefined)
   readonly #byCid = new Map<string, Folder>()
-  /** Nodes that are being made for somebody, by cid. */
-  readonly #making = new Map<string, Promise<Uint8Array[]>>()
+  /** The encodings of directory nodes that are in progress, by cid. */
+  readonly #encoding = new Map<string, Promise<Uint8Array[]>>()
   readonly #onBuilt: ((folders: ServedFile[]) => void) | undefined
 
   /** @param onBuilt - receives each folder that is not empty when it is built */
@@ -59,12 +59,12 @@ export class FolderTree {
     this.#onBuilt = onBuilt
   }
 
-  /** Cid of the whole; undefined until it is built. */
+  /** The cid of the root folder. Undefined until the tree is built. */
   get cid(): string | undefined {
     return this.#root.built?.cid
   }
 
-  /** @param path - inside, parts joined with `/` */
+  /** @param path - the `/`-separated path inside the tree */
   set(path: string, file: TreeFile): void {
     const [folders, name] = split(path)
     const folder = this.#makeFolder(folders)
@@ -83,12 +83,14 @@ export class FolderTree {
     yield* this.#buildFolder(this.#root)
   }
 
-  /** Cid of a folder inside; the empty path is the whole. Undefined when there is none, or while it is not built. */
+  /**
+   * Returns the cid of a folder, where the empty path is the root. Undefined if the folder does not exist or is not built yet.
+   */
   cidAt(path: string): string | undefined {
     return this.#folderAt(path)?.built?.cid
   }
 
-  /** Of the files below a folder. */
+  /** Returns the number, total size and latest modification time of the files below a folder. */
   totalsAt(path: string): { files: number; size: number; modified: number } | undefined {
     const folder = this.#folderAt(path)
     return folder && { files: folder.count, size: folder.size, modified: newestIn(folder) }
@@ -107,7 +109,7 @@ export class FolderTree {
       yield names[i] as string
   }
 
-  /** A folder of the tree, to be served: it has nodes and no blocks. */
+  /** Returns the folder with this cid as a servable item, which has directory nodes but no blocks. */
   find(cid: string): ServedFile | undefined {
     const folder = this.#byCid.get(cid)
     const built = folder && buildsOf(folder).find(one => one.cid === cid)
@@ -144,19 +146,19 @@ export class FolderTree {
     return folder
   }
 
-  /** Made once for all who ask meanwhile. */
+  /** Encodes a folder's directory nodes. Concurrent requests share one encoding. */
   #nodesOf(folder: Folder, cid: string): Promise<Uint8Array[]> {
-    const making =
-      this.#making.get(cid) ??
+    const encoding =
+      this.#encoding.get(cid) ??
       runInSlices(encodeAgain(folder, cid, (builder, source) => builder.nodes(source))).finally(() =>
-        this.#making.delete(cid)
+        this.#encoding.delete(cid)
       )
-    this.#making.set(cid, making)
-    return making
+    this.#encoding.set(cid, encoding)
+    return encoding
   }
 
   *#buildFolder(folder: Folder): Generator<void, void> {
-    for (const below of folder.folders.values()) yield* this.#buildFolder(below)
+    for (const subfolder of folder.folders.values()) yield* this.#buildFolder(subfolder)
     setBuilds(folder, yield* buildBoth(folder))
     if (!isEmpty(folder)) this.#onBuilt?.(buildsOf(folder).map(each => this.#serve(folder, each)))
     for (const { cid } of buildsOf(folder)) if (!this.#byCid.has(cid)) this.#byCid.set(cid, folder)
@@ -165,10 +167,10 @@ export class FolderTree {
 
 type Builds = Pick<Folder, 'built' | 'earlier'>
 
-function emptyFolder(name: string, above: Folder | undefined): Folder {
+function emptyFolder(name: string, parent: Folder | undefined): Folder {
   return {
     name,
-    above,
+    above: parent,
     files: new Map(),
     folders: new Map(),
     sorted: undefined,
@@ -187,9 +189,9 @@ function emptyFolder(name: string, above: Folder | undefined): Folder {
 }
 
 function addSubfolder(folder: Folder, name: string): Folder {
-  const below = emptyFolder(name, folder)
-  editEntry(folder, name, () => folder.folders.set(name, below))
-  return below
+  const subfolder = emptyFolder(name, folder)
+  editEntry(folder, name, () => folder.folders.set(name, subfolder))
+  return subfolder
 }
 
 function setBuilds(folder: Folder, builds: Builds): void {
@@ -197,7 +199,7 @@ function setBuilds(folder: Folder, builds: Builds): void {
   else editEntry(folder.above, folder.name, () => Object.assign(folder, builds))
 }
 
-/** Every change to what a name in a folder stands for goes through here, which keeps the sums right. */
+/** Applies a change to a folder's entry. Every such change must go through this function, which keeps the sums correct. */
 function editEntry(folder: Folder, name: string, edit: () => void): void {
   const before = folder.files.size + folder.folders.size
   countEntry(folder, name, -1)
@@ -207,12 +209,12 @@ function editEntry(folder: Folder, name: string, edit: () => void): void {
 }
 
 function countEntry(folder: Folder, name: string, sign: 1 | -1): void {
-  const below = folder.folders.get(name)
-  if (below === undefined) {
+  const subfolder = folder.folders.get(name)
+  if (subfolder === undefined) {
     const file = folder.files.get(name)
     if (file !== undefined) folder.fileBytes += sign * linkBytes({ name, dagSize: fileDagSize(file.size) })
-  } else if (below.built !== undefined) {
-    const { built, earlier } = below
+  } else if (subfolder.built !== undefined) {
+    const { built, earlier } = subfolder
     folder.folderBytes += sign * linkBytes({ name, dagSize: built.dagSize })
     folder.earlierFolderBytes += sign * linkBytes({ name, dagSize: (earlier ?? built).dagSize })
     if (earlier !== undefined) folder.earlierFolders += sign
@@ -232,7 +234,7 @@ function countFile(from: Folder, file: TreeFile | undefined, sign: 1 | -1): void
 function newestIn(folder: Folder): number {
   folder.newest ??= Math.max(
     folder.files.values().reduce((newest, { modified = 0 }) => Math.max(newest, modified), 0),
-    folder.folders.values().reduce((newest, below) => Math.max(newest, newestIn(below)), 0)
+    folder.folders.values().reduce((newest, subfolder) => Math.max(newest, newestIn(subfolder)), 0)
   )
   return folder.newest
 }
@@ -241,16 +243,16 @@ function buildsOf({ built, earlier }: Folder): BuiltDirectory[] {
   return [built, earlier].filter(one => one != null)
 }
 
-/** All subfolders must be built. */
+/** Builds a folder in the current layout and, if it differs, in the layout of version 0.1.0. All subfolders must be built. */
 function* buildBoth(folder: Folder): Generator<void, Builds> {
-  const takesShards = isSharded(folder.fileBytes, folder.folderBytes)
-  const tookShards = wasSharded(folder.fileBytes, folder.earlierFolderBytes)
-  const built = yield* folder.builder.build(sourceOf(folder, false), takesShards)
-  // Many folders are small, and each is a step of its own.
+  const isShardedNow = isSharded(folder.fileBytes, folder.folderBytes)
+  const wasShardedEarlier = wasSharded(folder.fileBytes, folder.earlierFolderBytes)
+  const built = yield* folder.builder.build(sourceOf(folder, false), isShardedNow)
+  // Yields after each folder, because there may be many small ones.
   yield
-  if (takesShards === tookShards && folder.earlierFolders === 0) return { built, earlier: undefined }
+  if (isShardedNow === wasShardedEarlier && folder.earlierFolders === 0) return { built, earlier: undefined }
   folder.earlierBuilder = new DirectoryBuilder()
-  return { built, earlier: yield* folder.earlierBuilder.build(sourceOf(folder, true), tookShards) }
+  return { built, earlier: yield* folder.earlierBuilder.build(sourceOf(folder, true), wasShardedEarlier) }
 }
 
 function isEmpty(folder: Folder): boolean {
@@ -262,18 +264,22 @@ function split(path: string): [folders: string[], name: string] {
   return [parts.slice(0, -1), parts.at(-1) as string]
 }
 
-/** All subfolders must be built. @param isEarlier - with the cids that version 0.1.0 gave them */
+/**
+ * Returns a folder's entries for the directory builder. All subfolders must be built.
+ *
+ * @param isEarlier - use the cids that version 0.1.0 gave the subfolders
+ */
 function sourceOf({ files, folders }: Folder, isEarlier: boolean): DirectorySource {
   return {
     *names(): Iterable<string> {
       yield* folders.keys()
-      // A file that has just become a folder is still known as a file, for a moment.
+      // A file that has just been replaced by a folder is briefly still listed as a file.
       for (const name of files.keys()) if (!folders.has(name)) yield name
     },
     entry(name: string): DirectoryEntry {
-      const below = folders.get(name)
-      if (below !== undefined) {
-        const { digest, dagSize } = ((isEarlier && below.earlier) || below.built) as BuiltDirectory
+      const subfolder = folders.get(name)
+      if (subfolder !== undefined) {
+        const { digest, dagSize } = ((isEarlier && subfolder.earlier) || subfolder.built) as BuiltDirectory
         return { name, codec: 'dag-pb', digest, dagSize, isFolder: true }
       }
       const { cid, size } = files.get(name) as TreeFile
@@ -283,7 +289,7 @@ function sourceOf({ files, folders }: Folder, isEarlier: boolean): DirectorySour
   }
 }
 
-/** Encodes nodes of the build that has `cid`. */
+/** Encodes the nodes of whichever build of the folder has `cid`. */
 function encodeAgain<T>(
   folder: Folder,
   cid: string,

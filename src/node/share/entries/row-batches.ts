@@ -1,34 +1,34 @@
 /**
- * The changes of one share on their way into the index. A thousand files that are hashed within a moment are one transaction.
+ * Batches one share's row changes for the index, so that a thousand files hashed in quick succession become one transaction.
  */
 import type { Clock } from '../../../base/ports.ts'
 import type { FileIndex, NewRow, SectionKey } from '../../library/ports.ts'
 import { KEEP_ALIVE } from '../../timing/timers.ts'
 
-/** How long a change waits for others, ms: after a silence, after a batch, and after a large batch. */
+/** The batching delay, in ms: after an idle period, after a batch, and after a large batch. */
 const WAIT_MS = { first: 20, next: 100, large: 500 }
 const LARGE_BATCH = 200
-/** Each commit rewrites much of the index of keys, so a long scan commits seldom. */
+/** The size at which a batch is written immediately. It is large because each commit rewrites much of the key index. */
 const FULL_BATCH = 2_500
 
 export interface RowChange {
-  /** Undefined removes the row at the path. */
+  /** The new row, or undefined to remove the row at the path. */
   row: NewRow | undefined
-  /** @param id - of the new row; undefined after a failure */
+  /** @param id - the id of the new row; undefined after a failure */
   done?(id: number | undefined, error?: unknown): void
 }
 
 export interface RowBatchPorts {
   index: FileIndex
   clock: Clock
-  /** Called after the `done` of each change. */
+  /** Called once per batch, after the `done` callbacks of its changes. */
   onWritten(changes: ReadonlyMap<string, RowChange>, error?: unknown): void
 }
 
 export class RowBatches {
   readonly #section: SectionKey
   readonly #ports: RowBatchPorts
-  /** By path. A later change replaces an earlier one. */
+  /** The queued changes, by path. A later change replaces an earlier one. */
   #queued = new Map<string, RowChange>()
   #writing: { changes: Map<string, RowChange>; ended: Promise<void> } | undefined
   #last = { at: -Infinity, size: 0 }
@@ -44,7 +44,7 @@ export class RowBatches {
     return this.#writing !== undefined || this.#queued.size > 0
   }
 
-  /** One batch is being written, and the next is full. Wait for `room` before adding many more. */
+  /** Whether the next batch is full while another is being written. Await `waitForCapacity` before adding many more changes. */
   get isFull(): boolean {
     return this.#queued.size >= FULL_BATCH
   }
@@ -60,7 +60,7 @@ export class RowBatches {
     else this.#schedule()
   }
 
-  /** Writes what is queued as soon as possible. */
+  /** Writes the queued changes as soon as possible. */
   flush(): void {
     this.#isDue = this.#queued.size > 0
     if (!this.#isDue || this.#writing !== undefined) return

@@ -1,7 +1,7 @@
 /**
- * Merges what is on disk with the rows of a share: at a first scan, a restart and a watcher event alike, and for reshares.
+ * Reconciles the files on disk with the rows of a share or reshare, for a first scan, a restart or a watcher event.
  *
- * A caller reports each file that it finds. What it has not reported when it calls `end` is gone.
+ * The caller reports each file that it finds. Files that it has not reported when it calls `end` are treated as deleted.
  */
 import { setImmediate as yieldToOthers } from 'node:timers/promises'
 import type { FileRow } from '../../library/ports.ts'
@@ -20,17 +20,20 @@ export class RowMerge {
     this.#entries = entries
   }
 
-  /** The file of a row is as the row describes it. */
+  /** Marks a row as seen, because its file is unchanged. */
   keepRow({ id }: Pick<FileRow, 'id'>): void {
     this.#seen.add(id)
   }
 
-  /** A file without a row was found, also again. The row that it gets counts as seen. */
+  /** Marks a file without a row as seen. The row that it gets later counts as seen too. */
   keep(known: KnownFile): void {
     known.merge = this
   }
 
-  /** Nothing can be said now about what is at and below a path. Its rows stay, unless they are in doubt. */
+  /**
+   * Retains the rows at and below a path that the scan could not examine, unless the share's rows are still unconfirmed and
+   * hidden.
+   */
   keepBelow(path: string): void {
     if (this.#entries.oldRows.isShown) this.#unsure.add(path)
   }
@@ -46,23 +49,23 @@ export class RowMerge {
     return false
   }
 
-  /** It stops early if `signal` aborts. */
+  /** Removes the files and rows in `scope` that were not seen. Stops early if `signal` aborts. */
   async end(scope: ReadonlySet<string>, signal: AbortSignal): Promise<void> {
     for (const known of this.#unseenFiles(scope)) this.#entries.remove(known)
     for await (const rows of this.#unseenRows(scope)) {
       if (signal.aborted) return
-      // Asked again, because a file may have been found since they were read.
+      // Checked again, because a file may have been found since the rows were read.
       for (const row of rows) if (this.#isUnseen(row)) this.#entries.removeRow(row)
       await this.#entries.rows.room()
     }
-    // Rows that are in doubt must be gone before the others are shown.
+    // Unseen rows must be deleted before the share's hidden rows become visible.
     if (!this.#entries.oldRows.isShown) await this.#entries.rows.flushed()
   }
 
   #unseenFiles(scope: ReadonlySet<string>): KnownFile[] {
-    const isGone = ({ path, merge }: KnownFile): boolean =>
+    const isUnseen = ({ path, merge }: KnownFile): boolean =>
       merge !== this && isUnderAny(path, scope) && !this.isUnsure(path)
-    return [...this.#files.values()].filter(isGone)
+    return [...this.#files.values()].filter(isUnseen)
   }
 
   async *#unseenRows(scope: ReadonlySet<string>): AsyncGenerator<FileRow[]> {

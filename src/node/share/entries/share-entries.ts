@@ -23,7 +23,10 @@ import { RowBatches, type RowChange } from './row-batches.ts'
 import { ShareFolder } from './share-folder.ts'
 import { UnconfirmedRows } from './unconfirmed-rows.ts'
 
-/** The row of a changed file stays until its successor replaces it, so that nobody misses the file, but at most so long, ms. */
+/**
+ * The maximum time that a changed file's old row is retained, in ms. It stays until the new row replaces it, so that the file
+ * does not disappear for peers.
+ */
 const OUTDATED_MS = 2_000
 
 export interface EntriesPorts extends FetchedPorts {
@@ -46,9 +49,12 @@ export interface EntriesOwner
     Partial<Pick<ShareState, 'published'>> {
   /** See `UnconfirmedRowsPorts`. */
   terms(): string | undefined
-  /** Its folder has been built. */
+  /** Called when the share's folder has been built. */
   onAnnounced?(): void
-  /** The folders to announce under their author's cid. `root` replaces the cid that the files yield. Default: those that are given. */
+  /**
+   * Selects the folders to announce under their author's cid. `root` replaces the cid that the files yield. Defaults to
+   * `fetched`.
+   */
   originals?(fetched: readonly FolderEntry[]): OriginalFolders
 }
 
@@ -60,19 +66,19 @@ export class ShareEntries implements ListedContent {
   readonly oldRows: UnconfirmedRows
   readonly folder: ShareFolder
   readonly fetched: FetchedFolders
-  /** As announced: the share's own folder first, then downloaded folders in it. */
+  /** The announced folder entries: the share's own folder first, then the downloaded folders in it. */
   #folderEntries: Entry[] = []
   #announcing: Promise<void> | undefined
-  /** The root is announced under its author's cid, although some of its files are not here. */
+  /** Whether the root is announced under its author's cid although some of its files do not exist locally. */
   #lacksFiles = false
   /** Paths whose rows describe an earlier state of their files. */
   readonly #outdated = new Set<string>()
   #cancelWithdrawal: (() => void) | undefined
   /** Real paths of the rows that are being removed. */
   #removedFiles: string[] = []
-  /** The row of a share that is a file, until the next write. A node may have thousands of those. */
+  /** The cached row of a single-file share, valid until the next write. A node may have thousands of such shares. */
   #single: { row: FileRow | undefined } | undefined
-  /** The index is being filled with files that were shared before, at unknown times. */
+  /** Whether the index is being refilled with files that were first shared at an unknown earlier time. */
   #isRefilling = false
 
   constructor(share: EntriesOwner, ports: EntriesPorts) {
@@ -99,7 +105,7 @@ export class ShareEntries implements ListedContent {
     })
   }
 
-  /** For a share of an earlier run, or one that has moved. */
+  /** Loads the stored entries of a share from an earlier run, or of a share that has moved. */
   async load(): Promise<void> {
     const { index } = this.#ports
     const { id, name, root } = this.#section
@@ -112,12 +118,12 @@ export class ShareEntries implements ListedContent {
     await this.fetched.load()
   }
 
-  /** Some change has not reached the index. */
+  /** Whether a change has not been written to the index yet. */
   get isBusy(): boolean {
     return this.rows.isBusy || this.#outdated.size > 0
   }
 
-  /** The entries of its folders have not reached the index. */
+  /** Whether the folder entries are still being written to the index. */
   get isAnnouncing(): boolean {
     return this.#announcing !== undefined
   }
@@ -126,7 +132,7 @@ export class ShareEntries implements ListedContent {
     await this.#announcing
   }
 
-  /** The time for the row of a file that is found now. */
+  /** The `since` time for the row of a newly found file. Null while the index is being refilled. */
   get since(): number | null {
     return this.#isRefilling ? null : this.#ports.clock.now()
   }
@@ -135,12 +141,12 @@ export class ShareEntries implements ListedContent {
     return Map.groupBy(this.#folderEntries, ({ path }) => path)
   }
 
-  /** The share as one thing, once it is announced. */
+  /** The entry for the whole share, once it is announced. */
   get root(): Entry | undefined {
     return this.oldRows.isShown ? (this.fileAt('') ?? this.#folderEntries[0]) : undefined
   }
 
-  /** Also a withheld one. */
+  /** Returns the row at a path, even if it is withheld. */
   row(path: string): FileRow | undefined {
     const { index } = this.#ports
     if (path !== '') return index.row(this.#section.id, path)
@@ -148,7 +154,7 @@ export class ShareEntries implements ListedContent {
     return this.#single.row
   }
 
-  /** As `row`, unless a change of it is on its way. */
+  /** Like `row`, but returns undefined while a change to the row is queued or being written. */
   rowInScan(path: string): FileRow | undefined {
     return this.rows.has(path) ? undefined : this.#ports.index.rowInScan(this.#section.id, path)
   }
@@ -174,18 +180,18 @@ export class ShareEntries implements ListedContent {
     return path === '' || this.folderAt(path) !== undefined
   }
 
-  /** The path of a folder that has this cid now. */
+  /** Returns the path of a folder that currently has this cid. */
   pathOf(cid: string): string | undefined {
     return [...this.#ports.index.foldersWithCid(cid)].find(({ section }) => section === this.#section.id)
       ?.path
   }
 
-  /** Whether one of its folder entries has this cid. */
+  /** Whether one of the share's folder entries has this cid. */
   announces(cid: string): boolean {
     return this.#folderEntries.some(entry => entry.cid === cid)
   }
 
-  /** What is at a path, as far as it is hashed. */
+  /** Returns the file or folder at a path, or undefined if it is not hashed yet. */
   at(path: string): Pick<Entry, 'cid' | 'name' | 'size'> | undefined {
     const inside = path.normalize('NFC')
     if (!this.oldRows.isShown || this.#share.files.get(inside) !== undefined) return undefined
@@ -197,7 +203,10 @@ export class ShareEntries implements ListedContent {
     return { cid, name: path === '' ? this.#section.name : path.slice(path.lastIndexOf('/') + 1), size }
   }
 
-  /** A file was hashed in the state `file`, and judged. It stays pending until its row is written. */
+  /**
+   * Queues the row of a file that was hashed with the metadata `file` and classified. The file stays pending until its row is
+   * written.
+   */
   add(
     known: KnownFile,
     file: FileMetadata,
@@ -206,11 +215,11 @@ export class ShareEntries implements ListedContent {
   ): void {
     const { files, published } = this.#share
     const { path, place, since, earlier } = known
-    const shown = path === '' ? this.#section.name : `${this.#section.name}/${path}`
-    const name = shown.slice(shown.lastIndexOf('/') + 1)
+    const entryPath = path === '' ? this.#section.name : `${this.#section.name}/${path}`
+    const name = entryPath.slice(entryPath.lastIndexOf('/') + 1)
     const mime = this.#ports.mimeOf(name)
     try {
-      checkEntry({ cid, name, path: shown, size: file.size, mime, modified: 0 })
+      checkEntry({ cid, name, path: entryPath, size: file.size, mime, modified: 0 })
     } catch (error) {
       this.fail(known, error)
       files.onRefused(known.path)
@@ -218,7 +227,7 @@ export class ShareEntries implements ListedContent {
     }
     files.onHashed(known, file, cid)
     this.#outdated.delete(path)
-    if (more.withheld === undefined) this.checkLength({ path: shown, mime }, path)
+    if (more.withheld === undefined) this.checkLength({ path: entryPath, mime }, path)
     const tags = earlier?.cid === cid ? earlier.tags : undefined
     this.rows.set(path, {
       row: { path, cid, mime, file, place, since, tags, isMusic: isMusic(name, mime), ...more },
@@ -232,35 +241,35 @@ export class ShareEntries implements ListedContent {
     })
   }
 
-  /** Reports a public entry that fits into no page. */
+  /** Records a public entry that is too long for a catalog page. */
   checkLength(entry: Pick<Entry, 'path' | 'mime'>, path: string): void {
     if (this.#share.saved.to === 'all' && !fitsPage(entry)) this.#share.files.onUnannounced(path)
   }
 
-  /** It could not be hashed. */
+  /** Records that a file could not be hashed, and removes its row. */
   fail(known: KnownFile, error: unknown): void {
     this.#share.files.onFailed(known, error)
     this.#removeAt(known.path)
   }
 
-  /** Also removes the row that it was to replace. */
+  /** Removes a pending file, and the row that it would have replaced. */
   remove(known: KnownFile): void {
     this.#share.files.delete(known)
     this.#removeAt(known.path)
   }
 
   removeRow(row: FileRow): void {
-    this.#onGone(row)
+    this.#onRowStale(row)
     this.#removeAt(row.path)
   }
 
-  /** Its file has changed, and will get another row. */
+  /** Marks a row as outdated, because its file has changed and will get a new row. */
   outdate(row: FileRow): void {
     if (!this.oldRows.isShown) {
       this.removeRow(row)
       return
     }
-    this.#onGone(row)
+    this.#onRowStale(row)
     this.#outdated.add(row.path)
     this.#cancelWithdrawal ??= this.#ports.clock.timers.after(OUTDATED_MS, () => this.#withdrawOutdated())
   }
@@ -270,7 +279,7 @@ export class ShareEntries implements ListedContent {
     if (this.#outdated.has(path) || this.rows.has(path)) this.#removeAt(path)
   }
 
-  /** Adds what depends on the cid of the whole. */
+  /** Adds the fields that depend on the share's root cid to a view. */
   describe(view: Share): Share {
     const cid = this.root?.cid ?? this.folder.cid ?? null
     const isAlsoPublic =
@@ -279,20 +288,20 @@ export class ShareEntries implements ListedContent {
     return { ...view, cid, remarks, ...(this.oldRows.isAway && { files: 0, bytes: 0, hashed: 0 }) }
   }
 
-  /** Every row was confirmed or replaced. @param rules - see `UnconfirmedRows.onScanned` */
+  /** Called when a scan has confirmed or replaced every row. @param rules - see `UnconfirmedRows.onScanned` */
   async onScanned(rules: Map<string, string>): Promise<void> {
     this.#isRefilling = false
     await this.oldRows.onScanned(rules)
   }
 
-  /** The index was damaged, and is empty. */
+  /** Called when the index was damaged and is now empty. */
   onLost(): void {
     this.#isRefilling = true
     this.#single = undefined
     this.#folderEntries = []
   }
 
-  /** Writes what is queued. The rows stay for the next run. */
+  /** Writes the queued changes. The rows are retained for the next run. */
   async close(): Promise<void> {
     this.folder.close()
     this.#withdrawOutdated()
@@ -301,13 +310,13 @@ export class ShareEntries implements ListedContent {
     await this.oldRows.save()
   }
 
-  /** The entries of folders. */
+  /** Removes the folder entries. */
   removeFolder(): void {
     this.fetched.release()
     this.#setFolders([])
   }
 
-  /** Brings the entries of folders up to date, unless the folders are being rebuilt. */
+  /** Updates the folder entries, unless the folders are being rebuilt. */
   announceFolders(): void {
     const { signal, onChange, originals } = this.#share
     const { cid, isCurrent } = this.folder
@@ -319,7 +328,7 @@ export class ShareEntries implements ListedContent {
         Iterator.from(this.#ports.index.withCid(cid)).find(row => row.section === this.#section.id)?.size
     })
     const { root, others } = originals?.(fetched) ?? { others: fetched }
-    this.#lacksFiles = root !== undefined && !fetched.some(whole => whole === root)
+    this.#lacksFiles = root !== undefined && !fetched.some(complete => complete === root)
     const folders = new Set([root ?? { cid, path: '', size }, ...others])
     const entries = [...folders].map(({ cid, path: inside, size }): Entry => {
       const path = inside === '' ? this.#section.name : `${this.#section.name}/${inside}`
@@ -344,7 +353,7 @@ export class ShareEntries implements ListedContent {
     this.#folderEntries = entries
   }
 
-  #onGone(row: FileRow): void {
+  #onRowStale(row: FileRow): void {
     const { files, published } = this.#share
     if (row.file !== undefined) this.#removedFiles.push(row.file.absolute)
     if (row.withheld !== undefined) return
@@ -369,14 +378,14 @@ export class ShareEntries implements ListedContent {
     const added = changes.values().flatMap(({ row }) => (row === undefined ? [] : [row.file.absolute]))
     this.#single = undefined
     files.onWritten(changes.keys())
-    // No version is signed while rows may be wrong.
+    // This error prevents a version from being signed while rows may be wrong.
     if (error !== undefined) files.addError({ path: '', ...problemOf(error) })
     this.#ports.holdings.onRowsChanged([...removed, ...added], removed.length > 0)
     if (!signal.aborted) onChange()
   }
 }
 
-/** A name may be too long or malformed for an entry. */
+/** Whether an entry is valid. Its name may be too long or malformed. */
 export function isAnnounceable(entry: Entry): boolean {
   return tryOrUndefined(WireError, () => checkEntry(entry) ?? true) === true
 }

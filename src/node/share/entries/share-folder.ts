@@ -1,21 +1,21 @@
 /**
- * A share as one folder: has its cids built when all files are hashed, and says when it is another one than before.
+ * Builds the folder cids of a share once all its files are hashed, and reports each new root cid.
  */
 
 import type { Clock } from '../../../base/ports.ts'
 import type { FileIndex, SectionKey } from '../../library/ports.ts'
 import { KEEP_ALIVE } from '../../timing/timers.ts'
 
-/** Changes within this time make one new folder, ms. */
+/** Changes within this time are coalesced into one rebuild, in ms. */
 const COALESCE_MS = 50
-/** The pause after a rebuild, as a multiple of its duration: a tenth of a core at most. */
-const PAUSE_FACTOR = 9
-const MAX_PAUSE_MS = 1_000
+/** The delay after a rebuild, as a multiple of its duration. This limits rebuilds to a tenth of a core. */
+const COOLDOWN_FACTOR = 9
+const MAX_COOLDOWN_MS = 1_000
 
 export interface FolderPorts {
   index: FileIndex
   clock: Clock
-  /** The folder is complete again. */
+  /** Called when the folder has been built. */
   onBuilt(): void
   onError(error: unknown): void
 }
@@ -27,32 +27,34 @@ export class ShareFolder {
   #cancelTimer: (() => void) | undefined
   #building: Promise<void> | undefined
   #closed = false
-  #pausedUntil = 0
+  #cooldownUntil = 0
 
   constructor(section: SectionKey, ports: FolderPorts) {
     this.#section = section
     this.#ports = ports
   }
 
-  /** Cid of the last complete folder in this run; undefined before the first. */
+  /** The cid of the last complete build in this run. Undefined before the first build. */
   get cid(): string | undefined {
     return this.#cid
   }
 
-  /** Whether `cid` is that of the rows in the index. */
+  /** Whether `cid` matches the rows in the index. */
   get isCurrent(): boolean {
     return this.#cid !== undefined && this.#cid === this.#ports.index.section(this.#section.id)?.cid
   }
 
-  /** All that is known is hashed: the folder is built soon, if it has changed. The first time at once. */
+  /**
+   * Schedules a rebuild if the folder has changed. Call it when all known files are hashed. The first build starts immediately.
+   */
   settle(): void {
     if (this.#closed || this.#building || this.isCurrent || this.#cancelTimer !== undefined) return
     const { timers } = this.#ports.clock
-    const waitMs = this.#cid === undefined ? 0 : Math.max(COALESCE_MS, this.#pausedUntil - timers.uptime())
+    const waitMs = this.#cid === undefined ? 0 : Math.max(COALESCE_MS, this.#cooldownUntil - timers.uptime())
     this.#cancelTimer = timers.after(waitMs, () => this.#start(), KEEP_ALIVE)
   }
 
-  /** More files came that are not hashed: wait for `settle`. */
+  /** Cancels the scheduled rebuild until the next `settle`, because more unhashed files were found. */
   unsettle(): void {
     this.#cancelTimer?.()
     this.#cancelTimer = undefined
@@ -67,19 +69,23 @@ export class ShareFolder {
     await this.#building
   }
 
-  /** Instead of `settle`, for an owner that changes nothing meanwhile. @param beforeDone - runs once the cids are built */
+  /**
+   * Builds the folder now. An owner that changes nothing during the build can call it instead of `settle`.
+   *
+   * @param beforeDone - runs once the cids are built
+   */
   async build(beforeDone?: (cid: string | undefined) => Promise<void>): Promise<void> {
     const { index, clock, onBuilt } = this.#ports
     const start = clock.timers.uptime()
     await index.buildFolders(this.#section)
     const end = clock.timers.uptime()
     if (this.#cid !== undefined)
-      this.#pausedUntil = end + Math.min(MAX_PAUSE_MS, PAUSE_FACTOR * (end - start))
+      this.#cooldownUntil = end + Math.min(MAX_COOLDOWN_MS, COOLDOWN_FACTOR * (end - start))
     await beforeDone?.(index.section(this.#section.id)?.cid)
     this.#building = undefined
     const cid = index.section(this.#section.id)?.cid
     if (this.#closed) return
-    // It changed while it was built.
+    // The folder changed during the build.
     if (cid === undefined) return this.settle()
     this.#cid = cid
     onBuilt()

@@ -1,8 +1,8 @@
 /**
- * Decides whether a share offers its rows before a scan has confirmed them: after a restart, or when its disk returns.
+ * Decides whether a share serves its rows before a scan has confirmed them, after a restart or when its disk is remounted.
  *
- * It does if the root, the terms under which they were judged, and the ignore files are unchanged. Otherwise the whole share
- * waits for the scan. Every read of a file checks its stamp in either case.
+ * The rows are served if the root, the privacy terms under which they were classified, and the ignore files are unchanged.
+ * Otherwise the whole share waits for the scan. In either case, every read of a file checks its stamp.
  */
 import type { FileIndex, SectionKey } from '../../library/ports.ts'
 import type { ShareScanner } from '../share-ports.ts'
@@ -16,9 +16,9 @@ interface Memo {
 export interface UnconfirmedRowsPorts {
   index: FileIndex
   scanner: Pick<ShareScanner, 'ignoreDigests'>
-  /** Changes with anything that could make the owner withhold a file. Undefined while every file is in doubt. */
+  /** Returns a value that changes whenever the share might have to withhold a file. Undefined while any file may be private. */
   terms(): string | undefined
-  /** `isShown` has changed. */
+  /** Called when `isShown` has changed. */
   onChange(): void
   onError(error: unknown): void
 }
@@ -27,9 +27,9 @@ export class UnconfirmedRows {
   readonly #section: SectionKey
   readonly #ports: UnconfirmedRowsPorts
   #state: 'undecided' | 'shown' | 'doubted'
-  #isAway = false
-  /** The rows are known to have been judged under the current terms. */
-  #areJudged: boolean
+  #isOffline = false
+  /** Whether the rows are known to have been classified under the current terms. */
+  #areClassified: boolean
   #rules: Map<string, string>
   /** Counts the decisions, so that a slow check does not replace a later one. */
   #decisions = 0
@@ -37,30 +37,34 @@ export class UnconfirmedRows {
   constructor(section: SectionKey, ports: UnconfirmedRowsPorts) {
     this.#section = section
     this.#ports = ports
-    this.#areJudged = ports.index.section(section.id) === undefined
-    this.#state = this.#areJudged ? 'shown' : 'undecided'
+    this.#areClassified = ports.index.section(section.id) === undefined
+    this.#state = this.#areClassified ? 'shown' : 'undecided'
     this.#rules = new Map(this.#memo()?.rules)
   }
 
   get isShown(): boolean {
-    return this.#state === 'shown' && !this.#isAway
+    return this.#state === 'shown' && !this.#isOffline
   }
 
   get isUndecided(): boolean {
     return this.#state === 'undecided'
   }
 
-  /** The share has been missing for too long. */
+  /** Whether the share's root has been missing for longer than the grace period. */
   get isAway(): boolean {
-    return this.#isAway
+    return this.#isOffline
   }
 
-  /** Some scan has ended since the index got the share's rows. */
+  /** Whether a scan has finished since the share's rows were added to the index. */
   get hasMemo(): boolean {
     return this.#memo() !== undefined
   }
 
-  /** The root was found, at the start or after it was missing. Never rejects. @param isReplaced - it is another directory */
+  /**
+   * Called when the root is found, at startup or after it was missing. Never rejects.
+   *
+   * @param isReplaced - whether the root is a different directory than before
+   */
   async onRootFound(real: string, isReplaced: boolean, signal: AbortSignal): Promise<void> {
     const decision = ++this.#decisions
     const isTrusted =
@@ -70,24 +74,29 @@ export class UnconfirmedRows {
     if (decision === this.#decisions) this.#decide(isTrusted, false)
   }
 
-  /** The names stay for a while, because a drive may be away for a moment. Nothing can be read meanwhile. */
+  /**
+   * Keeps the entries listed during the grace period, because a drive may be unmounted only briefly. No file can be read
+   * meanwhile.
+   */
   onRootMissing(isGraceOver: boolean): void {
     this.#decide(this.#checkTerms(), isGraceOver)
   }
 
-  /** A scan has read the ignore files of a folder. */
+  /** Called when a scan has read the ignore files of a folder. */
   onRules(folder: string, digest: string): void {
     const known = this.#rules.get(folder)
     if (known === digest) return
-    // Until the scan ends, the rows follow neither version.
+    // Until the scan ends, the rows match neither the old nor the new ignore files.
     this.#rules.set(folder, known === undefined ? digest : '')
     void this.save()
   }
 
-  /** Every row was confirmed or replaced. @param rules - all ignore files that the scan has read */
+  /**
+   * Called when a scan has confirmed or replaced every row. @param rules - the digests of all ignore files that the scan has read
+   */
   async onScanned(rules: Map<string, string>): Promise<void> {
     this.#rules = rules
-    this.#areJudged = true
+    this.#areClassified = true
     this.#decide(true, false)
     await this.save()
   }
@@ -95,7 +104,7 @@ export class UnconfirmedRows {
   /** Stores the current terms. Never rejects. */
   async save(): Promise<void> {
     const { index, terms, onError } = this.#ports
-    if (!this.#areJudged || index.section(this.#section.id) === undefined) return
+    if (!this.#areClassified || index.section(this.#section.id) === undefined) return
     try {
       await index.setMemo(
         this.#section,
@@ -108,8 +117,8 @@ export class UnconfirmedRows {
 
   #checkTerms(): boolean {
     const terms = this.#ports.terms()
-    this.#areJudged ||= terms !== undefined && terms === this.#memo()?.terms
-    return this.#areJudged
+    this.#areClassified ||= terms !== undefined && terms === this.#memo()?.terms
+    return this.#areClassified
   }
 
   async #hasSameRules(root: string, signal: AbortSignal): Promise<boolean> {
@@ -123,12 +132,12 @@ export class UnconfirmedRows {
     return true
   }
 
-  #decide(isTrusted: boolean, isAway: boolean): void {
+  #decide(isTrusted: boolean, isOffline: boolean): void {
     const state = isTrusted ? 'shown' : 'doubted'
     this.#decisions++
-    if (state === this.#state && isAway === this.#isAway) return
+    if (state === this.#state && isOffline === this.#isOffline) return
     this.#state = state
-    this.#isAway = isAway
+    this.#isOffline = isOffline
     this.#ports.onChange()
   }
 

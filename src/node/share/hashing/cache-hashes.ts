@@ -4,20 +4,22 @@
 import { forEachLimit } from '../../timing/for-each-limit.ts'
 import type { FolderFile, HashCache, HashedFile, ShareScanner } from '../share-ports.ts'
 
-const CACHED_AT_ONCE = 1_000
+const BATCH_SIZE = 1_000
 const CONCURRENT_STATS = 32
 
 export type PlacedFile = Pick<FolderFile, 'placed' | 'manifest' | 'wasThere'> & { placedAt?: number }
 
-/** Saves hashing files that were verified as they were written. A file that was modified since then is left out. */
+/**
+ * Caches the hashes of files that were verified as they were written, so they are not hashed again. Skips files modified since.
+ */
 export async function cacheHashes(
   files: readonly PlacedFile[],
   { scanner, cache }: { scanner: Pick<ShareScanner, 'facts'>; cache: Pick<HashCache, 'put'> }
 ): Promise<void> {
-  for (let from = 0; from < files.length; from += CACHED_AT_ONCE) {
+  for (let from = 0; from < files.length; from += BATCH_SIZE) {
     const hashed: HashedFile[] = []
     await forEachLimit(
-      files.slice(from, from + CACHED_AT_ONCE),
+      files.slice(from, from + BATCH_SIZE),
       CONCURRENT_STATS,
       async ({ placed, manifest, placedAt = Infinity }) => {
         const file = await scanner.facts(placed)

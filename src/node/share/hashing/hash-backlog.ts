@@ -1,6 +1,6 @@
 /**
- * Files that wait for their turn to be hashed. A scan finds a million in a minute, and hashing them may take days, so they are
- * kept compressed: about 30 bytes each.
+ * A queue of files that wait to be hashed. A scan can find a million files in a minute, and hashing them may take days, so they
+ * are stored compressed, at about 30 bytes each.
  */
 import { deserialize, serialize } from 'node:v8'
 import { deflateRawSync, inflateRawSync } from 'node:zlib'
@@ -15,17 +15,17 @@ interface Chunk {
   files: Waiting[] | Uint8Array
   count: number
   bytes: number
-  /** The number of `forget` calls before it was filled. */
+  /** The number of `forget` calls made before the chunk was filled. */
   age: number
   merge: KnownFile['merge']
 }
 
 export class HashBacklog {
   #chunks: Chunk[] = []
-  /** Paths that were scanned again, each with the number of the call. */
+  /** The paths that were rescanned, each with the sequence number of its `forget` call. */
   readonly #forgotten = new Map<string, number>()
   #age = 0
-  /** These may include some files that a later scan has found again. */
+  /** The totals of the queued files. They may include files that a later scan has found again. */
   files = 0
   bytes = 0
 
@@ -43,7 +43,7 @@ export class HashBacklog {
       chunk.files = new Uint8Array(deflateRawSync(serialize(chunk.files), { level: 1 }))
   }
 
-  /** Some of the oldest. */
+  /** Removes the oldest chunk and returns its files. */
   take(): KnownFile[] {
     const chunk = this.#chunks.shift()
     if (chunk === undefined) return []
@@ -58,7 +58,10 @@ export class HashBacklog {
     return files
   }
 
-  /** A scan of these paths begins, which adds again what is still to be shared there. The empty path means everything. */
+  /**
+   * Drops the queued files at and below `paths`, because a new scan will add the ones that are still shared. The empty path means
+   * the whole share.
+   */
   forget(paths: ReadonlySet<string>): void {
     if (this.#chunks.length === 0) return
     this.#age++

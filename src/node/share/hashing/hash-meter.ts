@@ -1,5 +1,5 @@
 /**
- * How quickly a share is hashed, and when it will be done.
+ * Measures the hashing rate of a share, and estimates the remaining time.
  */
 import { RateMeter } from '../../../swarm/index.ts'
 import type { HashProgress } from '../../api/api.ts'
@@ -8,38 +8,38 @@ export class HashMeter {
   readonly #uptime: () => number
   readonly #files: RateMeter
   readonly #bytes: RateMeter
-  /** Bytes of files that are not finished. */
-  #partly = 0
+  /** The bytes hashed so far of unfinished files. */
+  #partialBytes = 0
 
-  /** @param uptime - ms since some moment, whoever sets the clock */
+  /** @param uptime - returns a monotonic time in ms */
   constructor(uptime: () => number) {
     this.#uptime = uptime
     this.#files = new RateMeter(uptime())
     this.#bytes = new RateMeter(uptime())
   }
 
-  /** A part of a file was hashed. */
+  /** Records that part of a file was hashed. */
   add(bytes: number): void {
     this.#bytes.add(bytes, this.#uptime())
-    this.#partly += bytes
+    this.#partialBytes += bytes
   }
 
-  /** A file ended, hashed or not, of which `bytes` were added. */
+  /** Records that a file has finished, successfully or not. `bytes` is the total that was passed to `add` for it. */
   end(bytes: number): void {
     this.#files.add(1, this.#uptime())
-    this.#partly -= bytes
+    this.#partialBytes -= bytes
   }
 
-  /** `total` and `done` are files and bytes; of `done` only whole files. */
+  /** Returns the hashing progress. `done` counts only completely hashed files. */
   progress(total: { files: number; bytes: number }, done: { files: number; bytes: number }): HashProgress {
     const now = this.#uptime()
-    const bytesDone = Math.min(total.bytes, done.bytes + this.#partly)
+    const bytesDone = Math.min(total.bytes, done.bytes + this.#partialBytes)
     const filesPerS = this.#files.rate(now)
     const bytesPerS = this.#bytes.rate(now)
-    const waits = [secondsFor(total.bytes - bytesDone, bytesPerS)]
-    // A large file says nothing of files for minutes; small ones say it by their number.
-    if (filesPerS > 0) waits.push(secondsFor(total.files - done.files, filesPerS))
-    const etaS = Math.max(...waits)
+    const estimates = [secondsFor(total.bytes - bytesDone, bytesPerS)]
+    // The file rate stays at zero for minutes during a large file, but it gives the better estimate for many small files.
+    if (filesPerS > 0) estimates.push(secondsFor(total.files - done.files, filesPerS))
+    const etaS = Math.max(...estimates)
     return {
       bytesDone,
       filesPerS: Math.round(filesPerS * 10) / 10,
@@ -49,6 +49,6 @@ export class HashMeter {
   }
 }
 
-function secondsFor(left: number, rate: number): number {
-  return left <= 0 ? 0 : left / rate
+function secondsFor(remaining: number, rate: number): number {
+  return remaining <= 0 ? 0 : remaining / rate
 }

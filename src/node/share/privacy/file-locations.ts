@@ -1,8 +1,9 @@
 /**
- * Keeps track of private files on disks that renumber their files, such as exFAT. The ledger's records name such a file by a lasting
- * id, and its place translates the present inode number to that id. Places are refreshed from their paths.
+ * Tracks private files on disks that renumber their inodes, such as exFAT. The ledger's records identify such a file by a
+ * permanent id, and its `FileLocation` maps the current inode number to that id. Locations are refreshed from their paths.
  *
- * No system reports a remount reliably, so a few files of each disk are examined regularly, and all of them if one has changed.
+ * No operating system reports a remount reliably, so a sample of files on each disk is checked regularly, and all files are
+ * checked if one has changed.
  */
 import { randomUUID } from 'node:crypto'
 import { basename } from 'node:path'
@@ -17,11 +18,11 @@ import type { FileLocation, LedgerStore } from './ports.ts'
 import type { PrivatePaths } from './private-paths.ts'
 
 const CHECK_MS = 5_000
-/** Those with the highest numbers, which are the least likely to get the same ones again. */
+/** The sample size per disk. The files with the highest inode numbers are sampled, as they are the least likely to keep them. */
 const SAMPLED_FILES = 16
 const CONCURRENT_STATS = 16
-/** FAT stores local time, and a network disk has its own clock. */
-const CLOCK_ERROR_MS = 24 * 60 * 60 * 1_000
+/** The tolerance for file times. FAT stores local time, and a network disk has its own clock. */
+const CLOCK_TOLERANCE_MS = 24 * 60 * 60 * 1_000
 
 export interface FileLocationsPorts {
   store: LedgerStore
@@ -30,7 +31,7 @@ export interface FileLocationsPorts {
   onError(error: unknown): void
 }
 
-interface Sighting {
+interface Observation {
   place: FileLocation
   file: FileMetadata | undefined
 }
@@ -40,16 +41,16 @@ export function mayBeRecordedFile(
   { mtimeNs }: FileMetadata,
   { modified, at }: Pick<FileLocation, 'modified' | 'at'>
 ): boolean {
-  return String(mtimeNs) === modified || Number(mtimeNs / 1_000_000n) >= at - CLOCK_ERROR_MS
+  return String(mtimeNs) === modified || Number(mtimeNs / 1_000_000n) >= at - CLOCK_TOLERANCE_MS
 }
 
 export class FileLocations {
   readonly #ports: FileLocationsPorts
   readonly #paths: PrivatePaths
   readonly #signal: AbortSignal
-  /** By disk: the identity of its top folder at its last complete check in this run. */
+  /** For each disk, the identity of its top folder at the last complete check in this run. */
   readonly #roots = new Map<string, string>()
-  /** By disk: its latest check, and one that has not begun yet. */
+  /** For each disk, the latest check, and the queued check that has not started yet. */
   readonly #latest = new Map<string, Promise<void>>()
   readonly #waiting = new Map<string, Promise<void>>()
 
@@ -62,7 +63,7 @@ export class FileLocations {
   start(): void {
     const { store, clock } = this.#ports
     const checkAll = (): void => {
-      for (const disk of store.disks()) void this.#checkSoon(disk)
+      for (const disk of store.disks()) void this.#queueCheck(disk)
     }
     this.#signal.addEventListener('abort', clock.timers.every(CHECK_MS, checkAll))
     checkAll()
@@ -72,29 +73,38 @@ export class FileLocations {
   async refresh(root: string): Promise<void> {
     const { store } = this.#ports
     const disks = store.disks().filter(disk => containsReal(root, disk) || disk === store.diskOf(root))
-    await Promise.all(disks.map(disk => this.#checkSoon(disk)))
+    await Promise.all(disks.map(disk => this.#queueCheck(disk)))
   }
 
-  /** A file that was moved before its new number was known is recognised by its name. */
+  /**
+   * Returns the recorded location of a file. A file that was moved before its new inode number was known is recognised by its
+   * name.
+   */
   find(file: FileMetadata): FileLocation | undefined {
     if (!file.isRenumbered) return undefined
     const { store } = this.#ports
     const { absolute } = file
     const [number, name] = [numberOf(file), basename(absolute).normalize()]
-    const places = store.findPlaces(absolute, number, name).filter(({ id }) => id !== '')
+    const locations = store.findPlaces(absolute, number, name).filter(({ id }) => id !== '')
     const isOnDisk = ({ path }: FileLocation): boolean => store.diskOf(path) === store.diskOf(absolute)
     return (
-      places.find(place => place.path === absolute && (!place.isLost || this.#isProtected(absolute))) ??
-      places.find(place => place.number === number && isOnDisk(place) && mayBeRecordedFile(file, place)) ??
-      places.find(place => place.name === name && place.path !== absolute && mayBeRecordedFile(file, place))
+      locations.find(
+        location => location.path === absolute && (!location.isLost || this.#isProtected(absolute))
+      ) ??
+      locations.find(
+        location => location.number === number && isOnDisk(location) && mayBeRecordedFile(file, location)
+      ) ??
+      locations.find(
+        location => location.name === name && location.path !== absolute && mayBeRecordedFile(file, location)
+      )
     )
   }
 
   /**
-   * Records where a private file is now.
+   * Records the current location of a private file.
    *
-   * @param isNew - it was just created, so it cannot be the file of a place at another path
-   * @returns its id
+   * @param isNew - the file was just created, so it cannot match a location that is recorded at another path
+   * @returns the file's permanent id
    */
   note(file: FileMetadata, at: number, isNew = false): string {
     const { store } = this.#ports
@@ -112,14 +122,17 @@ export class FileLocations {
     return id
   }
 
-  /** A share has found nothing at this path, so a later file of that name is another one. */
+  /**
+   * Expires the location at a path where a share has found nothing, so that a later file of that name is treated as a different
+   * file.
+   */
   expire(path: string): void {
-    const place = this.#ports.store.placeAt(path)
-    if (place !== undefined) this.#lose({ ...place, name: undefined })
+    const location = this.#ports.store.placeAt(path)
+    if (location !== undefined) this.#markLost({ ...location, name: undefined })
   }
 
-  /** The check begins after this call. A disk that does not answer holds up only its own checks. */
-  #checkSoon(disk: string): Promise<void> {
+  /** Queues a check that starts after this call. An unresponsive disk delays only its own checks. */
+  #queueCheck(disk: string): Promise<void> {
     const waiting = this.#waiting.get(disk)
     if (waiting !== undefined) return waiting
     const check = (this.#latest.get(disk) ?? Promise.resolve())
@@ -142,61 +155,64 @@ export class FileLocations {
     const lastRoot = this.#roots.get(disk)
     let seen = await this.#examine(store.placesOn(disk, SAMPLED_FILES))
     const isKnown = root === lastRoot && !store.hasUnexamined(disk)
-    if (isKnown && seen.every(sighting => this.#isAsRecorded(sighting))) return
+    if (isKnown && seen.every(observation => this.#isAsRecorded(observation))) return
     const present = seen.filter(({ file }) => file !== undefined)
     const areOnlyMissing =
-      isKnown && present.length > 0 && present.every(sighting => this.#isAsRecorded(sighting))
+      isKnown && present.length > 0 && present.every(observation => this.#isAsRecorded(observation))
     if (!areOnlyMissing) seen = await this.#examine(store.placesOn(disk))
     if ((await this.#rootOf(disk)) !== root) return await this.#check(disk)
-    // An editor also gives a file another number, but not without changing its date.
+    // An editor also gives a file a new inode number, but it changes the modification time too.
     const isRenumbered =
       (lastRoot !== undefined && root !== lastRoot) ||
       seen.some(
-        ({ place, file }) =>
-          file && place.number && numberOf(file) !== place.number && String(file.mtimeNs) === place.modified
+        ({ place: location, file }) =>
+          file &&
+          location.number &&
+          numberOf(file) !== location.number &&
+          String(file.mtimeNs) === location.modified
       )
     // A download or a share may have recorded a later state meanwhile.
     await inBatches(seen, batch => {
       this.#signal.throwIfAborted()
-      for (const { place, file } of batch)
-        if (JSON.stringify(store.placeAt(place.path)) === JSON.stringify(place))
-          this.#update(place, file, isRenumbered)
+      for (const { place: location, file } of batch)
+        if (JSON.stringify(store.placeAt(location.path)) === JSON.stringify(location))
+          this.#update(location, file, isRenumbered)
     })
     this.#roots.set(disk, root)
     await store.flush()
   }
 
-  /** Differs between a mounted disk and its empty mount point. */
+  /** Returns the identity of a disk's top folder, which differs between a mounted disk and its empty mount point. */
   async #rootOf(disk: string): Promise<string> {
     const top = await this.#ports.scanner.inspect(disk)
     this.#signal.throwIfAborted()
     return typeof top === 'string' ? top : `${top.inode}:${top.birthtimeNs}`
   }
 
-  async #examine(places: readonly FileLocation[]): Promise<Sighting[]> {
-    const seen: Sighting[] = []
-    await forEachLimit(places, CONCURRENT_STATS, async place => {
-      seen.push({ place, file: await this.#ports.scanner.facts(place.path) })
+  async #examine(locations: readonly FileLocation[]): Promise<Observation[]> {
+    const seen: Observation[] = []
+    await forEachLimit(locations, CONCURRENT_STATS, async location => {
+      seen.push({ place: location, file: await this.#ports.scanner.facts(location.path) })
       this.#signal.throwIfAborted()
     })
     this.#signal.throwIfAborted()
     return seen
   }
 
-  #isAsRecorded({ place, file }: Sighting): boolean {
-    if (place.isLost) return file === undefined || !this.#isProtected(place.path)
-    return file !== undefined && numberOf(file) === place.number
+  #isAsRecorded({ place: location, file }: Observation): boolean {
+    if (location.isLost) return file === undefined || !this.#isProtected(location.path)
+    return file !== undefined && numberOf(file) === location.number
   }
 
-  #update(place: FileLocation, file: FileMetadata | undefined, isRenumbered: boolean): void {
+  #update(location: FileLocation, file: FileMetadata | undefined, isRenumbered: boolean): void {
     const { store } = this.#ports
-    const { path, at } = place
-    if (file?.isRenumbered && (!place.isLost || this.#isProtected(path))) {
-      const id = place.id || randomUUID()
+    const { path, at } = location
+    if (file?.isRenumbered && (!location.isLost || this.#isProtected(path))) {
+      const id = location.id || randomUUID()
       const modified = String(file.mtimeNs)
       store.putPlace({ path, id, number: numberOf(file), modified, at })
-      if (place.id !== '') return
-      // An earlier version has recorded the file by its number.
+      if (location.id !== '') return
+      // An earlier version has recorded the file by its inode number.
       store.retireNumber(storedInode(file.inode), modified)
       store.putFile({
         inode: id,
@@ -206,16 +222,16 @@ export class FileLocations {
         allowedIn: store.filePath(path)?.allowedIn
       })
     } else {
-      const name = place.isLost ? place.name : basename(path).normalize()
-      this.#lose({ ...place, name, number: isRenumbered ? '' : place.number })
+      const name = location.isLost ? location.name : basename(path).normalize()
+      this.#markLost({ ...location, name, number: isRenumbered ? '' : location.number })
     }
   }
 
-  #lose(place: FileLocation): void {
+  #markLost(location: FileLocation): void {
     const { store } = this.#ports
-    const isRecognisable = place.id !== '' && (place.number !== '' || place.name !== undefined)
-    if (isRecognisable) store.putPlace({ ...place, isLost: true })
-    else store.deletePlace(place.path)
+    const isRecognisable = location.id !== '' && (location.number !== '' || location.name !== undefined)
+    if (isRecognisable) store.putPlace({ ...location, isLost: true })
+    else store.deletePlace(location.path)
   }
 
   #isProtected(path: string): boolean {

@@ -12,7 +12,7 @@ import { isAllowedIn } from './publish-permission.ts'
 const GUARD = 'needs-newer-version'
 const FOLLOW = 'follow:'
 
-/** The paths that a share's own record lists. */
+/** Returns the private paths that a share's own record lists. */
 export function pathsListedIn({
   path: root,
   withheld = [],
@@ -35,7 +35,7 @@ export function pathsListedIn({
   ]
 }
 
-/** A share's record that lists those of `paths` that it must withhold, and no others. */
+/** Returns a copy of a share's record that lists exactly the `paths` that the share must withhold. */
 export function listingPaths(share: SavedShare, paths: readonly PrivatePath[]): SavedShare {
   const withheld: string[] = []
   const incoming: NonNullable<SavedShare['incoming']> = []
@@ -49,7 +49,10 @@ export function listingPaths(share: SavedShare, paths: readonly PrivatePath[]): 
   return { ...share, withheld, incoming }
 }
 
-/** Those versions recorded no path outside a share, but the index knows where private downloads were saved. */
+/**
+ * Yields the private paths from the placed index. Earlier versions recorded no paths outside shares, but that index knows where
+ * private downloads were saved.
+ */
 export function* pathsPlacedIn(placed: PlacedIndex): Generator<PrivatePath> {
   for (const { id, root, origin, follow } of placed.copies()) {
     if (!origin?.startsWith('from ')) continue

@@ -1,22 +1,24 @@
 /**
- * What the private ledger stores.
+ * The records and the storage ports of the private ledger.
  */
 
-/** When something was received, and which shares may publish it anyway. */
+/** The time at which content was received privately, and the shares that may publish it anyway. */
 export interface PrivateArrival {
-  /** Ms since the epoch. */
+  /** The time of arrival, in ms since the epoch. */
   at: number
-  /** Ids of the shares in which the owner has released it, or which included received files when it arrived. */
+  /** The ids of the shares in which the owner has released the content, or which included received files when it arrived. */
   allowedIn?: string[] | undefined
 }
 
-/** A private download, by identity and content. */
+/** A privately downloaded file, identified by its inode and its content. */
 export interface PrivateFile extends PrivateArrival {
-  /** Empty once the number belongs to another file. On a disk that renumbers its files, the `id` of a `FileLocation`. */
+  /**
+   * The inode number, or empty once it belongs to another file. On a disk that renumbers its files, the `id` of a `FileLocation`.
+   */
   inode: string
   /** Creation time, or modification time if `isUndated`; ns since the epoch. */
   born: string
-  /** Its disk records no creation times. */
+  /** Set if the file's disk records no creation times. */
   isUndated?: true | undefined
   /** Absent for content that was empty or already public. */
   cid?: string | undefined
@@ -25,7 +27,7 @@ export interface PrivateFile extends PrivateArrival {
 /** A path at which every file is private, whatever its identity and content. */
 export interface PrivatePath extends PrivateArrival {
   /**
-   * - `file`: of a finished download, because editors save by replacing the file
+   * - `file`: the path of a finished download, recorded because editors save by replacing the file
    * - `follow`: the folder of a restricted follow
    * - `download`: the destination of an unfinished download, which may also write beside it, as in `name (2)`
    */
@@ -34,7 +36,7 @@ export interface PrivatePath extends PrivateArrival {
   path: string
   /** The id of an unfinished download. */
   download?: string | undefined
-  /** Cids that were there before. */
+  /** The cids that were at the path before the download began. */
   shared?: string[] | undefined
 }
 
@@ -42,15 +44,15 @@ export interface PrivatePath extends PrivateArrival {
 export interface FileLocation {
   /** Real path. */
   path: string
-  /** Stands for the inode number in the file's records. Empty until the file has been examined. */
+  /** Replaces the inode number in the file's records. Empty until the file has been examined. */
   id: string
-  /** The inode number and creation time that it had there. Empty if the disk has been renumbered since. */
+  /** The file's inode number and creation time at `path`. Empty if the disk has been renumbered since. */
   number: string
-  /** Its modification time there, ns since the epoch. */
+  /** The file's modification time at `path`, in ns since the epoch. */
   modified: string
-  /** When it was received, ms since the epoch. */
+  /** The time at which the file was received, in ms since the epoch. */
   at: number
-  /** It is no longer at `path`. */
+  /** Set if the file is no longer at `path`. */
   isLost?: true | undefined
   /** The file name under which a lost file is still recognised. */
   name?: string | undefined
@@ -61,46 +63,51 @@ export type LedgerGap = 'damaged' | 'restored'
 
 export interface LedgerRecords {
   files: readonly PrivateFile[]
-  /** With the cids that an unfinished download is fetching. */
+  /** The private paths. The path of an unfinished download includes the cids that it is fetching. */
   paths: ReadonlyArray<PrivatePath & { expected?: string[] | undefined }>
   places?: readonly FileLocation[]
 }
 
 /** The files in which versions up to 0.4.0 keep their ledger. */
 export interface LegacyLedger {
-  /** Changes with its files. Empty if there are none. */
+  /** Returns a stamp that changes whenever the ledger's files change. Empty if there are no files. */
   stamp(): string
-  /** All readable records. @throws NodeError `disk` */
+  /** Returns all readable records. @throws NodeError `disk` */
   read(): LedgerRecords & { doubt: LedgerGap | undefined; hasPaths: boolean }
-  /** Sets damaged files aside. Whatever a crash leaves reads as undamaged. */
+  /**
+   * Removes the ledger's files, and moves damaged ones aside. Files that are left by a crash during removal read as undamaged.
+   */
   remove(onCorrupt: (path: string, error: unknown) => void): Promise<void>
 }
 
-/** The data folder is a copy, so it may lack the latest private downloads. */
+/** Describes a data folder that is a copy, and may therefore lack the latest private downloads. */
 export interface DataFolderCopy {
-  /** The last commit of its ledger, or else the first start; ms since the epoch. */
+  /** The time of the ledger's last commit, or otherwise of the first start, in ms since the epoch. */
   markedAt: number
-  /** It has overwritten a later state of the same folder. */
+  /** Whether the copy has overwritten a later state of the same folder. */
   isInPlace: boolean
 }
 
-/** What the other files of a data folder say about its ledger. */
+/** Evidence about the ledger from the other files in the data folder. */
 export interface LedgerEvidence {
-  /** The least number of commits that the database must have. */
+  /** Returns the minimum number of commits that the database must have. */
   expectedCommits(): Promise<number>
-  /** Call it once they are durable. */
+  /** Records the expected number of commits. Call it once those commits are durable. */
   expect(commits: number): Promise<void>
   detectCopy(): DataFolderCopy | undefined
   markOriginal(): void
   releasedIn(data: string): LegacyLedger
 }
 
-/** A change is effective at once, even on a full disk, and durable after `flush`. Every method may throw NodeError `disk`. */
+/**
+ * Stores the ledger. A change takes effect immediately, even on a full disk, and is durable after `flush`. Every method may throw
+ * NodeError `disk`.
+ */
 export interface LedgerStore {
-  /** Changes with every record. It is stored with them. */
+  /** Changes whenever a record changes, and is stored with the records. */
   readonly revision: string
   readonly doubt: LedgerGap | undefined
-  /** No earlier version's downloads are left to import from the placed index. */
+  /** Whether the downloads of earlier versions have been imported from the placed index. */
   readonly hasPaths: boolean
 
   open(): Promise<void>
@@ -110,16 +117,16 @@ export interface LedgerStore {
   setDoubt(doubt: LedgerGap): void
   confirm(): Promise<void>
   markPathsImported(): void
-  /** Adds the records that are missing, and an unexamined place for each new file path. */
+  /** Adds the missing records, and an unexamined location for each new file path. */
   adopt(records: LedgerRecords): void
-  /** Adopts the records of the node behind `get --outside`, if they have changed. */
+  /** Imports the records of the separate node that runs `get --outside`, if they have changed. */
   adoptOutside(signal: AbortSignal): Promise<void>
 
   /** Whether any record has this inode, cid or file path. It takes one query, and none while the ledger is empty. */
   mentions(inode: string, cid: string, path: string): boolean
-  /** Oldest first. */
+  /** Returns the records with this inode number, oldest first. */
   filesAt(inode: string): PrivateFile[]
-  /** One for each different set of shares that may publish the content, with the earliest time. */
+  /** Returns the earliest arrival of a cid for each distinct set of shares that may publish it. */
   receiptsOf(cid: string): PrivateArrival[]
   putFile(record: PrivateFile): void
   deleteFile(record: PrivateFile): void
@@ -127,7 +134,7 @@ export interface LedgerStore {
   retireNumber(inode: string, born: string): void
 
   filePath(path: string): PrivatePath | undefined
-  /** At and below a real path. */
+  /** Returns the `file` records at and below a real path. */
   filePathsWithin(folder: string): PrivatePath[]
   /** The records of follows and unfinished downloads. */
   writers(): PrivatePath[]
@@ -140,20 +147,23 @@ export interface LedgerStore {
   expect(download: string, cids: readonly string[]): void
   forgetExpected(download: string): void
 
-  /** When the first private download of a cid began, or its oldest private file was created if that is earlier; ms. */
+  /**
+   * Returns the time at which the first private download of a cid began, or the creation time of its oldest private file if that
+   * is earlier, in ms.
+   */
   arrivalOf(cid: string): number | undefined
   addArrivals(cids: readonly string[], at: number): void
 
   /** The mount point of a real path. */
   diskOf(path: string): string
-  /** The disks that have places. */
+  /** Returns the disks that have file locations. */
   disks(): string[]
   hasUnexamined(disk: string): boolean
   placeAt(path: string): FileLocation | undefined
-  /** Those with this path or number, or lost with this name. */
+  /** Returns the locations with this path or inode number, and the lost locations with this name. */
   findPlaces(path: string, number: string, name: string): FileLocation[]
-  /** Those that are not lost come first, by descending number. */
+  /** Returns the locations on a disk. Locations that are not lost come first, by descending inode number. */
   placesOn(disk: string, limit?: number): FileLocation[]
-  putPlace(place: FileLocation): void
+  putPlace(location: FileLocation): void
   deletePlace(path: string): void
 }

@@ -7,7 +7,7 @@ import { storedInode } from '../../holdings/stamp.ts'
 import { type FileLocations, mayBeRecordedFile } from './file-locations.ts'
 import type { LedgerStore, PrivateArrival, PrivateFile } from './ports.ts'
 
-/** Of a file that is edited in place, the received content and the latest edits are kept. */
+/** The maximum number of records for a file that is edited in place. The received content and the latest edits are retained. */
 const MAX_RECORDS_PER_FILE = 16
 
 export interface FileWithCid {
@@ -15,27 +15,27 @@ export interface FileWithCid {
   cid: string
 }
 
-/** Whether its inode number and creation time identify it for good. */
+/** Whether a file's inode number and creation time identify it permanently. */
 export function hasStableIdentity({ birthtimeNs, isRenumbered }: FileMetadata): boolean {
   return Boolean(birthtimeNs) && !isRenumbered
 }
 
 export class PrivateFiles {
   readonly #store: LedgerStore
-  readonly #places: FileLocations
+  readonly #locations: FileLocations
   readonly #isPublic: (cid: string) => boolean
 
-  constructor(store: LedgerStore, places: FileLocations, isPublic: (cid: string) => boolean) {
+  constructor(store: LedgerStore, locations: FileLocations, isPublic: (cid: string) => boolean) {
     this.#store = store
-    this.#places = places
+    this.#locations = locations
     this.#isPublic = isPublic
   }
 
-  /** Inode numbers are reused, so without a creation time these may be the records of an earlier file. */
+  /** Returns the records of a file. Inode numbers are reused, so without a creation time they may belong to an earlier file. */
   of(file: FileMetadata): PrivateFile[] {
     const { birthtimeNs, mtimeNs } = file
-    const place = this.#places.find(file)
-    if (place !== undefined) return this.#store.filesAt(place.id)
+    const location = this.#locations.find(file)
+    if (location !== undefined) return this.#store.filesAt(location.id)
     // On a disk that renumbers its files, only earlier versions have recorded the number itself.
     return this.#store.filesAt(storedInode(file.inode)).filter(({ born, isUndated, at }) => {
       if (!isUndated) return born === String(birthtimeNs || mtimeNs)
@@ -47,9 +47,9 @@ export class PrivateFiles {
     return this.#store.receiptsOf(cid).length > 0
   }
 
-  /** Whether `add` would learn anything. */
+  /** Whether `add` would record any new information. */
   isNews({ file, cid }: FileWithCid): boolean {
-    if (file.isRenumbered && this.#places.find(file) === undefined) return true
+    if (file.isRenumbered && this.#locations.find(file) === undefined) return true
     const records = this.of(file).filter(({ isUndated = false }) => isUndated !== hasStableIdentity(file))
     if (records.length === 0) return true
     // Content that was public when it arrived does not become a secret when its share ends.
@@ -62,8 +62,8 @@ export class PrivateFiles {
   add(files: readonly FileWithCid[], { at, allowedIn = [] }: PrivateArrival, areNew = false): void {
     const store = this.#store
     for (const { file, cid } of files) {
-      // A place elsewhere may belong to a file that still exists.
-      if (areNew && file.isRenumbered) this.#places.note(file, at, true)
+      // A location that is recorded at another path may belong to a file that still exists.
+      if (areNew && file.isRenumbered) this.#locations.note(file, at, true)
       const unrelated =
         areNew && !hasStableIdentity(file) ? this.of(file).filter(each => each.cid !== cid) : []
       for (const record of unrelated) {
@@ -74,18 +74,18 @@ export class PrivateFiles {
       const repeated = earlier.find(each => each.cid === cid)
       const allowed = new Set([...allowedIn, ...earlier.flatMap(each => each.allowedIn ?? [])])
       const record: PrivateFile = {
-        // Without the device number, which may change with each mount of a network disk.
-        inode: file.isRenumbered ? this.#places.note(file, at) : storedInode(file.inode),
+        // The device number is omitted, because it may change with each mount of a network disk.
+        inode: file.isRenumbered ? this.#locations.note(file, at) : storedInode(file.inode),
         born: String(hasStableIdentity(file) ? file.birthtimeNs : file.mtimeNs),
         ...(!hasStableIdentity(file) && { isUndated: true }),
         cid: this.hasContent(cid) || this.#isSecret({ file, cid }) ? cid : undefined,
         at: repeated?.at ?? at,
         ...(allowed.size > 0 && { allowedIn: [...allowed] })
       }
-      // A record without a cid protects nothing that the new one does not.
+      // Records without a cid are dropped, because the new record gives the same protection.
       const others = earlier.filter(each => each !== repeated && each.cid !== undefined)
-      const kept = new Set([others[0], ...others.slice(2 - MAX_RECORDS_PER_FILE)])
-      for (const each of earlier) if (!kept.has(each)) store.deleteFile(each)
+      const retained = new Set([others[0], ...others.slice(2 - MAX_RECORDS_PER_FILE)])
+      for (const each of earlier) if (!retained.has(each)) store.deleteFile(each)
       store.putFile(record)
     }
   }

@@ -1,6 +1,7 @@
 /**
- * The only judge of whether a file may be published. Downloads and uploads record what they receive privately, and shares ask
- * about each file. No record belongs to a share, so it does not matter whether the share or the download came first.
+ * The single authority on whether a file may be published. Downloads and uploads record the files that they receive privately,
+ * and shares query the ledger for each file. No record belongs to a share, so it does not matter whether the share or the
+ * download came first.
  */
 
 import { basename, dirname, join, relative } from 'node:path'
@@ -28,7 +29,7 @@ import { isAllowedIn, isReleasedIn, type SharePrivacy } from './publish-permissi
 import { type PrivacyVerdict, WITHHELD } from './verdicts.ts'
 
 const CONCURRENT_STATS = 32
-const NOTHING: Known = { records: [], copies: [], expected: [], path: undefined }
+const NO_RECORDS: FileRecords = { records: [], copies: [], expected: [], path: undefined }
 
 export interface LedgerPorts {
   store: LedgerStore
@@ -45,44 +46,44 @@ export interface LedgerPorts {
 /** A file, and what its share knows about it. */
 export interface FileToPublish {
   file: FileMetadata
-  /** Empty if it is not hashed. */
+  /** Empty if the file is not hashed. */
   cid: string
-  /** The owner has shared this very file, not a folder that contains it. */
+  /** Whether the owner has shared this file itself, rather than a folder that contains it. */
   isNamed?: boolean
-  /** It is in the member's own subfolder of a group folder. */
+  /** Whether the file is in this member's own subfolder of a group folder. */
   isContribution?: boolean
-  /** The share has published nothing yet. */
+  /** Whether the share has published nothing yet. */
   isFirstScan?: boolean
-  /** When the share found it in this state, if the index does not have it yet; ms. */
+  /** The time at which the share found the file in this state, in ms. Used if the index does not have the file yet. */
   since?: number | null | undefined
   /** Whether the share has published this content before. */
   wasPublished(where: 'here' | 'anywhere'): boolean
 }
 
 /** The records that concern one file. */
-interface Known {
-  /** By its identity. */
+interface FileRecords {
+  /** The records that match the file's inode. */
   records: PrivateFile[]
-  /** By its cid: of finished downloads, and of unfinished ones. */
+  /** The arrivals that match the file's cid, from finished and from unfinished downloads respectively. */
   copies: PrivateArrival[]
   expected: PrivateArrival[]
   path: PrivatePath | undefined
 }
 
 export class PrivateLedger {
-  /** Ids of the shares that publish what is received now. */
+  /** The ids of the shares that publish newly received files. */
   includedIn: readonly string[] = []
   readonly #ports: LedgerPorts
   readonly #files: PrivateFiles
   readonly #paths: PrivatePaths
-  readonly #places: FileLocations
+  readonly #locations: FileLocations
   readonly #stopping = new AbortController()
   /** Destinations of the follows and downloads that have run since the start. They stay private even while they are missing. */
   readonly #active = new Set<string>()
   readonly #listeners = new Set<(path: string | undefined) => void>()
   /**
-   * In a copied data folder, these files may be private without a record: all that were in the downloads folder at the start, and
-   * elsewhere those that have appeared since the ledger's last commit.
+   * In a copied data folder, the files that may be private without a record: all files that were in the downloads folder at
+   * startup, and files elsewhere that have appeared since the ledger's last commit.
    */
   #unrecorded: { folder: string; sinceMs: number; beforeMs: number } | undefined
   #adopting: Promise<void> = Promise.resolve()
@@ -90,8 +91,8 @@ export class PrivateLedger {
   constructor(ports: LedgerPorts) {
     this.#ports = ports
     this.#paths = new PrivatePaths(ports.store)
-    this.#places = new FileLocations(ports, this.#paths, this.#stopping.signal)
-    this.#files = new PrivateFiles(ports.store, this.#places, cid => ports.holdings.isPublic(cid))
+    this.#locations = new FileLocations(ports, this.#paths, this.#stopping.signal)
+    this.#files = new PrivateFiles(ports.store, this.#locations, cid => ports.holdings.isPublic(cid))
   }
 
   /** @throws NodeError `disk` */
@@ -108,7 +109,7 @@ export class PrivateLedger {
     if (copy?.isInPlace) store.setDoubt('restored')
     this.#paths.load()
     await this.#adoptOutside()
-    this.#places.start()
+    this.#locations.start()
   }
 
   async stop(): Promise<void> {
@@ -118,29 +119,32 @@ export class PrivateLedger {
   }
 
   /**
-   * Differs whenever a record has changed, and when the ledger was replaced, restored, damaged or copied. It is the same after a
-   * restart in which nothing changed.
+   * A value that changes whenever a record changes, and when the ledger is replaced, restored, damaged or copied. A restart alone
+   * does not change it.
    */
   get revision(): string {
     return [this.#ports.store.revision, this.doubt, this.#unrecorded?.beforeMs].join(':')
   }
 
-  /** While it is set, any file may be private, and shares publish only what they have published before. */
+  /**
+   * The reason why the ledger may lack records. While it is set, any file may be private, and shares publish only content that
+   * they have published before.
+   */
   get doubt(): LedgerGap | undefined {
     return this.#ports.store.doubt
   }
 
-  /** As `doubt`, for one share. */
+  /** Returns the gap that applies to a share: the ledger's own gap, or one that is still unconfirmed for that share. */
   doubtIn(share: SharePrivacy): LedgerGap | undefined {
     return this.doubt ?? share.doubt
   }
 
-  /** A restore, a copy or damage awaits confirmation. */
+  /** Whether the user has yet to confirm after the ledger was restored, copied or damaged. */
   get isUnconfirmed(): boolean {
     return this.doubt !== undefined || this.#unrecorded !== undefined
   }
 
-  /** Whether a real path may contain private downloads that this copy of the data folder does not know. */
+  /** Whether a real path may contain private downloads that this copy of the data folder has no record of. */
   isUnrecorded(real: string): boolean {
     return this.#unrecorded !== undefined && overlapsReal(this.#unrecorded.folder, real)
   }
@@ -149,15 +153,18 @@ export class PrivateLedger {
     return this.doubt === undefined ? [] : [WITHHELD[this.doubt]]
   }
 
-  /** @param listener - withheld files at or beside this real path, or anywhere, should be judged again */
+  /**
+   * @param listener - called when the withheld files at or beside a real path, or everywhere if it is undefined, should be
+   *   reclassified
+   */
   onRelaxed(listener: (path: string | undefined) => void): void {
     this.#listeners.add(listener)
   }
 
-  /** A file that turns out to be private is recorded, so that it is still recognised after a move. */
+  /** Decides whether a share may publish a file. A private file is recorded, so that it is still recognised after a move. */
   judge(share: SharePrivacy, candidate: FileToPublish): PrivacyVerdict {
     const { file, cid, isNamed, isContribution, wasPublished } = candidate
-    const known = this.#known(file, cid)
+    const known = this.#recordsOf(file, cid)
     const certain = hasStableIdentity(file)
       ? known.records
       : known.records.filter(record => record.cid === cid)
@@ -174,15 +181,15 @@ export class PrivateLedger {
       return 'private'
     }
     if (known.copies.some(isReleased)) return 'released'
-    const doubt = this.doubtIn(share) ?? this.#doubtAbout(file)
-    const isExempt = isNamed || (isContribution && doubt === 'restored')
-    return doubt === undefined || isExempt || wasPublished('anywhere') ? 'own' : doubt
+    const gap = this.doubtIn(share) ?? this.#copyGapFor(file)
+    const isExempt = isNamed || (isContribution && gap === 'restored')
+    return gap === undefined || isExempt || wasPublished('anywhere') ? 'own' : gap
   }
 
-  #known(file: FileMetadata, cid: string): Known {
+  #recordsOf(file: FileMetadata, cid: string): FileRecords {
     const { store } = this.#ports
-    const mayHavePlace = file.isRenumbered && store.disks().length > 0
-    if (!mayHavePlace && !store.mentions(storedInode(file.inode), cid, file.absolute)) return NOTHING
+    const mayHaveLocation = file.isRenumbered && store.disks().length > 0
+    if (!mayHaveLocation && !store.mentions(storedInode(file.inode), cid, file.absolute)) return NO_RECORDS
     return {
       records: this.#files.of(file),
       copies: store.receiptsOf(cid),
@@ -191,7 +198,7 @@ export class PrivateLedger {
     }
   }
 
-  #doubtAbout({ absolute, birthtimeNs, status = '' }: FileMetadata): LedgerGap | undefined {
+  #copyGapFor({ absolute, birthtimeNs, status = '' }: FileMetadata): LedgerGap | undefined {
     const gap = this.#unrecorded
     if (gap === undefined) return undefined
     const [bornAt, changedAt] = [Number(birthtimeNs) / 1e6, Number.parseInt(status, 10) / 1e6]
@@ -201,15 +208,15 @@ export class PrivateLedger {
     return isInGap ? 'restored' : undefined
   }
 
-  /** Whether a file is a private download or a copy of one, whatever the shares allow. */
+  /** Whether a file is a private download or a copy of one, regardless of which shares may publish it. */
   has(file: FileMetadata, cid = this.#recall(file)): boolean {
-    const { records, copies, path } = this.#known(file, cid)
+    const { records, copies, path } = this.#recordsOf(file, cid)
     return (
-      records.length > 0 || path !== undefined || (copies.length > 0 && !this.#wasHereFirst({ file, cid }))
+      records.length > 0 || path !== undefined || (copies.length > 0 && !this.#predatesArrival({ file, cid }))
     )
   }
 
-  /** As `has`, for a path. */
+  /** Like `has`, but takes a path. */
   async isPrivate(path: string, cid?: string): Promise<boolean> {
     const file = await this.#ports.scanner.facts(path)
     return file !== undefined && this.has(file, cid)
@@ -220,9 +227,9 @@ export class PrivateLedger {
   }
 
   /**
-   * Call it before a private download writes anything, and again when it knows its files.
+   * Records a private download. Call it before the download writes anything, and again once its files are known.
    *
-   * @param expected - cids that it will fetch, so that files which are moved before it ends stay private
+   * @param expected - the cids that it will fetch, so that files which are moved before it ends stay private
    * @throws NodeError `disk`
    */
   async begin(
@@ -240,13 +247,16 @@ export class PrivateLedger {
     if (destinations.follows.has(target)) this.#paths.addMissing([{ kind: 'follow', path, ...receipt }])
     this.#active.add(path)
     await inBatches(secrets, cids => {
-      this.#noteArrivals(cids)
+      this.#recordArrivals(cids)
       store.expect(id, cids)
     })
     await store.flush()
   }
 
-  /** A private download has ended or was cancelled: only the files that it wrote stay private. @throws NodeError `disk` */
+  /**
+   * Records that a private download has ended or was cancelled. Only the files that it wrote stay private. @throws NodeError
+   * `disk`
+   */
   async finish(
     { id = '', target }: { id?: string; target: string },
     written: ReadonlyArray<{ path: string; cid: string }>
@@ -265,13 +275,13 @@ export class PrivateLedger {
     })
     const isFollow = this.#paths.get({ kind: 'follow', path: real }) !== undefined
     await inBatches(files, batch => {
-      this.#noteArrivals(batch.map(({ cid }) => cid))
+      this.#recordArrivals(batch.map(({ cid }) => cid))
       this.#files.add(batch, receipt, true)
       for (const { file } of isFollow ? [] : batch)
         this.#paths.put({ kind: 'file', path: file.absolute, ...receipt })
     })
     await inBatches(store.expectedBy(id), cids => {
-      // These may have been moved away meanwhile.
+      // Files with these cids may have been moved elsewhere meanwhile.
       for (const cid of cids)
         if (!this.hasContent(cid)) store.putFile({ inode: '', born: '0', cid, ...receipt })
     })
@@ -279,15 +289,18 @@ export class PrivateLedger {
     for (const record of begun) this.#paths.delete(record)
     if (!isFollow) this.#active.delete(real)
     await store.flush()
-    if (begun.length > 0 && !isFollow) this.#relax(real)
+    if (begun.length > 0 && !isFollow) this.#notifyRelaxed(real)
   }
 
-  /** Keeps an upload private. Call it before the file gets its name, and `finish` afterwards. @throws NodeError `disk` */
+  /**
+   * Marks an upload as private. Call it before the file gets its final name, and call `finish` afterwards. @throws NodeError
+   * `disk`
+   */
   async keep(path: string, cid: string): Promise<void> {
     const file = await this.#ports.scanner.facts(path)
     if (file === undefined)
       throw new NodeError({ code: 'disk', reason: 'path-missing', message: `${path} has disappeared` })
-    this.#noteArrivals([cid])
+    this.#recordArrivals([cid])
     this.#files.add([{ file, cid }], this.#receiptAt(path), true)
     await this.#ports.store.flush()
   }
@@ -300,19 +313,19 @@ export class PrivateLedger {
     await this.#ports.store.flush()
   }
 
-  /** The owner has checked the files that were withheld out of doubt. @throws NodeError `disk` */
+  /** Clears the ledger's gap, once the owner has checked the files that were withheld because of it. @throws NodeError `disk` */
   async confirm(): Promise<void> {
     await this.#ports.store.confirm()
     this.#unrecorded = undefined
-    this.#relax(undefined)
+    this.#notifyRelaxed(undefined)
   }
 
-  /** The paths at and below a real path. */
+  /** Returns the private paths at and below a real path. */
   pathsWithin(folder: string): PrivatePath[] {
     return this.#paths.within(folder)
   }
 
-  /** A folder was moved or copied: its private paths are private there too. @throws NodeError `disk` */
+  /** Copies the private paths of a folder that was moved or copied to its new location. @throws NodeError `disk` */
   async copyPaths(from: string, to: string): Promise<void> {
     this.#paths.addMissing(
       this.pathsWithin(from).map(record => ({ ...record, path: join(to, relative(from, record.path)) }))
@@ -320,7 +333,7 @@ export class PrivateLedger {
     await this.#ports.store.flush()
   }
 
-  /** The records at some paths of a share, or in all of it, that end when nothing is left there. */
+  /** Returns the records that expire if their path no longer exists, for some paths inside a share or for the whole share. */
   expiringAt(root: string, inside: Iterable<string> | undefined): PrivatePath[] {
     const isFetching = ({ download }: PrivatePath): boolean =>
       download !== undefined && this.#ports.store.expectedBy(download).length > 0
@@ -334,22 +347,23 @@ export class PrivateLedger {
     const used = new Set(unpublished.flatMap(({ absolute }) => this.#paths.writersAt(absolute)))
     for (const record of records) {
       if (this.#active.has(record.path) || used.has(record)) continue
-      // It may have been recorded again meanwhile.
+      // The path may have been recorded again meanwhile.
       if (JSON.stringify(this.#paths.get(record)) !== JSON.stringify(record)) continue
       this.#paths.delete(record)
-      this.#places.expire(record.path)
+      this.#locations.expire(record.path)
     }
     this.#ports.store.flush().catch(this.#ports.onError)
   }
 
   /**
-   * Learns what `get --outside` has received, and the present inode numbers on disks that renumber their files. Call it before a scan.
+   * Imports the downloads of `get --outside`, and refreshes the inode numbers on disks that renumber their files. Call it before
+   * a scan.
    *
-   * @param root - the real path to be scanned: other disks are not waited for
-   * @throws only the reason of `signal`
+   * @param root - the real path to be scanned; only its disks are waited for
+   * @throws only the abort reason of `signal`
    */
   async refresh(root: string, signal: AbortSignal): Promise<void> {
-    const refreshed = this.#adoptOutside().then(() => this.#places.refresh(root))
+    const refreshed = this.#adoptOutside().then(() => this.#locations.refresh(root))
     await abortable(refreshed.catch(this.#ports.onError), signal)
   }
 
@@ -360,7 +374,7 @@ export class PrivateLedger {
     return this.#adopting
   }
 
-  /** Takes over the paths that earlier versions and backups list in each share. Effective even if it throws NodeError `disk`. */
+  /** Imports the paths that earlier versions and backups list in each share. Takes effect even if it throws NodeError `disk`. */
   async import(shares: readonly SavedShare[]): Promise<void> {
     const { store } = this.#ports
     const placed: PrivatePath[] = []
@@ -381,7 +395,7 @@ export class PrivateLedger {
     const { revision } = store
     const receipt = { at: clock.now() }
     if (cid !== '' && this.#files.isNews({ file, cid })) this.#files.add([{ file, cid }], receipt)
-    else if (this.#places.find(file) !== undefined) this.#places.note(file, receipt.at)
+    else if (this.#locations.find(file) !== undefined) this.#locations.note(file, receipt.at)
     const path = { kind: 'file', path: file.absolute, ...receipt } as const
     if (this.#paths.get(path) === undefined && !this.#isInRestrictedFollow(file)) this.#paths.put(path)
     if (store.revision !== revision) store.flush().catch(onError)
@@ -391,28 +405,31 @@ export class PrivateLedger {
     return this.#paths.writersAt(absolute).some(({ kind }) => kind === 'follow')
   }
 
-  /** By its path or its inode. */
+  /** Whether a file is recognised, by its path or its inode, as a private download that the share may not publish. */
   #isDownload(
     share: SharePrivacy,
     { file, cid, isNamed, wasPublished }: FileToPublish,
-    known: Known
+    known: FileRecords
   ): boolean {
     const { path } = known
     if (path !== undefined && !isAllowedIn(share, path)) return true
     const records = isNamed ? [] : known.records
     if (records.length === 0 || records.some(record => isAllowedIn(share, record))) return false
-    // Without a lasting identity, the records may be those of another file.
+    // Without a stable identity, the records may belong to another file.
     return hasStableIdentity(file) || records.some(record => record.cid === cid) || !wasPublished('here')
   }
 
-  #isCopy(share: SharePrivacy, candidate: FileToPublish, known: Known): boolean {
+  #isCopy(share: SharePrivacy, candidate: FileToPublish, known: FileRecords): boolean {
     const receipts = [...known.copies, ...known.expected]
     if (receipts.length === 0 || receipts.some(receipt => isAllowedIn(share, receipt))) return false
-    return !candidate.wasPublished('anywhere') && !this.#wasHereFirst(candidate)
+    return !candidate.wasPublished('anywhere') && !this.#predatesArrival(candidate)
   }
 
-  /** Whether a file had its content before that first arrived privately. Its mtime proves nothing: downloads keep the author's. */
-  #wasHereFirst({ file, cid, since }: Pick<FileToPublish, 'file' | 'cid' | 'since'>): boolean {
+  /**
+   * Whether a file had its content before that content first arrived privately. The mtime is no evidence, because downloads keep
+   * the author's mtime.
+   */
+  #predatesArrival({ file, cid, since }: Pick<FileToPublish, 'file' | 'cid' | 'since'>): boolean {
     const arrivedAt = this.#ports.store.arrivalOf(cid) ?? -Infinity
     const ctimeNs = Number.parseInt(file.status ?? '', 10)
     if (
@@ -429,7 +446,7 @@ export class PrivateLedger {
   #mayBeIncoming(
     share: SharePrivacy,
     { file, cid, isFirstScan, wasPublished }: FileToPublish,
-    known: Known
+    known: FileRecords
   ): boolean {
     const mayBeOwn = isFirstScan && known.expected.length === 0 && known.records.length === 0
     const isWaived = (writer: PrivatePath): boolean =>
@@ -437,7 +454,7 @@ export class PrivateLedger {
     return !this.#paths.writersAt(file.absolute).every(isWaived) && !wasPublished('here')
   }
 
-  /** No share includes what arrives in a followed folder. */
+  /** Creates the arrival record for a destination. Files that arrive in a followed folder are never allowed in any share. */
   #receiptAt(...spellings: string[]): PrivateArrival {
     const isInFollow = (path: string): boolean =>
       this.#ports.destinations.follows.has(path) || (dirname(path) !== path && isInFollow(dirname(path)))
@@ -445,12 +462,12 @@ export class PrivateLedger {
     return { at: this.#ports.clock.now(), ...(isIncluded && { allowedIn: [...this.includedIn] }) }
   }
 
-  #noteArrivals(cids: readonly string[]): void {
+  #recordArrivals(cids: readonly string[]): void {
     const isNew = (cid: string): boolean => !this.hasContent(cid) && this.#paths.expecting(cid).length === 0
     this.#ports.store.addArrivals(cids.filter(isNew), this.#ports.clock.now())
   }
 
-  /** Resolves each folder only once. */
+  /** Returns a real-path resolver that resolves each parent folder only once. */
   #realPaths(): (path: string) => Promise<string> {
     const folders = new Map<string, Promise<string>>()
     return async path => {
@@ -460,7 +477,7 @@ export class PrivateLedger {
     }
   }
 
-  /** Empty if the file is not in the hash cache. */
+  /** Returns the file's cached cid, or an empty string if the hash cache has no certain match. */
   #recall(file: FileMetadata): string {
     const indexed = this.#indexed(file)
     return indexed?.isCertain ? indexed.cid : ''
@@ -474,7 +491,7 @@ export class PrivateLedger {
     }
   }
 
-  #relax(path: string | undefined): void {
+  #notifyRelaxed(path: string | undefined): void {
     for (const listener of this.#listeners) listener(path)
   }
 }

@@ -7,12 +7,12 @@ import { containsReal } from '../share-refusals.ts'
 import type { LedgerStore, PrivateArrival, PrivatePath } from './ports.ts'
 
 /** The suffix of a download that is saved beside an existing name. */
-const NUMBER = / \(\d+\)/g
+const NUMBER_SUFFIX = / \(\d+\)/g
 
-/** Follows and unfinished downloads are few, and are also kept in memory. */
+/** The ledger's path records. The records of follows and unfinished downloads are few, so they are also indexed in memory. */
 export class PrivatePaths {
   readonly byDownload = new MultiMap<string, PrivatePath>()
-  /** Of unfinished downloads, without numbers. */
+  /** The records of unfinished downloads, by destination path without number suffixes. */
   readonly #byDestination = new MultiMap<string, PrivatePath>()
   readonly #follows = new MultiMap<string, PrivatePath>()
   readonly #writers = new Map<string, PrivatePath>()
@@ -30,7 +30,7 @@ export class PrivatePaths {
     return key.kind === 'file' ? this.#store.filePath(key.path) : this.#writers.get(privatePathKey(key))
   }
 
-  /** Of the unfinished downloads that are fetching a cid. */
+  /** Returns the records of the unfinished downloads that are fetching a cid. */
   expecting(cid: string): PrivateArrival[] {
     if (this.byDownload.size === 0) return []
     return this.#store.downloadsOf(cid).flatMap(download => this.byDownload.get(download))
@@ -43,7 +43,7 @@ export class PrivatePaths {
     for (let at = path.normalize(); ; at = dirname(at)) {
       // The update of a follow never writes beside its folder.
       const downloads = this.#byDestination
-        .get(at.replace(NUMBER, ''))
+        .get(at.replace(NUMBER_SUFFIX, ''))
         .filter(each => !this.#follows.has(each.path.normalize()))
       writers.push(...this.#follows.get(at), ...downloads)
       if (dirname(at) === at) return writers
@@ -80,14 +80,14 @@ export class PrivatePaths {
     if (record !== undefined) this.#index('delete', record)
   }
 
-  #index(how: 'add' | 'delete', record: PrivatePath): void {
+  #index(operation: 'add' | 'delete', record: PrivatePath): void {
     const { kind, path, download = '' } = record
-    if (how === 'add') this.#writers.set(privatePathKey(record), record)
+    if (operation === 'add') this.#writers.set(privatePathKey(record), record)
     else this.#writers.delete(privatePathKey(record))
-    if (kind === 'follow') this.#follows[how](path.normalize(), record)
+    if (kind === 'follow') this.#follows[operation](path.normalize(), record)
     if (kind !== 'download') return
-    this.byDownload[how](download, record)
-    this.#byDestination[how](path.normalize().replace(NUMBER, ''), record)
+    this.byDownload[operation](download, record)
+    this.#byDestination[operation](path.normalize().replace(NUMBER_SUFFIX, ''), record)
   }
 }
 

@@ -1,5 +1,5 @@
 /**
- * Whether a share may publish something that was received privately. Pure.
+ * Decides whether a share may publish content that was received privately. Does no I/O.
  */
 import type { SavedShare } from '../share-ports.ts'
 import type { PrivateArrival } from './ports.ts'
@@ -10,7 +10,9 @@ export function isReleasedIn({ id }: SharePrivacy, { allowedIn }: PrivateArrival
   return allowedIn?.includes(id) === true
 }
 
-/** The owner has released it, or created the share with the private downloads received until then. */
+/**
+ * Whether the owner has released the content in the share, or created the share with the private downloads received until then.
+ */
 export function isAllowedIn(share: SharePrivacy, receipt: PrivateArrival): boolean {
   return isReleasedIn(share, receipt) || receipt.at <= (share.privateUntil ?? -Infinity)
 }

@@ -6,7 +6,7 @@ import type { RootMetadata, SavedShare, ScanOptions } from '../share-ports.ts'
 type Directory = Pick<RootMetadata, 'inode' | 'birthtimeNs'>
 type Outer = Pick<SavedShare, 'to' | 'network' | 'keptOut'>
 
-/** Undefined without a birth time, because inode numbers are reused. */
+/** Returns a directory's identity. Undefined if it has no creation time, because inode numbers are reused. */
 function identityOf({ inode, birthtimeNs }: Directory): string | undefined {
   return birthtimeNs ? `${BigInt.asUintN(64, inode)}-${birthtimeNs}` : undefined
 }
@@ -32,8 +32,9 @@ function admitsReadersOf({ to, network }: SavedShare, outer: Outer): boolean {
 }
 
 /**
- * The test for one scan of `outer`; undefined if nothing is restricted. What it finds is added to `keptOut`, so that ending the
- * restricted share, or putting another directory at its path, publishes nothing.
+ * Returns the `isRestricted` predicate for one scan of `outer`, or undefined if no directory is restricted. Matching directories
+ * are added to `keptOut`, so that they are not published when the restricted share is removed or another directory takes its
+ * path.
  */
 export function restrictionFor(
   outer: Outer,

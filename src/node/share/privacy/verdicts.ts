@@ -1,5 +1,5 @@
 /**
- * What the ledger decides about a file, and how a share explains it.
+ * The ledger's verdicts on a file, and the messages with which a share explains them.
  */
 import type { Reason } from '../../../base/reasons.ts'
 import type { ShareError } from '../../api/api.ts'
@@ -30,7 +30,7 @@ export const WITHHELD = {
   }
 } as const satisfies Record<string, Partial<ShareError>>
 
-/** With advice that names the share, so that following it confirms nothing else. */
+/** Returns the error for a withheld file. Its advice names the share, so that following the advice confirms no other share. */
 export function withheldIn(
   share: string,
   verdict: keyof typeof WITHHELD

@@ -1,12 +1,13 @@
 /**
- * Disks that are mounted inside a share. An unmounted one leaves an empty folder, or none, which is no deletion.
+ * Tracks the disks that are mounted inside a share. An unmounted disk leaves an empty folder or no folder, which is not a
+ * deletion.
  */
 import { foldersAbove } from '../published-paths.ts'
 import type { SavedShare, ShareScanner } from '../share-ports.ts'
 
 export interface InnerDiskPorts {
   scanner: Pick<ShareScanner, 'mountPoints'>
-  /** `saved` changed. */
+  /** Called when `saved` has changed. */
   onSaved(): void
 }
 
@@ -22,7 +23,7 @@ export class InnerDisks {
     this.#ports = ports
   }
 
-  /** Mount points, as paths inside. */
+  /** The mount points of the missing disks, as paths inside the share. */
   get missing(): ReadonlySet<string> {
     return this.#missing
   }
@@ -31,7 +32,7 @@ export class InnerDisks {
     for (const folder of foldersAbove(path)) this.#folders.add(folder)
   }
 
-  /** Whether `update` would find that a known disk has come or gone. */
+  /** Whether `update` would find that a known disk was mounted or unmounted. */
   async hasChanged(root: string): Promise<boolean> {
     const { disks = [] } = this.#saved
     if (disks.length === 0) return false
@@ -39,7 +40,7 @@ export class InnerDisks {
     return disks.some(disk => mounted.has(disk) === this.#missing.has(disk))
   }
 
-  /** Learns the disks of new files. @returns whether a known disk has come or gone */
+  /** Records the disks that hold newly found files. @returns whether a known disk was mounted or unmounted */
   async update(root: string): Promise<boolean> {
     const candidates = this.#folders.union(new Set(this.#saved.disks))
     if (candidates.size === 0) return false
@@ -52,7 +53,7 @@ export class InnerDisks {
     return before.symmetricDifference(this.#missing).size > 0
   }
 
-  /** Its files count as deleted from now on. */
+  /** Forgets a disk, so that its files count as deleted. */
   forget(disk: string): void {
     this.#missing.delete(disk)
     this.#save((this.#saved.disks ?? []).filter(each => each !== disk))

@@ -1,5 +1,5 @@
 /**
- * Published paths that are absent because another directory has replaced the share's top folder. Nobody has deleted them.
+ * Published paths that are absent because another directory has replaced the share's top folder. They do not count as deleted.
  */
 import type { SavedShare } from '../share-ports.ts'
 
@@ -25,7 +25,10 @@ export class MissingPaths {
     return this.#paths.has(path)
   }
 
-  /** Once most paths were absent, even the last one waits: the owner may still be copying them back. */
+  /**
+   * Records the absent paths if they are the majority. After that, even the last one stays recorded, because the owner may still
+   * be copying them back.
+   */
   compare(published: number, absent: readonly string[]): void {
     if (this.#saved.isLacking || absent.length > published / 2) this.#set(absent)
   }
@@ -34,7 +37,7 @@ export class MissingPaths {
     if (this.#paths.delete(path) && this.#paths.size === 0) this.#set([])
   }
 
-  /** They count as deleted from now on. @returns them */
+  /** Treats the missing paths as deleted from now on. @returns those paths */
   confirm(): string[] {
     const paths = [...this.#paths]
     if (paths.length > 0) this.#set([])

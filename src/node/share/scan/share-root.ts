@@ -1,49 +1,52 @@
 /**
- * Where a share lies: whether it is there, whether it is the one from before, and since when it is missing.
+ * Tracks the root of a share: whether it exists, whether it is still the same directory, and how long it has been missing.
  */
 
 import { dirname } from 'node:path'
 import type { ShareError } from '../../api/api.ts'
 import type { RootMetadata, SavedShare, ShareScanner } from '../share-ports.ts'
 
-/** How long the entries of a share stay when its folder is missing: a drive that is away for a moment, ms. */
+/** How long a share's entries are retained while its folder is missing, in ms. This covers a drive that is briefly unmounted. */
 export const MISSING_GRACE_MS = 60 * 60_000
 
-/** A clock that differs by more from the time that passed was set, ms. A guess. */
-const CLOCK_SET_MS = 10_000
+/**
+ * If the wall clock differs from the elapsed time by more than this, in ms, it is assumed to have been changed. The value is a
+ * guess.
+ */
+const CLOCK_JUMP_MS = 10_000
 
 export interface RootPorts {
   scanner: Pick<ShareScanner, 'inspect'>
   now(): number
-  /** Ms since some moment, whoever sets the clock. */
+  /** Returns a monotonic time in ms. */
   uptime(): number
-  /** `saved` changed. */
+  /** Called when `saved` has changed. */
   onSaved(): void
 }
 
 export type RootFailure = 'missing' | 'replaced' | 'unreadable' | 'special'
 
-export function missingRoot(how: RootFailure): ShareError {
-  if (how === 'replaced')
+export function missingRoot(failure: RootFailure): ShareError {
+  if (failure === 'replaced')
     return {
       path: '',
       message: 'the folder was replaced by an empty directory; check that its disk is mounted',
       reason: 'path-missing'
     }
-  return how === 'missing'
+  return failure === 'missing'
     ? { path: '', message: 'it does not exist', reason: 'path-missing' }
     : { path: '', message: 'it cannot be read' }
 }
 
-function bornOf({ kind, birthtimeNs = 0n }: RootMetadata): string | undefined {
+function birthtimeOf({ kind, birthtimeNs = 0n }: RootMetadata): string | undefined {
   return kind === 'folder' ? String(birthtimeNs) : undefined
 }
 
 export class ShareRoot {
   readonly #saved: SavedShare
   readonly #ports: RootPorts
-  #facts: RootMetadata | undefined
-  /** When it was found missing, by `uptime`; before its beginning when that was in an earlier run. */
+  #metadata: RootMetadata | undefined
+  /** The `uptime` at which the root was found missing. It precedes the start of this run if that happened in an earlier run. */
   #missingSince: number | undefined
 
   constructor(saved: SavedShare, ports: RootPorts) {
@@ -51,68 +54,73 @@ export class ShareRoot {
     this.#ports = ports
   }
 
-  /** Real path, once it was found. */
+  /** The root's real path, or the saved path until the root has been found. */
   get real(): string {
-    return this.#facts?.real ?? this.#saved.path
+    return this.#metadata?.real ?? this.#saved.path
   }
 
-  /** Undefined until it was found. */
+  /** Undefined until the root has been found. */
   get kind(): RootMetadata['kind'] | undefined {
-    return this.#facts?.kind
+    return this.#metadata?.kind
   }
 
   get isMissing(): boolean {
     return this.#missingSince != null
   }
 
-  /** It has been missing for too long. */
+  /** Whether the root has been missing for longer than the grace period. */
   get isGraceOver(): boolean {
     return this.#missingSince != null && this.#ports.uptime() - this.#missingSince >= MISSING_GRACE_MS
   }
 
-  /** What is there now. */
+  /** Returns the current metadata of the root path. */
   async inspect(): ReturnType<ShareScanner['inspect']> {
     return await this.#ports.scanner.inspect(this.#saved.path)
   }
 
   isSame(root: RootMetadata): boolean {
-    const known = this.#facts
+    const known = this.#metadata
     return (
       !this.isMissing &&
       root.inode === known?.inode &&
       root.real === known.real &&
-      bornOf(root) === bornOf(known)
+      birthtimeOf(root) === birthtimeOf(known)
     )
   }
 
-  /** Whether another one is there now, or none any more, or one again. */
+  /** Whether the root has been replaced, has disappeared or has reappeared. */
   async hasChanged(): Promise<boolean> {
     const root = await this.inspect()
     return typeof root === 'string' ? !this.isMissing : !this.isSame(root)
   }
 
-  /** Whether the files were in another directory. An unmounted drive, for example, leaves an empty one. */
+  /**
+   * Whether `folder` differs from the directory that held the share's files. An unmounted drive, for example, leaves an empty
+   * one.
+   */
   isReplacement(folder: RootMetadata): boolean {
-    const { inode, born = bornOf(folder) } = this.#saved
-    return inode !== undefined && (inode !== String(folder.inode) || born !== bornOf(folder))
+    const { inode, born = birthtimeOf(folder) } = this.#saved
+    return inode !== undefined && (inode !== String(folder.inode) || born !== birthtimeOf(folder))
   }
 
-  /** As `isReplacement`, for any root, and only if that is certain. */
+  /** Like `isReplacement`, but accepts any root, and returns true only if the replacement is certain. */
   isOther(root: RootMetadata): boolean {
     return root.kind === 'folder' && !root.isRenumbered && this.isReplacement(root)
   }
 
-  /** This very directory has held files of the share. */
+  /** Whether the current root directory has held files of the share. */
   get hasHeldFiles(): boolean {
-    return this.#saved.born !== undefined && this.#facts !== undefined && !this.isReplacement(this.#facts)
+    return (
+      this.#saved.born !== undefined && this.#metadata !== undefined && !this.isReplacement(this.#metadata)
+    )
   }
 
-  /** It was looked through. */
+  /** Called when the root has been scanned. */
   async onFound(root: RootMetadata, hasFiles: boolean): Promise<void> {
-    this.#facts = root
+    this.#metadata = root
     this.#missingSince = undefined
     const inode = hasFiles ? await this.#folderInode(root) : this.#saved.inode
-    const born = hasFiles ? bornOf(root) : this.#saved.born
+    const born = hasFiles ? birthtimeOf(root) : this.#saved.born
     if (this.#saved.inode === inode && this.#saved.born === born && this.#saved.missingSince === undefined)
       return
     this.#saved.inode = inode
@@ -121,29 +129,32 @@ export class ShareRoot {
     this.#ports.onSaved()
   }
 
-  /** @returns false when that was known */
+  /** @returns false if the root was already known to be missing */
   onMissing(): boolean {
     const isNew = !this.isMissing
     const now = this.#ports.now()
     const uptime = this.#ports.uptime()
-    // A machine without a clock of its own may think at first that it is earlier than it was.
+    // A machine without a real-time clock may start with a time that is earlier than the saved one.
     this.#missingSince ??= uptime - Math.max(0, now - (this.#saved.missingSince ?? now))
     const since = now - (uptime - this.#missingSince)
-    // Not for every ms by which the two differ, but when the clock was set.
-    if (Math.abs(since - (this.#saved.missingSince ?? -Infinity)) > CLOCK_SET_MS) {
+    // Saves only if the wall clock was changed, not for every millisecond of drift.
+    if (Math.abs(since - (this.#saved.missingSince ?? -Infinity)) > CLOCK_JUMP_MS) {
       this.#saved.missingSince = since
       this.#ports.onSaved()
     }
     return isNew
   }
 
-  /** Whether a file is missing from the very folder that it lay in. Of a folder none can tell: it may be a drive. */
+  /**
+   * Whether a missing shared file was deleted, i.e. its original parent folder still exists. This cannot be determined for a
+   * shared folder, which may be an unmounted drive.
+   */
   async isDeleted(): Promise<boolean> {
     const folder = await this.#ports.scanner.inspect(dirname(this.#saved.path))
     return typeof folder !== 'string' && !this.isReplacement(folder)
   }
 
-  /** Of the folder that the files lie in: the root, or that of a file. */
+  /** Returns the inode of the folder that holds the share's files: the root itself, or the parent of a shared file. */
   async #folderInode({ kind, real, inode }: RootMetadata): Promise<string | undefined> {
     if (kind === 'folder') return String(inode)
     const folder = await this.#ports.scanner.inspect(dirname(real))

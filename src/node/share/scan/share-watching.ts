@@ -1,26 +1,29 @@
 /**
- * How changes in one share are noticed: by a watch, and by looking at everything now and then.
+ * Detects changes in one share, with a file system watch and periodic full scans.
  */
 
 import { type Problem, problemOf, withReason } from '../../../base/reasons.ts'
 import type { Share } from '../../api/api.ts'
 import type { ShareWatch, ShareWatcher } from '../share-ports.ts'
 
-/** Pause between two scans of what is not watched, ms. */
+/** The interval between two scans of unwatched paths, in ms. */
 const POLL_MS = 60_000
-/** The pause is at least this multiple of the last scan's duration: 1 % of the time with a watch, and a fifth without one. */
-const PAUSE_PER_LOOK = { watched: 100, polled: 4 }
-/** Longest pause for that reason, ms: the machine may have slept during the look. */
-const MAX_SLOW_PAUSE_MS = 60 * 60_000
+/**
+ * The minimum interval, as a multiple of the last scan's duration. Scans take 1 % of the time with a watch, and a fifth without
+ * one.
+ */
+const INTERVAL_FACTOR = { watched: 100, polled: 4 }
+/** The cap on the interval that is derived from a scan's duration, in ms, because the machine may have slept during the scan. */
+const MAX_SCALED_INTERVAL_MS = 60 * 60_000
 
 export class ShareWatching {
   readonly #watcher: ShareWatcher
   readonly #changed: (inside: string[] | undefined) => void
   #watch: ShareWatch | undefined
   #failure: Problem | undefined
-  /** When the last look at everything ended, and how long it took. */
-  #lookedAt = 0
-  #lookMs = 0
+  /** The end time and the duration of the last full scan. */
+  #fullScanAt = 0
+  #fullScanMs = 0
   /** The last scan of the unwatched folders. */
   #poll: { begunAt: number; tookMs?: number } = { begunAt: 0, tookMs: 0 }
 
@@ -29,12 +32,12 @@ export class ShareWatching {
     this.#changed = changed
   }
 
-  /** All is watched that can be. */
+  /** Whether a watch is active and is not limited by a shortage of system watches. */
   get isWhole(): boolean {
     return this.#watch?.isPartial() === false
   }
 
-  /** Why some changes will be noticed late; undefined when all is well. */
+  /** The reason why some changes will be detected late. Undefined if the watch works fully. */
   get warning(): Problem | undefined {
     const warning = this.#failure ?? this.#watch?.warning()
     return warning === undefined ? undefined : problemOf(warning)
@@ -44,25 +47,28 @@ export class ShareWatching {
     return { warning: this.warning?.message ?? null, ...withReason(this.warning?.reason) }
   }
 
-  /** Everything was looked at. Times in ms, of the clock that `takeDue` is given. */
+  /** Records a full scan. The times are in ms, on the same clock as for `takeDue`. */
   onLooked(begunAt: number, now: number): void {
-    this.#lookedAt = now
-    this.#lookMs = now - begunAt
+    this.#fullScanAt = now
+    this.#fullScanMs = now - begunAt
     this.#poll = { begunAt: now, tookMs: 0 }
   }
 
   /**
-   * The paths inside to scan now; the empty path is everything. Call it regularly, but not during a scan.
+   * Returns the paths that are due for a scan, where the empty path means the whole share. Call it regularly, but not during a
+   * scan.
    *
-   * @param rescanMs - pause between two scans of what is watched
+   * @param rescanMs - the interval between two scans of the watched paths
    */
   takeDue(now: number, rescanMs: number): string[] {
     const unwatched = this.warning === undefined ? [] : this.#watch?.unwatched?.()
-    const isDue = (since: number, tookMs: number, how: keyof typeof PAUSE_PER_LOOK): boolean => {
-      const pauseMs = how === 'watched' ? rescanMs : Math.min(rescanMs, POLL_MS)
-      return now - since >= Math.max(pauseMs, Math.min(PAUSE_PER_LOOK[how] * tookMs, MAX_SLOW_PAUSE_MS))
+    const isDue = (since: number, tookMs: number, mode: keyof typeof INTERVAL_FACTOR): boolean => {
+      const intervalMs = mode === 'watched' ? rescanMs : Math.min(rescanMs, POLL_MS)
+      return (
+        now - since >= Math.max(intervalMs, Math.min(INTERVAL_FACTOR[mode] * tookMs, MAX_SCALED_INTERVAL_MS))
+      )
     }
-    if (isDue(this.#lookedAt, this.#lookMs, unwatched === undefined ? 'polled' : 'watched')) return ['']
+    if (isDue(this.#fullScanAt, this.#fullScanMs, unwatched === undefined ? 'polled' : 'watched')) return ['']
     this.#poll.tookMs ??= now - this.#poll.begunAt
     const { begunAt, tookMs } = this.#poll
     if (unwatched === undefined || !isDue(begunAt + tookMs, tookMs, 'polled')) return []
@@ -70,7 +76,7 @@ export class ShareWatching {
     return unwatched
   }
 
-  /** Watches a folder or file, and nothing else any more. */
+  /** Replaces the current watch with a watch of this folder or file. */
   async turnTo(real: string, isSelective = false): Promise<void> {
     await this.close()
     this.#failure = undefined
