@@ -1,5 +1,5 @@
 /**
- * What every place for entries keeps to.
+ * The contract that every `EntryStore` implementation must satisfy.
  */
 import assert from 'node:assert/strict'
 import { mkdtempSync, rmSync } from 'node:fs'
@@ -18,7 +18,7 @@ import { manyOf, offersOf, stepsOf } from './entry-store.ts'
 
 const NOW = 1_750_000_000_000
 
-/** `open` gives an empty store. */
+/** Registers the contract tests for one implementation. `open` must return an empty store. */
 export function entryStoreContract(
   name: string,
   open: () => EntryStore,
@@ -28,9 +28,9 @@ export function entryStoreContract(
     afterEach(close)
 
     const find = (store: EntryStore, text: string): string[] =>
-      offersOf(store, text).map(offer => `${offer.provider}:${offer.entry.path}`)
+      offersOf(store, text).map(match => `${match.provider}:${match.entry.path}`)
 
-    it('finds an entry as soon as its page is put, and no more once it is dropped', () => {
+    it('finds an entry as soon as its page is stored, and not after the page is dropped', () => {
       const store = open()
       store.putPage('ana', '01', [entry('docs/red apple.txt'), entry('docs/green pear.txt')])
       assert.deepEqual(find(store, 'apple'), ['ana:docs/red apple.txt'])
@@ -39,7 +39,7 @@ export function entryStoreContract(
       assert.equal(store.count(), 0)
     })
 
-    it('keeps the same page of two providers apart', () => {
+    it('stores the same page separately for two providers', () => {
       const store = open()
       store.putPage('ana', '01', [entry('apple')])
       store.putPage('bob', '01', [entry('apple')])
@@ -55,7 +55,7 @@ export function entryStoreContract(
       )
     })
 
-    it('puts a page again without doubling its entries', () => {
+    it('does not duplicate entries when a page is stored again', () => {
       const store = open()
       store.putPage('ana', '01', [entry('apple')])
       store.putPage('ana', '01', [entry('apple')])
@@ -63,7 +63,7 @@ export function entryStoreContract(
       assert.equal(store.count('ana'), 1)
     })
 
-    it('finds by size or time alone what came long before others @slow', () => {
+    it('finds entries by size or time alone, even if thousands were stored after them @slow', () => {
       const store = open()
       const old = { size: 10, modified: NOW - 2 * 86_400_000 }
       store.putPage('ana', '01', [
@@ -84,7 +84,7 @@ export function entryStoreContract(
       assert.deepEqual(find(store, 'newer:7d size:>1GB'), ['ana:large film'])
     })
 
-    it('finds the few large or new ones among very many of the same name @slow', () => {
+    it('finds the few large or recent entries among thousands that match the same word @slow', () => {
       const store = open()
       const days = (count: number) => NOW - count * 86_400_000
       store.putPage('ana', 'large', [entry('img large', { size: 2_000_000, modified: days(9) })])
@@ -123,16 +123,16 @@ export function entryStoreContract(
       )
     })
 
-    it('returns each of more than 2,000 copies of a cid once @slow', () => {
+    it('returns each of more than 2,000 entries with the same cid once @slow', () => {
       const store = open()
       const [cid, other] = [cidOf('empty'), cidOf('other')]
       const pages = Array.from({ length: 18 }, (_, i) => manyOf('copy', i, { cid: i % 2 ? cid : other }))
       for (const [i, page] of pages.entries()) store.putPage(i < 2 ? 'ana' : 'bob', `${i}`, page)
       const found = (text: string, range: SearchRange) => [...stepsOf(store, text, range)].flat().sort()
       const paths = (of: Entry[]) => of.map(({ path }) => path).sort()
-      const copies = pages.flat().filter(each => each.cid === cid)
-      assert.deepEqual(found(`cid:${cid}`, { limit: 700 }), paths(copies))
-      assert.deepEqual(found(`cid:${cid}`, { limit: 9_000, provider: 'ana' }), paths(copies.slice(0, 256)))
+      const sameCid = pages.flat().filter(each => each.cid === cid)
+      assert.deepEqual(found(`cid:${cid}`, { limit: 700 }), paths(sameCid))
+      assert.deepEqual(found(`cid:${cid}`, { limit: 9_000, provider: 'ana' }), paths(sameCid.slice(0, 256)))
       assert.deepEqual(found(`cid:${cid} cid:${other}`, { limit: 9_000 }), paths(pages.flat()))
     })
 
@@ -174,7 +174,7 @@ export function entryStoreContract(
       )
     })
 
-    it('starts at the top with a cursor of another store, or one that is malformed', () => {
+    it('restarts the search if the cursor is malformed or belongs to another store', () => {
       const [store, other] = [open(), open()]
       for (const each of [store, other]) each.putPage('ana', '01', entries(3, 'apple'))
       const foreign = other.search(parseQuery('apple', NOW), { limit: 2 }).cursor
@@ -182,7 +182,7 @@ export function entryStoreContract(
         assert.equal([...stepsOf(store, 'apple', { limit: 9, cursor })].flat().length, 3, cursor)
     })
 
-    it('gives a page back as it was put', () => {
+    it('returns a page exactly as it was stored', () => {
       const store = open()
       const page = [entry('b', { mime: 'video/mp4' }), entry('x/a', { size: 0 })]
       store.putPage('ana', '01', page)
@@ -201,14 +201,14 @@ export function entryStoreContract(
       assert.deepEqual([store.count('ana'), store.count('bob'), store.count()], [0, 1, 1])
     })
 
-    it('takes pages that are not there for dropped', () => {
+    it('ignores the removal of an unknown page or provider', () => {
       const store = open()
       store.dropPage('ana', '01')
       store.dropProvider('ana')
       assert.equal(store.count(), 0)
     })
 
-    it('gives those stored last first, at most as many as asked for', () => {
+    it('returns the most recently stored entries first, up to the limit', () => {
       const store = open()
       store.putPage('ana', '01', [
         entry('apple 1', { modified: 100 }),
@@ -223,12 +223,12 @@ export function entryStoreContract(
       const cid = cidOf('same')
       store.putPage('ana', '01', [entry('a', { cid }), entry('other')])
       store.putPage('bob', '02', [entry('b', { cid }), entry('c', { cid })])
-      const offers = store.byCid(cid).map(offer => `${offer.provider}:${offer.entry.path}`)
-      assert.deepEqual(offers.sort(), ['ana:a', 'bob:b', 'bob:c'])
+      const matched = store.byCid(cid).map(match => `${match.provider}:${match.entry.path}`)
+      assert.deepEqual(matched.sort(), ['ana:a', 'bob:b', 'bob:c'])
       assert.deepEqual(store.byCid(cidOf('unknown')), [])
     })
 
-    it('lists the copies of a cid, and every provider of one that has thousands @slow', () => {
+    it('lists all entries with a cid, or at least every provider if there are thousands @slow', () => {
       const store = open()
       const cid = cidOf('empty')
       store.putPage('bob', 'first', manyOf('a', 0, { cid }))
@@ -242,7 +242,7 @@ export function entryStoreContract(
       assert.deepEqual(new Set(store.byCid(cid).map(({ provider }) => provider)), new Set(['bob', 'cho']))
     })
 
-    it('answers filters without words', () => {
+    it('supports queries that have filters but no words', () => {
       const store = open()
       store.putPage('ana', '01', [entry('a.pdf', { size: 5 }), entry('b.tar.gz', { size: 50 })])
       assert.deepEqual(find(store, 'ext:pdf'), ['ana:a.pdf'])
@@ -251,7 +251,7 @@ export function entryStoreContract(
       assert.deepEqual(find(store, `cid:${cidOf('a.pdf')}`), ['ana:a.pdf'])
     })
 
-    it('finds an entry once that moves to another page, and keeps it when the first page goes', () => {
+    it('counts an entry in two pages once, and keeps it when the first page is dropped', () => {
       const store = open()
       const [stays, moves] = [entry('red apple'), entry('green apple')]
       store.putPage('ana', '01', [stays, moves])
@@ -264,7 +264,7 @@ export function entryStoreContract(
       assert.deepEqual([store.count('ana'), store.count()], [2, 2])
     })
 
-    it('takes entries that a page gave for those of that page', () => {
+    it('deduplicates entries that were read from one page and stored in another', () => {
       const store = open()
       store.putPage('ana', '01', [entry('red apple'), entry('green apple')])
       store.putPage('ana', '02', (store.page('ana', '01') as Entry[]).slice(1))
@@ -273,7 +273,7 @@ export function entryStoreContract(
       assert.deepEqual(find(store, 'apple'), ['ana:green apple'])
     })
 
-    it('keeps what a page has again when it is put again', () => {
+    it('replaces the entries of a page that is stored again, and keeps those in both versions', () => {
       const store = open()
       const [a, b, c] = [entry('apple a'), entry('apple b'), entry('apple c')]
       store.putPage('ana', '01', [a, b])
@@ -282,7 +282,7 @@ export function entryStoreContract(
       assert.equal(store.count(), 2)
     })
 
-    it('finds only entries of one provider when asked to, and does not lose them behind newer ones of others @slow', () => {
+    it('restricts a search to one provider, even if another has thousands of newer matches @slow', () => {
       const store = open()
       store.putPage('ana', '01', [entry('apple of ana', { modified: 1 })])
       for (let page = 0; page < 10; page++) {
@@ -293,7 +293,7 @@ export function entryStoreContract(
       assert.deepEqual([...stepsOf(store, 'apple', { limit: 10, provider: 'cho' })], [[]])
     })
 
-    it('tells about pages without their entries', () => {
+    it('returns the metadata of pages without their entries', () => {
       const store = open()
       const [a, b] = [entry('a', { size: 5 }), entry('b', { size: 7 })]
       store.putPage('ana', '01', [a, b])
@@ -302,7 +302,7 @@ export function entryStoreContract(
       assert.deepEqual([store.hasPage('ana', '01'), store.hasPage('ana', '02')], [true, false])
     })
 
-    it('does in a batch what it does without', () => {
+    it("applies writes inside a batch as it does outside, and returns the callback's result", () => {
       const store = open()
       const apple = entry('apple')
       const result = store.batch(() => {
@@ -315,7 +315,7 @@ export function entryStoreContract(
       assert.equal(store.count(), 1)
     })
 
-    it('narrows by media type', () => {
+    it('filters by media type', () => {
       const store = open()
       const film = entry('apple film', { mime: 'video/mp4' })
       store.putPage('ana', '01', [entry('apple text'), film, entry('apple odd', { mime: 'a b; c="d"' })])
@@ -323,7 +323,7 @@ export function entryStoreContract(
         assert.deepEqual(find(store, text), ['ana:apple film'], text)
     })
 
-    it('finds what the grammar says, whatever comes and goes @slow', () => {
+    it('agrees with the reference matcher after any sequence of stored and dropped pages @slow', () => {
       const word = fc.constantFrom('red', 'green', 'Äpple', '東京塔', 'x_y')
       const path = fc.array(word, { minLength: 1, maxLength: 4 }).map(words => words.join(' '))
       const step = fc.record({
@@ -349,7 +349,7 @@ export function entryStoreContract(
           const store = open()
           const model = new Map<string, { provider: string; entries: Entry[] }>()
           for (const { provider, hash, paths } of steps) {
-            // Pages of one provider have nothing in common.
+            // The hash prefix keeps two pages of one provider from sharing an entry.
             const entries = (paths ?? []).map(path => entry(`${hash} ${path}`, { size: path.length }))
             if (paths == null) store.dropPage(provider, hash)
             else store.putPage(provider, hash, entries)

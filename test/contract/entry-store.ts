@@ -1,5 +1,5 @@
 /**
- * Many entries, and searches among them that follow the store's cursor.
+ * Helpers that generate many entries and run searches by following the store's cursor.
  */
 import { matchingEntries } from '../../src/catalog/matching-entries.ts'
 import type { EntryStore, ProviderEntry, SearchRange } from '../../src/catalog/ports.ts'
@@ -11,17 +11,17 @@ const NOW = 1_750_000_000_000
 
 type Searchable = Pick<EntryStore, 'search'>
 
-/** A full page of entries with that word. */
-export function manyOf(word: string, page: number, facts: Partial<Entry> = {}): Entry[] {
-  return Array.from({ length: 256 }, (_, i) => entry(`${word} ${page} ${i}`, facts))
+/** Returns a full page of entries whose paths contain `word`. */
+export function manyOf(word: string, page: number, fields: Partial<Entry> = {}): Entry[] {
+  return Array.from({ length: 256 }, (_, i) => entry(`${word} ${page} ${i}`, fields))
 }
 
-/** Every match of a query. */
+/** Returns every match of a query. */
 export function offersOf(store: Searchable, text: string): ProviderEntry[] {
   return matchingEntries(store, parseQuery(text, NOW), { limit: Infinity }).offers
 }
 
-/** The paths that each step of a search returns. The next step is taken when it is asked for. */
+/** Yields the paths that each step of a search returns. Steps run lazily. */
 export function* stepsOf(store: Searchable, text: string, range: SearchRange): Generator<string[]> {
   let { cursor } = range
   do {

@@ -1,5 +1,5 @@
 /**
- * By which words the places for entries find a name: each has an index of its own.
+ * Checks which queries match a file name in each `EntryStore`, because each implementation has its own index.
  */
 import assert from 'node:assert/strict'
 import { mkdtempSync, rmSync } from 'node:fs'
@@ -63,7 +63,7 @@ const stores: Record<string, EntryStore> = {
   SqliteEntryStore: sqlite
 }
 
-describe('names in an EntryStore', () => {
+describe('File names in an EntryStore', () => {
   before(() => {
     const entries = NAMES.map(name => entry(name))
     for (const store of Object.values(stores)) store.putPage('ana', '01', entries)
@@ -76,7 +76,7 @@ describe('names in an EntryStore', () => {
 
   for (const [kind, store] of Object.entries(stores)) {
     for (const { text, finds } of QUERIES) {
-      it(`are found by ${text} in a ${kind}`, () => {
+      it(`are matched correctly against the query ${text} in a ${kind}`, () => {
         const hits = offersOf(store, text).map(({ entry }) => NAMES.indexOf(entry.path))
         assert.deepEqual(hits.sort(), finds)
       })

@@ -10,7 +10,7 @@ function rowOf(path: string): PlacedRow {
   return { ...newRow(path, path), written: { cid: cidOf(path), size: 1, stamp: null, digests: null } }
 }
 
-/** @returns a search of a followed folder, which lists the names in each block that it has read */
+/** @returns a function that searches a followed folder and lists the matching names, grouped by the block of rows read */
 function follow(
   { placed, folder, files, reshares }: ShareFixture,
   ports: Partial<DownloadedPorts> = {}
@@ -38,7 +38,7 @@ function follow(
 }
 
 describe('A search of followed folders', () => {
-  it('reads again only the rows that may match or have changed', async () => {
+  it('rereads only the rows that may match or have changed', async () => {
     await using net = await ShareFixture.start()
     const find = follow(net)
     for (const name of ['scan n70', 'old will', 'new will']) await net.folder.write(name, 'x')

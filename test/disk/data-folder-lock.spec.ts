@@ -15,8 +15,8 @@ import { temporaryFolder } from './files/temporary.ts'
 const MODULE = import.meta.resolve('../../src/adapters/system/data-folder.ts')
 const REFUSED = /another node.* uses the data folder/
 
-/** Code for a promise of the refusal, or of `opened`. The folder is not closed. */
-function opening(path: string): string {
+/** Returns source code for a promise that resolves to the error message, or to `opened`. The code does not close the folder. */
+function openScript(path: string): string {
   return `import('${MODULE}').then(m => m.openDataFolder(${JSON.stringify(path)})).then(() => 'opened', e => e.message)`
 }
 
@@ -28,9 +28,9 @@ async function inWorker(code: string): Promise<string> {
   const worker = new Worker(`${code}.then(said => require('worker_threads').parentPort.postMessage(said))`, {
     eval: true
   })
-  const [said] = await once(worker, 'message')
+  const [message] = await once(worker, 'message')
   await worker.terminate()
-  return said
+  return message
 }
 
 describe('The lock on a data folder', () => {
@@ -43,14 +43,14 @@ describe('The lock on a data folder', () => {
     await assert.rejects(openDataFolder(data), REFUSED)
     await assert.rejects(openDataFolder(folder.join('link')), REFUSED)
     await assert.rejects(copy.openDataFolder(data), REFUSED)
-    assert.match(await inWorker(opening(data)), REFUSED)
+    assert.match(await inWorker(openScript(data)), REFUSED)
     const level = `new (require('classic-level').ClassicLevel)(${JSON.stringify(join(data, 'peers'))})`
     assert.equal(await inOtherProcess(`${level}.open().catch(e => e.cause.code)`), 'LEVEL_LOCKED')
     await first.close()
     await (await openDataFolder(folder.join('link'))).close()
   })
 
-  it('goes to one of two simultaneous attempts', async () => {
+  it('is granted to exactly one of two simultaneous attempts', async () => {
     await using folder = await temporaryFolder()
     await symlink(folder.path, folder.join('link'), 'junction')
     const attempts = await Promise.allSettled(
@@ -66,7 +66,7 @@ describe('The lock on a data folder', () => {
     await using folder = await temporaryFolder()
     const first = await openDataFolder(folder.join('data'))
     await cp(folder.join('data'), folder.join('backup'), { recursive: true })
-    const both = `Promise.all([${opening(folder.join('data'))}, ${opening(folder.join('backup'))}]).then(String)`
+    const both = `Promise.all([${openScript(folder.join('data'))}, ${openScript(folder.join('backup'))}]).then(String)`
     assert.match(
       await inOtherProcess(both),
       new RegExp(`^another node \\(process ${process.pid}\\).*,opened$`)
@@ -74,10 +74,10 @@ describe('The lock on a data folder', () => {
     await first.close()
   })
 
-  it('ends with its process or thread', async () => {
+  it('is released when its process or thread ends', async () => {
     await using folder = await temporaryFolder()
-    assert.equal(await inOtherProcess(opening(folder.path)), 'opened')
-    assert.equal(await inWorker(opening(folder.path)), 'opened')
+    assert.equal(await inOtherProcess(openScript(folder.path)), 'opened')
+    assert.equal(await inWorker(openScript(folder.path)), 'opened')
     await (await openDataFolder(folder.path)).close()
   })
 

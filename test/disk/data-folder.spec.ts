@@ -1,5 +1,5 @@
 /**
- * The data folder and the store of peers in it, as LevelDB leaves them.
+ * Tests opening a data folder, including one whose LevelDB peer store is damaged.
  */
 
 import assert from 'node:assert/strict'
@@ -14,8 +14,8 @@ import { type TemporaryFolder, temporaryFolder } from './files/temporary.ts'
 
 const KEY = new Key('/peers/ann')
 
-/** With something in a table and something in the log. */
-async function filled(folder: TemporaryFolder): Promise<string> {
+/** Creates a peer store with data in both a table and the log, and returns its path. */
+async function createFilledStore(folder: TemporaryFolder): Promise<string> {
   for (let round = 0; round < 2; round++) {
     const { datastore, close } = await openDataFolder(folder.path)
     await datastore.put(KEY, new Uint8Array(1_000))
@@ -25,7 +25,7 @@ async function filled(folder: TemporaryFolder): Promise<string> {
 }
 
 describe('A data folder', () => {
-  const harms: Record<string, (path: string) => Promise<void>> = {
+  const corruptions: Record<string, (path: string) => Promise<void>> = {
     'cut in half': async path => {
       const bytes = await readFile(path)
       await writeFile(path, bytes.subarray(0, bytes.length >> 1))
@@ -36,14 +36,14 @@ describe('A data folder', () => {
   }
   const files = { 'CURRENT file': /^CURRENT$/, manifest: /^MANIFEST-/, table: /\.ldb$/ }
   for (const [what, file] of Object.entries(files)) {
-    for (const [harm, doHarm] of Object.entries(harms)) {
-      // Without it LevelDB takes the folder for a new one.
+    for (const [harm, corrupt] of Object.entries(corruptions)) {
+      // Without a CURRENT file, LevelDB treats the folder as a new database.
       if (harm === 'gone' && what === 'CURRENT file') continue
-      it(`with a ${what} that is ${harm} can be used, and the damaged store lies beside the new one`, async () => {
+      it(`with a ${what} that is ${harm} still opens, and the damaged store is set aside`, async () => {
         await using folder = await temporaryFolder()
-        const store = await filled(folder)
+        const store = await createFilledStore(folder)
         const name = (await readdir(store)).find(name => file.test(name)) as string
-        await doHarm(join(store, name))
+        await corrupt(join(store, name))
         const { datastore, damage, close } = await openDataFolder(folder.path)
         assert.equal(damage?.path, `${store}.corrupt-1`)
         assert.ok((await readdir(damage.path)).some(name => name.endsWith('.ldb') || name.endsWith('.log')))
@@ -66,9 +66,9 @@ describe('A data folder', () => {
     await first.close()
   })
 
-  it('in which LevelDB may not write is refused with the reason, and nothing is set aside', async () => {
+  it('that LevelDB cannot write to is refused with the reason, and nothing is set aside', async () => {
     await using folder = await temporaryFolder()
-    const store = await filled(folder)
+    const store = await createFilledStore(folder)
     await rm(join(store, 'LOCK'))
     await mkdir(join(store, 'LOCK'))
     // On Windows, LevelDB reports every failure to open its lock file as a held lock.
@@ -83,14 +83,14 @@ describe('A data folder', () => {
       Object.defineProperties(process, { platform: { value: 'win32' }, arch: { value: 'arm64' } })
       return m.openDataFolder(process.argv[1])
     }).catch(error => console.log(error.message))`
-    // node-gyp-build chooses the binary by these.
+    // node-gyp-build selects the binary by these variables.
     const env = { ...process.env, npm_config_platform: 'win32', npm_config_arch: 'arm64' }
     const { stdout } = await promisify(execFile)(process.execPath, ['-e', program, folder.path], { env })
     assert.match(stdout, /Windows on ARM: install the x64 version of Node\.js/)
   })
 
-  it('on a network disk that locks no files is refused with that reason, not as if another node had it', async () => {
-    // As LevelDB says it: no disk of a test machine does.
+  it('on a network disk without file locks is refused for that reason, not as in use by another node', async () => {
+    // LevelDB's message is simulated, because no disk on a test machine causes this error.
     const message = 'IO error: lock /home/ann/data/datastore/LOCK: No locks available'
     const { fault } = await describeOpenError(
       '/home/ann/data',
@@ -102,7 +102,7 @@ describe('A data folder', () => {
 })
 
 describe('The format number of a data folder', () => {
-  it('is not taken for absent when it cannot be read', async () => {
+  it('is not treated as missing when it is unreadable', async () => {
     await using folder = await temporaryFolder()
     await mkdir(folder.join('format.json'))
     await assert.rejects(openDataFolder(folder.path), /cannot be used: .*format\.json/)

@@ -4,19 +4,19 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createNode } from '../../src/daemon.ts'
 
-describe('a downloads folder that nobody can write in', () => {
+describe('an unwritable downloads folder', () => {
   let folder: string
   beforeEach(async () => {
     folder = await mkdtemp(join(tmpdir(), 'p2pnode-downloads-'))
   })
   afterEach(async () => await rm(folder, { recursive: true, force: true, maxRetries: 5 }))
 
-  it('is told when the node starts', async () => {
-    // Root may write everywhere but in a file.
+  it('is reported as a warning when the node starts', async () => {
+    // The root user ignores permissions, but cannot create a folder inside a file.
     await writeFile(join(folder, 'file'), '')
-    const places = { data: join(folder, 'data'), downloads: join(folder, 'file', 'downloads') }
+    const folders = { data: join(folder, 'data'), downloads: join(folder, 'file', 'downloads') }
     const listen = ['/ip4/127.0.0.1/tcp/0']
-    await using running = await createNode({ ...places, listen, lan: false, dht: false, dial: false })
+    await using running = await createNode({ ...folders, listen, lan: false, dht: false, dial: false })
     assert.match(
       running.node.status().warnings.join(),
       /^nothing can be downloaded: .*downloads cannot be written: /

@@ -6,8 +6,8 @@ import { promisify } from 'node:util'
 const run = promisify(execFile)
 const SCRIPT = fileURLToPath(new URL('few-watches.ts', import.meta.url))
 
-describe('Shares where the system has too few watches', () => {
-  it('say so, poll only the unwatched folders, and watch them once there are more', async function () {
+describe("Shares that exceed the system's inotify watch limit", () => {
+  it('show a warning, poll only the unwatched folders, and watch them once the limit is raised', async function () {
     try {
       await run('unshare', [
         '--user',

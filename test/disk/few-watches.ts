@@ -1,6 +1,6 @@
 /**
- * Run in a user namespace of its own, whose limit of watches is set without touching anybody else's: shares more folders than
- * the limit lets it watch, then raises it. Prints what the share says before and after, and what it has polled, as JSON.
+ * Shares more folders than the inotify watch limit allows, then raises the limit. Prints the share's warning before and after,
+ * and the polled folders, as JSON. Must run in its own user namespace, so that the limit affects no other process.
  */
 
 import { writeFile } from 'node:fs/promises'

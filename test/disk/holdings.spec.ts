@@ -28,7 +28,7 @@ function manifestOf(bytes: Uint8Array): Manifest {
   return buildManifest(digests, bytes.length)
 }
 
-/** Of one block. */
+/** Content that fits in one block. */
 const MEDIUM = Buffer.alloc(64 * 1024 + 1, 2)
 const BIG = Buffer.concat([Buffer.alloc(2 * BLOCK_BYTES, 1), Buffer.from('tail')])
 
@@ -46,7 +46,7 @@ describe('Holdings', () => {
     const file = await factsNow(await folder.write('a', 'x'))
     const files = holdings()
     const shared = hold(files, root, file)
-    const sent = hold(files, root, file, asker => asker === 'ann')
+    const sent = hold(files, root, file, requester => requester === 'ann')
     const restricted = () =>
       Promise.all(['me', 'ann', 'bob'].map(async peer => (await files.find(root, peer))?.restricted))
     assert.deepEqual(await restricted(), [false, false, false])
@@ -57,7 +57,7 @@ describe('Holdings', () => {
     assert.deepEqual(await restricted(), [undefined, undefined, undefined])
   })
 
-  it('serves the blocks and inner nodes of a file from its place', async () => {
+  it('serves the blocks and inner nodes of a file in place', async () => {
     await using folder = await temporaryFolder()
     const manifest = manifestOf(BIG)
     const file = await factsNow(await folder.write('big.bin', BIG))
@@ -97,11 +97,11 @@ describe('Holdings', () => {
     assert.deepEqual(await served!.innerNodes(), [])
   })
 
-  it('shows a file to its audience only, and looks for a copy that everyone may see', async () => {
+  it('serves a restricted file only to its audience, and a public file with the same cid to other peers', async () => {
     await using folder = await temporaryFolder()
     const { root } = manifestOf(Buffer.from('x'))
     const files = holdings()
-    hold(files, root, await factsNow(await folder.write('private', 'x')), asker => asker === 'ann')
+    hold(files, root, await factsNow(await folder.write('private', 'x')), requester => requester === 'ann')
     assert.equal((await files.find(root, 'ann'))?.name, 'private')
     assert.equal(await files.find(root, 'bob'), undefined)
     const open = await factsNow(await folder.write('public', 'x'))
@@ -139,7 +139,7 @@ describe('Holdings', () => {
     })
   }
 
-  it('finds a small file as it is or not at all, and many at once', async () => {
+  it('looks up many small files concurrently, and omits those that were changed or deleted', async () => {
     await using folder = await temporaryFolder()
     const names = Array.from({ length: 200 }, (_, i) => `file ${i}`)
     const files = holdings()
@@ -158,7 +158,7 @@ describe('Holdings', () => {
     )
   })
 
-  it('does not wait for a pipe that stands in the place of a file', async function () {
+  it('does not block on a named pipe that has replaced a file', async function () {
     requires(this, 'POSIX tools')
     await using folder = await temporaryFolder()
     const [small, large] = [await folder.write('small'), await folder.write('large', MEDIUM)]
@@ -173,7 +173,7 @@ describe('Holdings', () => {
     for (const root of roots) assert.equal(await files.find(root, 'ann'), undefined)
   })
 
-  it('does not wait for a pipe that took the place of a file between two blocks', async function () {
+  it('does not block on a named pipe that replaces a file between lookup and read', async function () {
     requires(this, 'POSIX tools')
     await using folder = await temporaryFolder()
     const path = await folder.write('large', MEDIUM)
@@ -186,7 +186,7 @@ describe('Holdings', () => {
     await assert.rejects(served!.read(0), /cannot read large/)
   })
 
-  it('tells a vanished file by its name, not its path', async () => {
+  it('reports a vanished file without revealing its path', async () => {
     await using folder = await temporaryFolder()
     const { root } = manifestOf(MEDIUM)
     const file = await factsNow(await folder.write('a', MEDIUM))
@@ -200,7 +200,7 @@ describe('Holdings', () => {
     )
   })
 
-  it('has no inner nodes from digests of something else', async () => {
+  it('refuses to build inner nodes from digests that do not match the cid', async () => {
     await using folder = await temporaryFolder()
     const manifest = manifestOf(BIG)
     const files = holdings(new Uint8Array(96))
@@ -208,7 +208,7 @@ describe('Holdings', () => {
     await assert.rejects((await files.find(manifest.root, 'ann'))!.innerNodes(), isFault('changed'))
   })
 
-  it('reads on in a file that was moved within the second, and finds it no more', async () => {
+  it('keeps reading an open file that has just been moved, but no longer finds it', async () => {
     await using folder = await temporaryFolder()
     const { root } = manifestOf(MEDIUM)
     const file = await factsNow(await folder.write('a', MEDIUM))

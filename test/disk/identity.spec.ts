@@ -8,7 +8,7 @@ import { IS_WINDOWS, requires } from '../support/platform.ts'
 import { temporaryFolder } from './files/temporary.ts'
 
 describe('The identity key', () => {
-  it('is made once, for the owner only', async () => {
+  it('is created once, and is readable only by its owner', async () => {
     await using folder = await temporaryFolder()
     const key = await loadIdentity(folder.join('key'))
     assert.ok(key.equals(await loadIdentity(folder.join('key'))))
@@ -16,29 +16,29 @@ describe('The identity key', () => {
     if (!IS_WINDOWS) assert.equal((await stat(folder.join('key'))).mode & 0o777, 0o600)
   })
 
-  it('with one wrong bit never makes another node, and stays as it is', async () => {
+  it('with a flipped bit never yields a different identity, and is left unmodified', async () => {
     await using folder = await temporaryFolder()
     const key = await loadIdentity(folder.join('key'))
-    const right = await readFile(folder.join('key'))
-    for (let bit = 0; bit < right.length * 8; bit += 7) {
-      const wrong = Buffer.from(right)
-      wrong[bit >> 3]! ^= 1 << (bit & 7)
-      await folder.write('key', wrong)
+    const original = await readFile(folder.join('key'))
+    for (let bit = 0; bit < original.length * 8; bit += 7) {
+      const corrupted = Buffer.from(original)
+      corrupted[bit >> 3]! ^= 1 << (bit & 7)
+      await folder.write('key', corrupted)
       await loadIdentity(folder.join('key')).then(
-        // Some bits around the key say nothing of it.
+        // Some bits of the encoding do not affect the key.
         read => assert.ok(read.equals(key), `bit ${bit} makes another node`),
         error => assert.match(error.message, /key is damaged: restore it/)
       )
-      assert.deepEqual(await readFile(folder.join('key')), wrong)
+      assert.deepEqual(await readFile(folder.join('key')), corrupted)
     }
   })
 
-  it('that was cut off while it was written is none, and the next start makes a whole one', async function () {
+  it('is not left half-written after a failed write, and is created at the next start', async function () {
     requires(this, 'a POSIX shell')
     await using folder = await temporaryFolder()
     const module = fileURLToPath(new URL('../../src/adapters/libp2p/host/identity.ts', import.meta.url))
     const script = `const { loadIdentity } = await import(${JSON.stringify(module)}); await loadIdentity('key')`
-    // A process that may write no byte into a file, as on a full disk.
+    // The file size limit of 0 makes every write fail, as on a full disk.
     const shell = ['-c', 'ulimit -f 0; exec "$0" "$@"', process.execPath, '--input-type=module', '-e', script]
     await assert.rejects(promisify(execFile)('sh', shell, { cwd: folder.path }), /cannot be written/)
     await loadIdentity(folder.join('key'))

@@ -1,5 +1,5 @@
 /**
- * A file index with invented rows, without shares or a disk behind them.
+ * A file index with synthetic rows, not backed by shares or files on disk.
  */
 import assert from 'node:assert/strict'
 import type { FileIndexOptions } from '../../src/adapters/sqlite/files/file-index.ts'
@@ -9,7 +9,7 @@ import { cidOf } from '../unit/catalog/fixtures.ts'
 
 let inodes = 0n
 
-/** @param path - undefined keeps it in memory */
+/** @param path - the database file; if undefined, the index is kept in memory */
 export function openIndex(path?: string, options: Partial<FileIndexOptions> = {}) {
   const index = new SqliteFileIndex(path, {
     now: Date.now,
@@ -24,7 +24,7 @@ export function sectionOf(name: string, id = name): SectionKey {
   return { id, name, root: `/${id}` }
 }
 
-/** A file of two bytes. Its cid follows from its path, unless `more` has one. */
+/** Returns the row of a two-byte file. Its cid is derived from its path, unless `more` specifies a cid. */
 export function rowOf({ root }: SectionKey, path: string, more: Partial<NewRow> = {}, modified = 0): NewRow {
   const file = {
     absolute: `${root}/${path}`,

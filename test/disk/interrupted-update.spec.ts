@@ -12,7 +12,7 @@ import { newRow } from '../../src/node/placed/placed-index.ts'
 import { systemClock } from '../../src/node/timing/system-clock.ts'
 import { cidOf, ShareFixture } from './share-fixture.ts'
 
-describe('The update after one that was killed', () => {
+describe('An update that follows a killed update', () => {
   const { signal } = new AbortController()
   const content = (text: string) => ({ cid: cidOf(text), size: text.length, stamp: null, digests: null })
   let net: ShareFixture
@@ -25,8 +25,8 @@ describe('The update after one that was killed', () => {
   })
   afterEach(() => net[Symbol.asyncDispose]())
 
-  /** The killed update was replacing `v1` of the file `a` with `v2`. */
-  function leave(files: Record<string, string>, savedAs: string | null = null): void {
+  /** Creates the state left by an update that was killed while replacing `v1` of the file `a` with `v2`. */
+  function leaveKilledUpdate(files: Record<string, string>, savedAs: string | null = null): void {
     for (const [name, text] of Object.entries(files)) fs.writeFileSync(join(root, name), text)
     const versions = { written: content('v1'), wanted: content('v2'), placing: cidOf('v2') }
     net.placed.write('copy', { rows: [{ ...newRow('a', 'a'), ...versions, savedAs, state: 'pending' }] })
@@ -47,8 +47,8 @@ describe('The update after one that was killed', () => {
     assert.equal(placement.missing()[0]?.target, join(root, name))
   }
 
-  it('replaces the copy that was placed beside a concurrent save', async () => {
-    leave({ a: 'v1' })
+  it('replaces the conflict copy that was placed beside a concurrently saved file', async () => {
+    leaveKilledUpdate({ a: 'v1' })
     const { record, copy, ports, row } = nextRun()
     const killed = new Placement(record, copy, ports, signal)
     await killed.begin({ rows: [{ ...row, wanted: content('v2') }] })
@@ -62,7 +62,7 @@ describe('The update after one that was killed', () => {
 
   for (const origin of ['public', 'local'] as const)
     it(`moves a file that a ${origin} version has placed, and keeps its origin`, async () => {
-      leave({ a: 'v2' })
+      leaveKilledUpdate({ a: 'v2' })
       net.placed.write('copy', { copy: { origin } })
       const { record, copy, ports, row } = nextRun()
       const placement = new Placement({ ...record, finish: 'hold' }, copy, ports, signal)
@@ -79,12 +79,12 @@ describe('The update after one that was killed', () => {
     })
 
   it("leaves the user's own numbered copy alone", async () => {
-    leave({ a: 'edited', 'a (2)': 'v2' })
+    leaveKilledUpdate({ a: 'edited', 'a (2)': 'v2' })
     await assertWritesTo('a (3)')
   })
 
   it('recognises a conflict copy that has taken over the original name', async () => {
-    leave({ 'a (2)': 'v2' }, 'a (2)')
+    leaveKilledUpdate({ 'a (2)': 'v2' }, 'a (2)')
     const { record, copy, ports, row } = nextRun()
     const killedAfterPlanning = new Planner(record, copy, { ...ports, oldFile: () => assert.fail() }, signal)
     await killedAfterPlanning.examine([{ row, action: 'add', found: undefined }])
@@ -93,7 +93,7 @@ describe('The update after one that was killed', () => {
   })
 
   it("does not list part files as the user's", async () => {
-    leave({ a: 'v1', [partPath('a', '0123456789ab_Jz5d')]: 'v', 'own.part': 'own' })
+    leaveKilledUpdate({ a: 'v1', [partPath('a', '0123456789ab_Jz5d')]: 'v', 'own.part': 'own' })
     const { copy, ports } = nextRun()
     assert.deepEqual(await Array.fromAsync(unknownFiles(copy, '', ports)), ['own.part'])
   })

@@ -7,7 +7,7 @@ import { writeTree } from '../support/file-tree.ts'
 import { temporaryFolder } from './files/temporary.ts'
 
 describe('the launcher in a checkout', () => {
-  it('runs the bundle, unless a source is newer', async () => {
+  it('runs the bundle, unless a source file is newer', async () => {
     await using stack = new AsyncDisposableStack()
     const root = stack.adopt(await mkdtemp(join(tmpdir(), 'p2pnode-')), path => rm(path, { recursive: true }))
     const program = (name: string) => `console.log('${name}'); process.exit()`
@@ -30,7 +30,7 @@ describe('the launcher in a checkout', () => {
     assert.deepEqual([run(), run('1')], ['source', 'bundle'])
   })
 
-  it('forces the exit only if the command leaves something open, and keeps its exit code', async () => {
+  it('forces an exit only if the command leaves a handle open, and preserves the exit code', async () => {
     await using root = await temporaryFolder()
     await cp(join(import.meta.dirname, '../../bin'), root.join('bin'), { recursive: true })
     await writeTree(root.path, {

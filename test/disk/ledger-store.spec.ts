@@ -1,5 +1,5 @@
 /**
- * `private.db` and the upgrade of a data folder to it: on a full disk, after a kill, and beside another node.
+ * Tests `private.db` and the migration of a data folder to it: on a full disk, after a kill, and while another node is running.
  */
 import assert from 'node:assert/strict'
 import { spawn, spawnSync } from 'node:child_process'
@@ -26,7 +26,7 @@ const JOURNAL = `${JSON.stringify([
   ['1:1:removed', null],
   ['1:1:journaled', file('journaled')]
 ])}\n`
-/** As version 0.4.0 leaves it after a crash. */
+/** The JSON ledger files as version 0.4.0 leaves them after a crash. */
 const JSON_LEDGER = {
   'private-files.json': JSON.stringify([file('listed'), file('removed')]),
   'private-files.json.journal': JOURNAL,
@@ -42,14 +42,14 @@ describe('The database of the private ledger', () => {
   let folder: TemporaryFolder
   let data: string
   let store: SqliteLedgerStore
-  let asides: string[]
+  let setAsidePaths: string[]
   const cids = (): unknown[] => store.records().files.map(({ cid }) => cid)
   const jsonFiles = async (): Promise<string[]> =>
     (await readdir(data, { recursive: true })).filter(name => name.includes('private-')).sort()
   async function reopen(meanwhile?: () => Promise<unknown>): Promise<void> {
     await store.close()
     await meanwhile?.()
-    store = ledgerStoreIn(data, path => asides.push(path))
+    store = ledgerStoreIn(data, path => setAsidePaths.push(path))
     await store.open()
   }
   function assertImported(): void {
@@ -59,7 +59,7 @@ describe('The database of the private ledger', () => {
   beforeEach(async () => {
     folder = await temporaryFolder()
     data = folder.join('data')
-    asides = []
+    setAsidePaths = []
     store = ledgerStoreIn(data, () => {})
   })
   afterEach(async () => {
@@ -67,7 +67,7 @@ describe('The database of the private ledger', () => {
     await folder[Symbol.asyncDispose]()
   })
 
-  it('is created only for the first record', async () => {
+  it('is not created until there is a record to store', async () => {
     await reopen()
     store.markPathsImported()
     assert.equal(store.mentions('1', 'a', '/a'), false)
@@ -75,15 +75,15 @@ describe('The database of the private ledger', () => {
     assert.deepEqual([existsSync(join(data, 'private.db')), store.doubt], [false, undefined])
   })
 
-  it('replaces the JSON files, with their journal and their doubt', async () => {
+  it('imports and deletes the JSON files, including their journal and their damage marker', async () => {
     await reopen(() => writeTree(data, { ...JSON_LEDGER, 'private-files.damaged': 'restored' }))
     assert.deepEqual(await jsonFiles(), [])
     await reopen()
     assertImported()
-    assert.deepEqual([store.doubt, store.hasPaths, asides], ['restored', true, []])
+    assert.deepEqual([store.doubt, store.hasPaths, setAsidePaths], ['restored', true, []])
   })
 
-  const harms: Record<string, () => Promise<unknown>> = {
+  const corruptions: Record<string, () => Promise<unknown>> = {
     'list is lost': () => rm(join(data, 'private-paths.json')),
     'list is truncated': () => truncate(join(data, 'private-paths.json'), 5),
     'list is an old copy': () =>
@@ -94,17 +94,17 @@ describe('The database of the private ledger', () => {
     'journal is lost': () => rm(join(data, 'private-files.json.journal')),
     'journal is truncated': () => truncate(join(data, 'private-files.json.journal'), 5)
   }
-  for (const [what, harm] of Object.entries(harms))
-    it(`imports the rest, and is in doubt, when a JSON ${what}`, async () => {
-      await reopen(() => writeTree(data, JSON_LEDGER).then(harm))
+  for (const [what, corrupt] of Object.entries(corruptions))
+    it(`imports the remaining records, and is marked as damaged, when a JSON ${what}`, async () => {
+      await reopen(() => writeTree(data, JSON_LEDGER).then(corrupt))
       await reopen()
       assert.deepEqual(
-        [cids()[0], store.doubt, asides.length],
+        [cids()[0], store.doubt, setAsidePaths.length],
         ['listed', 'damaged', what.endsWith('lost') ? 0 : 1]
       )
     })
 
-  it('is in doubt from the query that finds a damaged page', async () => {
+  it('is marked as damaged as soon as a query hits a corrupt page', async () => {
     await reopen(() => writeTree(data, JSON_LEDGER))
     await reopen(async () => {
       await using database = await open(join(data, 'private.db'), 'r+')
@@ -114,17 +114,17 @@ describe('The database of the private ledger', () => {
     assert.deepEqual([doubt, store.filesAt('1'), store.doubt], [undefined, [], 'damaged'])
     assert.notEqual(store.revision, revision)
     await reopen()
-    assert.deepEqual([store.doubt, asides.length], ['damaged', 1])
+    assert.deepEqual([store.doubt, setAsidePaths.length], ['damaged', 1])
   })
 
-  it('survives a kill while its copy from memory replaces it', async () => {
+  it('survives a kill while it is being replaced by its in-memory copy', async () => {
     await reopen(() => writeTree(data, JSON_LEDGER))
     await reopen(() => rename(join(data, 'private.db'), join(data, 'private.db-draft')))
     assertImported()
     assert.equal(store.doubt, undefined)
   })
 
-  it('imports into memory on a full disk, and keeps changes until there is room', async function () {
+  it('imports into memory on a full disk, and retains changes until space is freed', async function () {
     if (await whyNoDisks()) this.skip()
     await using disk = await SmallDisk.mount(data, 0)
     await using _closed = { [Symbol.asyncDispose]: () => store.close() }
@@ -136,7 +136,7 @@ describe('The database of the private ledger', () => {
     assert.deepEqual(await jsonFiles(), before)
     for (const cid of ['first', 'second']) {
       await disk.fill()
-      // More than the log has room for.
+      // Writes more than fits in the write-ahead log.
       for (let i = 0; i < 1_000; i++) store.expect(cid, [String(i)])
       store.putFile(file(cid))
       await assert.rejects(store.flush(), { reason: 'disk-full' })
@@ -149,7 +149,7 @@ describe('The database of the private ledger', () => {
     assert.deepEqual(await jsonFiles(), [])
   })
 
-  it('adopts the JSON files of the outside node once, and leaves them to it', async () => {
+  it('adopts the JSON files of the outside node once, and does not delete them', async () => {
     await reopen(() => writeTree(join(data, 'outside'), JSON_LEDGER))
     await store.adoptOutside(AbortSignal.timeout(30_000))
     const { revision } = store
@@ -232,7 +232,7 @@ describe('The database of the private ledger', () => {
 
 describe('A data folder of format 4', () => {
   for (const name of ['datastore', 'group-datastore'])
-    it(`is upgraded only when no old node holds ${name}, and then keeps old versions out`, async () => {
+    it(`is upgraded only when no old node has ${name} open, and then locks out old versions`, async () => {
       await using folder = await temporaryFolder()
       await folder.write('format.json', '{"format":4}')
       if (name === 'group-datastore') await writeFile(folder.join('datastore'), '')

@@ -61,15 +61,15 @@ describe('Listing the file index', () => {
     await fc.assert(property, { seed: 1, numRuns: 30 })
   })
 
-  it('looks at no more files than a page holds', async () => {
+  it('looks up no more files per request than fit in a page', async () => {
     const share = await shareOf(
       'Flat',
       Array.from({ length: 5_000 }, (_, i) => `${i}.txt`)
     )
-    let looks = 0
-    const counted = { ...share, fileAt: (path: string) => (++looks ? share.fileAt(path) : undefined) }
+    let lookups = 0
+    const counted = { ...share, fileAt: (path: string) => (++lookups ? share.fileAt(path) : undefined) }
     assert.equal(readAll([counted], { path: 'Flat', depth: 'children' }).length, 5_001)
-    assert.ok(looks < 5_050, `${looks} looks`)
+    assert.ok(lookups < 5_050, `${lookups} looks`)
   })
 
   it('splits a list of long paths into pages that fit a frame', async () => {
@@ -96,7 +96,7 @@ describe('Listing the file index', () => {
     assert.deepEqual(summary(), [301, 299, 598, 298])
   })
 
-  it('lists neither blocked files nor those of an unlisted share', async () => {
+  it('lists neither blocked files nor the files of an unlisted share', async () => {
     const share = await shareOf('Trip', ['a.jpg'])
     const unlisted = [{ ...share, isUnlisted: true }]
     assert.equal(

@@ -4,7 +4,7 @@ import { ShareFixture } from './share-fixture.ts'
 
 const NFS = 0x6969
 
-/** A look at everything in one folder seems to take 80 s, and the shares are checked on meanwhile. */
+/** Makes a full scan of one folder appear to take 80 s, during which the periodic check of the shares runs. */
 class SlowScanner extends Scanner {
   slow = ''
   looks = 0
@@ -12,7 +12,7 @@ class SlowScanner extends Scanner {
   readonly #waiting: Array<() => void> = []
 
   override async inspect(path: string): ReturnType<Scanner['inspect']> {
-    if (path !== this.slow) for (const go of this.#waiting.splice(0)) go()
+    if (path !== this.slow) for (const resume of this.#waiting.splice(0)) resume()
     return await super.inspect(path)
   }
 
@@ -23,14 +23,14 @@ class SlowScanner extends Scanner {
     await this.pass(80_000)
   }
 
-  /** Resolves when the shares are checked on next: then the root of the other one is looked at. */
+  /** Resolves at the next periodic check of the shares, which inspects the root of the other share. */
   async checked(): Promise<void> {
     await new Promise<void>(resolve => this.#waiting.push(resolve))
   }
 }
 
 describe('Shares on a network disk', () => {
-  it('become ready though a look at everything takes longer than the pause between two', async () => {
+  it('become ready even if a full scan takes longer than the rescan interval', async () => {
     const scanner = new SlowScanner()
     const watcher = new Watcher(async () => ({ type: NFS }))
     await using net = await ShareFixture.start({ checkMs: 10, ports: { scanner, watcher } })
@@ -47,7 +47,7 @@ describe('Shares on a network disk', () => {
     await net.shares.scan(id, { signal: AbortSignal.timeout(30_000) })
     assert.equal(net.shares.list()[1]?.state, 'ready')
     const { looks } = scanner
-    // The pause begins when the look ends, and is longer after a long one.
+    // The rescan interval starts when a scan ends, and is longer after a slow scan.
     net.aheadMs += 61_000
     await scanner.checked()
     assert.equal(net.shares.list()[1]?.state, 'ready')
@@ -57,7 +57,7 @@ describe('Shares on a network disk', () => {
     await net.until(() => scanner.looks > looks)
   })
 
-  it('are watched once, not anew for each look at everything', async () => {
+  it('are watched once, not again for each full scan', async () => {
     let watches = 0
     const watcher = new Watcher(async () => {
       watches++

@@ -33,7 +33,7 @@ describe('The index of placed files', () => {
     await rm(folder, { recursive: true })
   })
 
-  it('lists and counts each row once across pages, per copy', () => {
+  it('lists and counts each row once across pages, per local copy', () => {
     placed.create({ id: 'b', target: '/b', root: '/b', isFolder: true })
     placed.write('a', { rows: [...rowsOf(1_001, 'Sub/'), ...rowsOf(1, 'Sub2/')] })
     placed.write('b', { rows: rowsOf(3, 'Sub/') })
@@ -51,7 +51,7 @@ describe('The index of placed files', () => {
     assert.deepEqual([placed.copies(), damaged.length], [[], 1])
   })
 
-  it('counts a copy as unfinished if a large change is interrupted', async () => {
+  it('marks a local copy as unfinished if a large change is interrupted', async () => {
     const change = { copy: { cid: 'next' }, rows: rowsOf(2 * SLICE_ROWS) }
     const stop = new AbortController()
     const writing = writeInSlices(placed, 'a', change, stop.signal)
@@ -61,14 +61,14 @@ describe('The index of placed files', () => {
     assert.deepEqual([placed.copy('a')?.hasFinished, placed.copy('a')?.cid], [false, undefined])
   })
 
-  it('keeps a copy finished after a large change', async () => {
+  it('keeps a local copy marked as finished after a large change', async () => {
     const change = { copy: { cid: 'next' }, rows: rowsOf(SLICE_ROWS + 1) }
     await writeInSlices(placed, 'a', change, new AbortController().signal)
     assert.partialDeepStrictEqual(placed.copy('a'), { cid: 'next', hasFinished: true })
     assert.equal(placed.totals('a').files, SLICE_ROWS + 1)
   })
 
-  it('refuses the version that takes a follow past its limit, but not that of a download', () => {
+  it('refuses a version that exceeds the file limit for a follow, but not for a download', () => {
     placed.totals = () => ({ files: MAX_FOLLOWED_FILES - 1, bytes: 0, written: 0 })
     const adding = (count: number, follow: boolean) => () => {
       const files = rowsOf(count).map(row => ({ ...row, ...row.wanted }))

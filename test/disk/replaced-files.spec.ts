@@ -3,16 +3,16 @@ import { stat, unlink, utimes, writeFile } from 'node:fs/promises'
 import { requires } from '../support/platform.ts'
 import { cidOf, ShareFixture } from './share-fixture.ts'
 
-/** What tools that copy or unpack put back. */
-const RELEASED = new Date('2020-01-01')
+/** A fixed modification time, such as copy and archive tools restore. */
+const FIXED_MTIME = new Date('2020-01-01')
 
 async function unpack(path: string, content: string): Promise<void> {
   await writeFile(path, content)
-  await utimes(path, RELEASED, RELEASED)
+  await utimes(path, FIXED_MTIME, FIXED_MTIME)
 }
 
-describe('Files of shares that are replaced by others of the same size and time', () => {
-  it('are hashed again when the new ones get the old inodes', async function () {
+describe('Shared files replaced by files of the same size and modification time', () => {
+  it('are rehashed when the new files reuse the old inodes', async function () {
     requires(this, 'file creation times')
     await using net = await ShareFixture.start()
     const [a, b] = [await net.folder.write('s/a', ''), net.folder.join('s/b')]
@@ -21,14 +21,14 @@ describe('Files of shares that are replaced by others of the same size and time'
     await net.scan()
     const { ino } = await stat(a)
     await unlink(a)
-    // Where inodes are not used again there is nothing to mistake.
+    // The stale hash could be reused only on a file system that reuses inodes.
     for (const path of [a, b]) await unpack(path, 'new')
     await net.scan()
     const cids = [...net.announced.values()].map(({ cid }) => cid)
     assert.deepEqual(cids, [cidOf('new'), cidOf('new')], `inode ${ino}, then ${(await stat(a)).ino}`)
   })
 
-  it('are hashed again when they were overwritten in place, also while the node was stopped', async function () {
+  it('are rehashed when overwritten in place, even while the node was stopped', async function () {
     requires(this, 'file creation times')
     const before = await ShareFixture.start()
     const a = await before.folder.write('s/a', '')
@@ -49,7 +49,7 @@ describe('Files of shares that are replaced by others of the same size and time'
     assert.deepEqual([whileRunning, net.announced.get('s/a')?.cid], [cidOf('new'), cidOf('end')])
   })
 
-  it('are hashed again when they got another name while nobody looked', async () => {
+  it('are rehashed when recreated under another name while the node was stopped', async () => {
     const before = await ShareFixture.start()
     const a = await before.folder.write('s/a', '')
     await unpack(a, 'old')

@@ -40,7 +40,7 @@ describe('Restricted cids', function () {
     assert.deepEqual([after.get('cid100000')?.peers, after.get('other')], [['ana'], undefined])
   })
 
-  it('are imported from the list and journal of version 0.3.0, which stay until that is saved', async () => {
+  it('are imported from the list and journal of version 0.3.0, which are deleted only once the import is saved', async () => {
     await using folder = await temporaryFolder()
     await unpackFixture('restricted-list', folder.path)
     const names = ['will', ...Array.from({ length: 150 }, (_, i) => `scan ${i + 1}`)]
@@ -59,7 +59,7 @@ describe('Restricted cids', function () {
     for (const run of ['import', 'restart']) assert.deepEqual(await filesAfterRun(), ['restricted.db'], run)
   })
 
-  it('are kept in a new database after damage, which is reported', async () => {
+  it('are stored in a new database if the old one is corrupt, and the corruption is reported', async () => {
     await using folder = await temporaryFolder()
     await folder.write('ben/restricted.db', 'damaged'.repeat(100))
     const errors: unknown[] = []

@@ -8,7 +8,7 @@ import { requires } from '../support/platform.ts'
 import { zeroManifest } from '../unit/content/files.ts'
 import { cidOf, only, ShareFixture } from './share-fixture.ts'
 
-/** Does something in the middle of the next scan, or says that nothing can be read. */
+/** A scanner that runs a callback in the middle of the next scan, or reports an I/O error instead of scanning. */
 class FailingScanner extends Scanner {
   onFound: (() => Promise<void>) | undefined
   isBroken = false
@@ -28,35 +28,35 @@ class FailingScanner extends Scanner {
   }
 }
 
-describe('Shares whose disk goes or fails', () => {
-  const looks = {
+describe('Shares whose disk is unmounted or fails', () => {
+  const scanTriggers = {
     'all is looked through': (net: ShareFixture, _files: string[]) => net.scan(),
     'changed files are looked at': async (_net: ShareFixture, files: string[]) => {
       for (const file of files) utimesSync(file, 1, 1)
     }
   }
-  for (const [name, look] of Object.entries(looks)) {
-    it(`withdraw nothing that was not found when it goes while ${name}`, async () => {
+  for (const [name, triggerScan] of Object.entries(scanTriggers)) {
+    it(`do not withdraw unscanned files if the disk disappears while ${name}`, async () => {
       const scanner = new FailingScanner()
       await using net = await ShareFixture.start({ ports: { scanner } })
-      const [here, away] = [net.folder.join('s'), net.folder.join('away')]
+      const [mounted, unmounted] = [net.folder.join('s'), net.folder.join('away')]
       const paths = ['s/1', 's/2', 's/3', 's/sub/4']
       const files = await Promise.all(paths.map(path => net.folder.write(path)))
-      await net.shares.share(here)
+      await net.shares.share(mounted)
       await net.scan()
       scanner.found.clear()
-      scanner.onFound = () => rename(here, away)
-      await look(net, files)
+      scanner.onFound = () => rename(mounted, unmounted)
+      await triggerScan(net, files)
       await net.until(() => net.shares.list()[0]?.state === 'paused')
       const isKept = (path: string): boolean => scanner.found.has(path) || net.announced.has(path)
       assert.ok(paths.every(isKept), net.paths.join())
-      await rename(away, here)
+      await rename(unmounted, mounted)
       await net.scan()
       assert.deepEqual([net.shares.list()[0]?.state, net.paths], ['ready', paths])
     })
   }
 
-  it('withdraw nothing sooner because somebody sets the clock', async () => {
+  it('do not withdraw files early when the system clock is set forward', async () => {
     await using net = await ShareFixture.start()
     await net.folder.write('s/a', 'x')
     await net.shares.share(net.folder.join('s'))
@@ -66,13 +66,13 @@ describe('Shares whose disk goes or fails', () => {
     net.clockAheadMs = 2 * MISSING_GRACE_MS
     await net.scan()
     assert.deepEqual(net.paths, ['s/a'])
-    // Nor after a restart, which has only the clock to go by.
+    // The saved time is adjusted too, because after a restart only the wall clock is available.
     await net.shares.stop()
     const [saved] = await new JsonShareStore(net.folder.join('data/shares.json')).load()
     assert.ok(saved!.missingSince! > Date.now() + MISSING_GRACE_MS, `${saved!.missingSince}`)
   })
 
-  it('withdraw everything after an hour though the clock was set back', async () => {
+  it('withdraw all files after an hour even if the clock was set back', async () => {
     await using net = await ShareFixture.start()
     await net.folder.write('s/a', 'x')
     await net.shares.share(net.folder.join('s'))
@@ -85,7 +85,7 @@ describe('Shares whose disk goes or fails', () => {
     assert.deepEqual(net.paths, [])
   })
 
-  it('keep the files of a folder that was downloaded when it cannot be read for the moment', async () => {
+  it('keep the files of a downloaded folder that is temporarily unreadable', async () => {
     await using net = await ShareFixture.start()
     const placed = await net.folder.write('got/sub/a', Buffer.alloc(5))
     await net.folder.write('got/sub/other')
@@ -99,7 +99,7 @@ describe('Shares whose disk goes or fails', () => {
     ])
   })
 
-  it('are paused while their folder is away, withdraw nothing for an hour, and go on when it is back', async () => {
+  it('pause without withdrawing files while their folder is missing, and resume when it returns', async () => {
     await using net = await ShareFixture.start()
     await net.folder.write('s/a', 'x')
     await net.shares.share(net.folder.join('s'))
@@ -113,7 +113,7 @@ describe('Shares whose disk goes or fails', () => {
     assert.ok((await net.served.find(cidOf('x'), 'ann')) != null)
   })
 
-  it('are found by any path that leads to them, and by the one that was given when their folder is away', async function () {
+  it('are found by any path that resolves to them, and by their original path while their folder is missing', async function () {
     requires(this, 'symbolic links')
     await using net = await ShareFixture.start()
     const { shares, folder } = net
@@ -135,7 +135,7 @@ describe('Shares whose disk goes or fails', () => {
       /a is inside the share .*Music; if it is not excluded yet, exclude it by adding the line \/a to .*Music\/\.p2pignore/
     )
     await net.stop()
-    // Also after a restart.
+    // The paths also work after a restart.
     await using later = await ShareFixture.start({ folder })
     await later.scan()
     await rename(folder.join('disk'), folder.join('away'))
@@ -145,7 +145,7 @@ describe('Shares whose disk goes or fails', () => {
       assert.equal((await later.shares.locate(`${path}/a`)).cid, cidOf('x'))
       await assert.rejects(later.shares.share(path!), /is already shared/)
     }
-    // Another place by now: nothing in it is shared, but the share is still known by that path.
+    // The symlink now points to an unshared folder, but the share is still identified by that path.
     await folder.write('new/a', 'y')
     await unlink(given!)
     await symlink('new', given!)
@@ -154,7 +154,7 @@ describe('Shares whose disk goes or fails', () => {
     assert.deepEqual(later.shares.list(), [])
   })
 
-  it('are paused when an empty folder stands where their drive was', async () => {
+  it('are paused when an empty folder replaces their drive', async () => {
     await using net = await ShareFixture.start()
     await net.folder.write('s/a', 'x')
     await net.shares.share(net.folder.join('s'))
@@ -165,7 +165,7 @@ describe('Shares whose disk goes or fails', () => {
     assert.deepEqual([only(net).state, net.paths], ['paused', ['s/a']])
   })
 
-  it('are paused, one that is a file, too, when another folder stands where their drive was', async () => {
+  it('are paused when an empty folder replaces their drive, even if they are a single file', async () => {
     await using net = await ShareFixture.start()
     await net.shares.share(await net.folder.write('d/a', 'x'))
     await net.scan()
@@ -182,7 +182,7 @@ describe('Shares whose disk goes or fails', () => {
     assert.deepEqual(net.paths, [])
   })
 
-  it('keep what lies in a folder that cannot be read for the moment, and nothing else', async () => {
+  it('keep the files of a temporarily unreadable folder, and withdraw other missing files', async () => {
     const scanner = new Scanner()
     let isBroken = false
     const broken: ShareScanner = {
@@ -208,7 +208,7 @@ describe('Shares whose disk goes or fails', () => {
     assert.deepEqual(only(net).errors, [{ path: 'sub', message: 'EMFILE' }])
   })
 
-  it('withdraw everything when they are missing for an hour', async () => {
+  it('withdraw all files after their folder has been missing for an hour', async () => {
     await using net = await ShareFixture.start()
     await net.folder.write('s/a', 'x')
     await net.shares.share(net.folder.join('s'))

@@ -1,5 +1,6 @@
 /**
- * Shares with the real adapters on a temporary folder, and what the catalogue would know of them.
+ * A fixture that runs shares with the real adapters in a temporary folder, and records the entries that the catalog would
+ * receive.
  */
 
 import assert from 'node:assert/strict'
@@ -46,7 +47,7 @@ import { type TemporaryFolder, temporaryFolder } from './files/temporary.ts'
 interface FixtureOptions {
   reshare?: boolean
   group?: string
-  /** The clock fires its intervals this often, ms. */
+  /** Overrides the period of every interval timer, in ms. */
   checkMs?: number
   ports?: Partial<SharePorts>
 }
@@ -67,16 +68,16 @@ export class ShareFixture implements AsyncDisposable {
   readonly pool = new HashPool({ threads: 2 })
   /** Files that were announced and not withdrawn, by path. */
   readonly announced = new Map<string, Entry>()
-  /** The same for folders: the roots of shares. */
+  /** Announced folders (the roots of shares), by path. */
   readonly folders = new Map<string, Entry>()
-  /** Number of changes that the catalog was told of. */
+  /** The number of change notifications sent to the catalog. */
   batches = 0
-  /** Withdrawn, in order. */
+  /** The withdrawn paths, in order. */
   readonly withdrawn: string[] = []
   readonly events: NodeEvent[] = []
-  /** Time that seems to have passed, ms. */
+  /** Simulated elapsed time, added to both the wall clock and the uptime, in ms. */
   aheadMs = 0
-  /** By how much somebody set the clock, ms. */
+  /** A simulated adjustment of the wall clock only, in ms. */
   clockAheadMs = 0
   readonly placed: SqlitePlacedIndex
   readonly #public: PublicLibrary
@@ -150,7 +151,10 @@ export class ShareFixture implements AsyncDisposable {
     )
   }
 
-  /** Records existing files as a finished download would. @param options.copy - continues this copy, as an update does */
+  /**
+   * Records existing files as a finished download would. @param options.copy - the id of a local copy to continue, as an update
+   * does
+   */
   async downloaded(
     path: string,
     content: Manifest | PlacedFile[],
@@ -181,7 +185,7 @@ export class ShareFixture implements AsyncDisposable {
     )
   }
 
-  /** Shares are started. `folder`: that of an earlier fixture, for a restart. */
+  /** Creates a fixture and starts its shares. Pass the `folder` of an earlier fixture to simulate a restart. */
   static async start(options: FixtureOptions & { folder?: TemporaryFolder } = {}): Promise<ShareFixture> {
     const fixture = new ShareFixture(options.folder ?? (await temporaryFolder()), options)
     await fixture.index.importFrom(fixture.folder.join('data'))
@@ -200,12 +204,12 @@ export class ShareFixture implements AsyncDisposable {
     await this.shares.scan(undefined, { signal: AbortSignal.timeout(30_000) })
   }
 
-  /** Resolves as soon as it is so; asked again whenever something is announced, withdrawn or told. */
-  async until(isSo: () => boolean): Promise<void> {
-    while (!isSo()) await new Promise<void>(resolve => this.#wake.push(resolve))
+  /** Resolves once `condition` is true. It is rechecked after every catalog change and every event. */
+  async until(condition: () => boolean): Promise<void> {
+    while (!condition()) await new Promise<void>(resolve => this.#wake.push(resolve))
   }
 
-  /** Stops all, and leaves the folder to a later one. */
+  /** Stops all components, but keeps the folder for a later fixture. */
   async stop(): Promise<void> {
     await this.shares.stop()
     await this.ledger.stop()
@@ -220,12 +224,12 @@ export class ShareFixture implements AsyncDisposable {
     await this.folder[Symbol.asyncDispose]()
   }
 
-  /** What a viewer finds that is not announced. */
+  /** Returns the unannounced entries that `viewer` can find. */
   unannounced(viewer: Viewer): Entry[] {
     return [...this.library.matching(viewer, EVERYTHING, { isUnannounced: true })].flat()
   }
 
-  /** Files first. */
+  /** Returns all announced entries, files before folders. */
   entries(): Entry[] {
     return [...this.announced.values(), ...this.folders.values()]
   }
@@ -251,12 +255,12 @@ export class ShareFixture implements AsyncDisposable {
   }
 }
 
-/** Of a small file with this text. */
+/** Returns the cid of a small file that contains `text`. */
 export function cidOf(text: string): string {
   return cidText('raw', sha256(Buffer.from(text)))
 }
 
-/** The share of a fixture that has one. */
+/** Returns the fixture's only share, and asserts that it has no other. */
 export function only(fixture: ShareFixture): Share {
   const [share, ...others] = fixture.shares.list()
   assert.equal(others.length, 0)

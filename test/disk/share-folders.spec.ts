@@ -17,12 +17,12 @@ async function importerCid(files: Record<string, string | Uint8Array>): Promise<
   return (await importTree(new Map(content))).cids.get('')!.cid
 }
 
-/** Hashes nothing before it is told to. */
+/** A hasher that holds all jobs until `release` is called. */
 class HeldHasher implements FileHasher {
   readonly asked: string[] = []
   paused = false
   #inner: () => FileHasher
-  #go = Promise.withResolvers<void>()
+  #released = Promise.withResolvers<void>()
 
   constructor(inner: () => FileHasher) {
     this.#inner = inner
@@ -31,7 +31,7 @@ class HeldHasher implements FileHasher {
   async hash(file: FileMetadata, options: HashOptions): Promise<Uint8Array> {
     this.asked.push(file.absolute)
     options.onProgress?.(1)
-    await this.#go.promise
+    await this.#released.promise
     return await this.#inner().hash(file, options)
   }
 
@@ -44,7 +44,7 @@ class HeldHasher implements FileHasher {
   }
 
   go(): void {
-    this.#go.resolve()
+    this.#released.resolve()
   }
 }
 
@@ -61,10 +61,10 @@ describe('Shares as folders', () => {
     const { modified, ...entry } = net.folders.get('s')!
     const size = 3 + 2 * BLOCK_BYTES + 5
     assert.deepEqual(entry, { cid, name: 's', path: 's', size, mime: 'inode/directory' })
-    assert.equal(modified, Math.max(...[...net.announced.values()].map(one => one.modified)))
+    assert.equal(modified, Math.max(...[...net.announced.values()].map(file => file.modified)))
   })
 
-  it('serve every folder in them, to those who may see the share', async () => {
+  it("serve each of their folders only to the share's audience", async () => {
     await using net = await ShareFixture.start()
     await net.folder.write('s/sub/b', '22')
     await net.shares.share(net.folder.join('s'), { to: ['ann'] })
@@ -80,7 +80,7 @@ describe('Shares as folders', () => {
     }
   })
 
-  it('tell the cids that people pass on as links, as far as all may see them', async () => {
+  it('list the root cids of public shares only', async () => {
     await using net = await ShareFixture.start()
     await net.folder.write('s/sub/deep/b', '22')
     await net.folder.write('s/c', '3')
@@ -99,7 +99,7 @@ describe('Shares as folders', () => {
     assert.deepEqual(net.shares.content.openRoots(), [file])
   })
 
-  it('become another folder when something in them changes, and the same one when it is undone', async function () {
+  it('get a new cid when their content changes, and the previous cid when the change is undone', async function () {
     requires(this, 'change events from subfolders')
     await using net = await ShareFixture.start()
     await net.folder.write('s/a', '1')
@@ -124,7 +124,7 @@ describe('Shares as folders', () => {
     assert.equal(net.folders.size, 0)
   })
 
-  it('say what a path of theirs is to peers, and what is wrong with others', async () => {
+  it('resolve a shared path to its cid, and explain why another path is not shared', async () => {
     await using net = await ShareFixture.start()
     await net.folder.write('s/sub/b', '22')
     await net.folder.write('s/.hidden', '')
@@ -140,7 +140,7 @@ describe('Shares as folders', () => {
     await assert.rejects(net.shares.locate(net.folder.join('elsewhere')), /not shared/)
   })
 
-  it('tell of a folder that was fetched only what is wrong with what was fetched', async function () {
+  it('report errors only for the downloaded files of a downloaded folder, or for an unreadable .p2pignore', async function () {
     requires(this, 'symbolic links')
     await using net = await ShareFixture.start()
     const placed = await net.folder.write('f/sub/a', Buffer.alloc(5))
@@ -165,7 +165,7 @@ describe('Shares as folders', () => {
     assert.deepEqual(refused, { type: 'refused', path: 'f', message })
   })
 
-  it('preview what would be shared, what is ignored and why, and share nothing', async () => {
+  it('preview the files to be shared and the reason for each ignored path, without sharing anything', async () => {
     await using net = await ShareFixture.start()
     for (const name of ['s/a', 's/.git/x', 's/b.tmp', 's/c.log', 's/Thumbs.db'])
       await net.folder.write(name, 'xx')
@@ -188,7 +188,7 @@ describe('Shares as folders', () => {
     )
   })
 
-  it('preview what is shared already, so that new rules can be tried', async () => {
+  it('preview an already shared folder, so that new ignore rules can be tested', async () => {
     await using net = await ShareFixture.start()
     await net.folder.write('s/a.log')
     await net.folder.write('s/sub/b', '22')
@@ -209,7 +209,7 @@ describe('Shares as folders', () => {
 })
 
 describe('Hashing of shares', () => {
-  it('tells how far it is, how quick, and when it will be done', async () => {
+  it('reports its progress, rate and estimated remaining time', async () => {
     let uptime = 0
     let behindMs = 0
     const hasher = new HeldHasher(() => net.pool)
@@ -223,7 +223,7 @@ describe('Hashing of shares', () => {
     await net.shares.share(net.folder.join('s'))
     await net.until(() => hasher.asked.length === 2)
     uptime += 1_000
-    // What the clock says does not matter.
+    // Progress must not depend on the wall clock.
     behindMs = 60 * 60_000
     const { progress, cid, state } = only(net)
     assert.deepEqual([cid, state, progress?.bytesDone, progress?.filesPerS], [null, 'scanning', 2, 0])
@@ -235,7 +235,7 @@ describe('Hashing of shares', () => {
     assert.ok(net.events.some(event => event.type === 'share:updated' && event.share.progress !== null))
   })
 
-  it('pauses and goes on where it was; a scan does not wait for what is paused', async () => {
+  it('can be paused and resumed, and does not block a scan while paused', async () => {
     await using net = await ShareFixture.start()
     net.shares.pauseHashing()
     await utimes(await net.folder.write('s/a', '1'), 1, 1)
@@ -247,7 +247,7 @@ describe('Hashing of shares', () => {
     assert.deepEqual([only(net).state, net.paths, net.pool.bytesHashed], ['ready', ['s/a'], 1])
   })
 
-  it('looks every minute, and says so, where the system does not tell of changes', async () => {
+  it('falls back to polling every minute, with a warning, if the folder cannot be watched', async () => {
     const watcher: ShareWatcher = {
       watch: async () => {
         throw new Error('no watches left')
@@ -262,12 +262,12 @@ describe('Hashing of shares', () => {
     await net.folder.write('s/b', '2')
     net.aheadMs += 61_000
     await net.until(() => net.announced.has('s/b'))
-    // A clock that was set back must not put the next look off.
+    // Setting the clock back must not delay the next poll.
     await net.folder.write('s/c', '3')
     net.clockAheadMs -= 30 * 24 * 60 * 60_000
     net.aheadMs += 61_000
     await net.until(() => net.announced.has('s/c'))
-    // It is tried again.
+    // The next scan retries the watch.
     const working = new Watcher()
     watcher.watch = (root, changed) => working.watch(root, changed)
     await net.scan()

@@ -9,7 +9,7 @@ import { cidOf, only, ShareFixture } from './share-fixture.ts'
 
 const unpaused = { pause: () => {}, resume: () => {} }
 
-describe('Shares, while files are hashed', () => {
+describe('Hashing of shared files', () => {
   it('hashes only the ends of a renamed file, and nothing in a renamed folder', async () => {
     await using net = await ShareFixture.start()
     await net.folder.write('s/a', Buffer.alloc(8 * BLOCK_BYTES, 1))
@@ -25,16 +25,16 @@ describe('Shares, while files are hashed', () => {
     assert.equal((await served!.innerNodes()).length, 1)
   })
 
-  it('waits for a file that is being written and announces only the whole', async () => {
+  it('waits for a file that is being written, and announces only the complete file', async () => {
     let writes = 4
-    class Writing extends Scanner {
-      /** Whenever somebody looks, a little more was written. */
+    class AppendingScanner extends Scanner {
+      /** Appends a byte each time the file's metadata is read, until the writes are used up. */
       override async facts(absolute: string): Promise<FileMetadata | undefined> {
         if (writes-- > 0) await appendFile(absolute, 'x')
         return await super.facts(absolute)
       }
     }
-    await using net = await ShareFixture.start({ ports: { scanner: new Writing(async () => []) } })
+    await using net = await ShareFixture.start({ ports: { scanner: new AppendingScanner(async () => []) } })
     await net.folder.write('s/slow', 'x')
     await net.shares.share(net.folder.join('s'))
     await net.scan()
@@ -42,7 +42,7 @@ describe('Shares, while files are hashed', () => {
     assert.deepEqual([net.withdrawn, net.pool.bytesHashed], [[], 5])
   })
 
-  it('tries again when a file changes while it is hashed, and forgets one that vanishes', async () => {
+  it('retries a file that changes while it is hashed, and drops a file that vanishes', async () => {
     const changes: Array<(path: string) => Promise<void>> = [
       path => appendFile(path, '!'),
       path => unlink(path)
@@ -65,7 +65,7 @@ describe('Shares, while files are hashed', () => {
     }
   })
 
-  it('tells why a file could not be hashed, and tries it again at the next scan', async () => {
+  it('reports why a file could not be hashed, and retries it at the next scan', async () => {
     let broken = true
     const hasher: FileHasher = {
       ...unpaused,
@@ -85,7 +85,7 @@ describe('Shares, while files are hashed', () => {
     assert.deepEqual([net.paths, only(net).errors], [['s/a'], []])
   })
 
-  it('hashes a file once more that was changed while the hasher had it', async () => {
+  it('rehashes a file that changed before the hasher returned its result', async () => {
     const gate = Promise.withResolvers<void>()
     const begun = Promise.withResolvers<void>()
     const pool = new HashPool({ threads: 1 })
@@ -116,7 +116,7 @@ describe('Shares, while files are hashed', () => {
     await pool.stop()
   })
 
-  it('hashes a file that got another spelling of its name while it waited', async () => {
+  it('hashes a queued file that is renamed to another Unicode normalisation of its name', async () => {
     await using net = await ShareFixture.start()
     const written = await net.folder.write('s/\u0065\u0301', 'x')
     net.shares.pauseHashing()
@@ -139,7 +139,7 @@ describe('Shares, while files are hashed', () => {
     assert.deepEqual([only(net).state, net.paths], ['ready', ['s/a']])
   })
 
-  it('hashes what the cache cannot tell', async () => {
+  it('hashes the files if the hash cache fails, and reports the failure once', async () => {
     const errors: unknown[] = []
     const onCacheError = (error: unknown): void => void errors.push(error)
     await using net = await ShareFixture.start({ ports: { onCacheError } })
@@ -150,7 +150,7 @@ describe('Shares, while files are hashed', () => {
     await net.shares.share(net.folder.join('s'))
     await net.scan()
     assert.deepEqual([only(net).state, net.paths], ['ready', ['s/a', 's/b', 's/c']])
-    // Not once for each of a hundred thousand files.
+    // The error is reported once, not per file, since a share may have 100,000 files.
     assert.equal(errors.length, 1)
   })
 })

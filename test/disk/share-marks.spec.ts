@@ -14,7 +14,7 @@ import { ManualClock } from '../support/manual-clock.ts'
 import { requires } from '../support/platform.ts'
 import { cidOf, only, ShareFixture } from './share-fixture.ts'
 
-describe('Published paths that are absent', () => {
+describe('A share with unavailable published paths', () => {
   let net: ShareFixture
   let root: string
   let pool: HashPool
@@ -52,7 +52,7 @@ describe('Published paths that are absent', () => {
     net = await ShareFixture.start({ folder: net.folder, ports })
     await net.scan()
   }
-  /** @returns a function that lets time pass */
+  /** @returns a function that advances the manual timers */
   async function restartWithManualTimers(): Promise<(ms: number) => Promise<void>> {
     const manual = new ManualClock()
     const clock = completeClock({
@@ -60,7 +60,7 @@ describe('Published paths that are absent', () => {
       timers: {
         ...systemClock.timers,
         uptime: () => performance.now() + manual.timers.uptime(),
-        // Hashing and batches go on in real time.
+        // Hashing and batches keep running in real time.
         after: (ms, task, options) =>
           (options?.keepAlive ? systemClock : manual).timers.after(ms, task, options)
       }
@@ -75,8 +75,9 @@ describe('Published paths that are absent', () => {
         throw new NodeError({ code: 'disk', message: 'cannot read' })
     }
   }
-  /** The next version has the file, and is not waiting for a scan. */
-  const publishes = (path: string) => net.until(() => net.announced.has(path) && version().root !== undefined)
+  /** Waits until the file is announced and the share has a version that is not waiting for a scan. */
+  const untilPublished = (path: string) =>
+    net.until(() => net.announced.has(path) && version().root !== undefined)
 
   beforeEach(async () => {
     pool = new HashPool({ threads: 1 })
@@ -90,14 +91,14 @@ describe('Published paths that are absent', () => {
     await pool.stop()
   })
 
-  it('publishes the rest while files are being written, and marks only the one that was published', async () => {
-    const pass = await restartWithManualTimers()
+  it('publishes the other files while some are being written, and marks only the previously published file as unavailable', async () => {
+    const advance = await restartWithManualTimers()
     await share({ log: 'a', kept: 'b' })
     await writeTree(root, { log: 'longer', fresh: 'c', note: 'd' })
     beforeHash = async path => {
       if (!/(log|fresh)$/.test(path)) return
       appendFileSync(path, 'more')
-      if (net.announced.has('docs/note')) await pass(2_000)
+      if (net.announced.has('docs/note')) await advance(2_000)
     }
     await net.scan()
     assert.deepEqual([marks(), net.paths], [['log'], ['docs/kept', 'docs/note']])
@@ -111,7 +112,7 @@ describe('Published paths that are absent', () => {
     assert.deepEqual([marks(), net.paths.length, only(net).waiting], [[], 4, undefined])
   })
 
-  it('marks what a replaced top folder lacks, until each file is back or the owner confirms', async () => {
+  it('marks the files missing from a replaced top folder, until each is restored or the owner confirms', async () => {
     await share({ a: '1', b: '2', 'sub/c': '3' })
     await restart(async () => {
       await rm(root, { recursive: true })
@@ -129,7 +130,7 @@ describe('Published paths that are absent', () => {
     await eventually(() => assert.deepEqual([marks(), only(net).warning], [[], null]))
   })
 
-  it('publishes an empty version only of the directory that held the files', async () => {
+  it('publishes an empty version only if the top folder is the directory that held the files', async () => {
     await share({ a: '1' })
     await restart(() => rm(join(root, 'a')))
     assert.deepEqual(marks(), [])
@@ -139,7 +140,7 @@ describe('Published paths that are absent', () => {
     assert.equal(version().root, undefined)
   })
 
-  it('moves a share with its id, audience and private paths', async () => {
+  it('keeps its id, audience and private paths when it is moved', async () => {
     await writeTree(root, { a: '1', received: 'secret' })
     const received = join(root, 'received')
     await net.ledger.finish({ target: received }, [{ path: received, cid: cidOf('secret') }])
@@ -155,20 +156,20 @@ describe('Published paths that are absent', () => {
     assert.deepEqual(version(), before)
   })
 
-  it('does not wait for a large file, but for every small one', async () => {
-    const pass = await restartWithManualTimers()
+  it('publishes a version without waiting for a large file, but waits for every small file', async () => {
+    const advance = await restartWithManualTimers()
     await share({ film: 'a', small: 'b' })
     const small = Promise.withResolvers<void>()
     beforeHash = path => (path.endsWith('film') ? new Promise(() => {}) : small.promise)
     await truncate(join(root, 'film'), 2 ** 25)
     await writeTree(root, { small: 'changed', other: 'c' })
     await eventually(async () => {
-      await pass(2_000)
+      await advance(2_000)
       return only(net).waiting !== undefined
     })
     assert.equal(version().root, undefined)
     small.resolve()
-    await publishes('docs/other')
+    await untilPublished('docs/other')
     assert.deepEqual([marks(), only(net).waiting?.[0]?.why], [['film'], 'hashing'])
   })
 
@@ -192,7 +193,7 @@ describe('Published paths that are absent', () => {
     assert.deepEqual(marks(), ['sub/locked'])
   })
 
-  it('marks paths that have become something that cannot be shared', async function () {
+  it('marks paths that were replaced by an unshareable symlink or a named pipe', async function () {
     requires(this, 'POSIX file names')
     await share({ broken: 'a', 'folder/b': 'b', hidden: 'c', pipe: 'd', kept: 'e', '.store': 'f' })
     const names = ['broken', 'folder', 'hidden', 'pipe']
@@ -219,7 +220,7 @@ describe('Published paths that are absent', () => {
     assert.deepEqual(marks(), ['locked'])
   })
 
-  it('marks a missing disk until it is back or forgotten', async () => {
+  it('marks a missing disk until it is remounted or forgotten', async () => {
     disks = ['a/usb']
     await share({ 'a/usb/one': '1', 'a/usb/sub/two': '2', kept: 'b' })
     const [mount, elsewhere] = [join(root, 'a/usb'), net.folder.join('usb')]
@@ -264,7 +265,7 @@ describe('Published paths that are absent', () => {
     assert.deepEqual([net.paths.length, only(net).remarks], [3, []])
   })
 
-  it('does not confirm a share whose disk was unmounted since its last scan', async () => {
+  it('is not confirmed if its disk was unmounted since its last scan', async () => {
     disks = ['usb']
     await share({ 'usb/one': '1' })
     await restart(() => net.folder.write('data/private-files.damaged', ''))
@@ -273,7 +274,7 @@ describe('Published paths that are absent', () => {
     assert.equal(net.shares.warnings().length, 1)
   })
 
-  it('says that an empty directory has replaced the top folder', async () => {
+  it('reports that an empty directory has replaced the top folder', async () => {
     await share({ one: '1' })
     await restart(async () => {
       await rename(root, `${root} away`)

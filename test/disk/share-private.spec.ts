@@ -52,7 +52,7 @@ describe('Private downloads in a share', () => {
   })
   afterEach(() => net[Symbol.asyncDispose]())
 
-  it('are recognised by content whatever the dates, unless the share had published it', async () => {
+  it('are recognised by content regardless of file dates, unless the share had already published that content', async () => {
     await share({ to: ['friend'] })
     await writeFile(net.folder.join('older'), 'secret')
     await receive(net.folder.join('got'), 'secret')
@@ -64,7 +64,7 @@ describe('Private downloads in a share', () => {
     assert.equal(await net.ledger.isPrivate(net.folder.join('unhashed'), cidOf('secret')), true)
   })
 
-  it('do not withhold a file that was shared before them, but not yet hashed', async () => {
+  it('do not cause an identical file to be withheld if it was shared earlier but not yet hashed', async () => {
     net.shares.pauseHashing()
     await share()
     await receive(net.folder.join('twin'), 'own')
@@ -72,7 +72,7 @@ describe('Private downloads in a share', () => {
     assert.deepEqual(await shared(), ['album/own'])
   })
 
-  it('are released by file or folder, in that share only', async () => {
+  it('are released per file or folder, and only in that share', async () => {
     const id = await share({ to: ['friend'] })
     for (const name of ['a', 'sub/b', 'c']) await receive(join(root, name), `received ${name}`)
     assert.equal(await share({ withPrivate: true }, join(root, 'a')), id)
@@ -87,7 +87,7 @@ describe('Private downloads in a share', () => {
     assert.deepEqual(net.paths, ['other/own'])
   })
 
-  it('are included from the time of the setting, except those of a restricted follow', async () => {
+  it('are included if received while includeReceived is set, unless they belong to a restricted follow', async () => {
     await share()
     await receive(net.folder.join('earlier'), 'earlier')
     await share({ includeReceived: true })
@@ -103,7 +103,7 @@ describe('Private downloads in a share', () => {
     assert.deepEqual(await shared(), ['album/direct', 'album/moved', 'album/own'])
   })
 
-  it('are not included by a share that contains the downloads folder', async () => {
+  it('cannot be included by a share that contains the downloads folder', async () => {
     await writeTree(net.folder.join('home'), { a: 'a' })
     await assert.rejects(share({ includeReceived: true }, net.folder.join('home')), {
       reason: 'contains-downloads'
@@ -111,7 +111,7 @@ describe('Private downloads in a share', () => {
     assert.deepEqual(net.shares.list(), [])
   })
 
-  it('stay withheld when their list is damaged, with all that is new, until the owner confirms', async () => {
+  it('stay withheld when the ledger is damaged, along with all new files, until the owner confirms', async () => {
     await share()
     await writeFile(join(root, 'upload.part'), 'passport')
     await net.ledger.keep(join(root, 'upload.part'), cidOf('passport'))
@@ -130,7 +130,7 @@ describe('Private downloads in a share', () => {
     assert.deepEqual(net.ledger.warnings(), [])
   })
 
-  it('are listed by a confirmation that is given during the first scan, and not called private until then', async () => {
+  it('are listed by a confirmation given during the first scan, and until then are attributed to the damaged ledger', async () => {
     await share()
     await receive(join(root, 'passport'), 'passport')
     await net.scan()
@@ -171,7 +171,7 @@ describe('Private downloads in a share', () => {
       requires(this, 'Linux')
       const shell = async (line: string) => execFileSync('sh', ['-c', line], { cwd: net.folder.path })
       await share()
-      // A backup without a ledger does not overwrite that of the data folder.
+      // Gives the backup a ledger; otherwise restoring it would not overwrite the data folder's ledger.
       if (!command.startsWith('rm')) await receive(net.folder.join('contract'), 'contract')
       await restart(() => shell('cp -a data backup'))
       await receive(join(root, 'direct'), 'direct')
@@ -188,7 +188,7 @@ describe('Private downloads in a share', () => {
       assert.deepEqual(await shared(), ['album/fresh', 'album/moved', 'album/own'])
     })
 
-  it('cause no doubt after a new mode, or a restore that loses none of them', async function () {
+  it('do not cause new files to be withheld after a chmod, or after a restore that loses no records', async function () {
     requires(this, 'Linux')
     const shell = async (line: string) => execFileSync('sh', ['-c', line], { cwd: net.folder.path })
     await share()
@@ -229,7 +229,7 @@ describe('Private downloads in a share', () => {
     assert.deepEqual(await shared(), ['album/fresh', 'album/own'])
   })
 
-  it('stay withheld when such a share is shared again under another name', async () => {
+  it('stay withheld when a share that was missing at the confirmation is shared again under another name', async () => {
     await share()
     await writeTree(net.folder.join('renamed'), { fresh: 'fresh' })
     await receive(join(root, 'passport'), 'passport')
@@ -296,13 +296,13 @@ describe('Private downloads in a share', () => {
     assert.deepEqual([await shared(), net.ledger.doubt], [['album/fresh', 'album/own'], undefined])
   })
 
-  it('have a revision that only a change alters', async () => {
+  it('have a ledger revision that changes only when the ledger does', async () => {
     const seen = new Set([net.ledger.revision])
     const assertNew = (): void => {
       assert.ok(!seen.has(net.ledger.revision))
       seen.add(net.ledger.revision)
     }
-    const assertLasts = async (): Promise<void> => {
+    const assertSurvivesRestart = async (): Promise<void> => {
       await shared()
       const { revision } = net.ledger
       await restart()
@@ -310,24 +310,24 @@ describe('Private downloads in a share', () => {
       assert.equal(net.ledger.revision, revision)
     }
     await share()
-    await assertLasts()
+    await assertSurvivesRestart()
     await receive(join(root, 'note'), 'received')
     await receive(join(root, 'followed/a'), 'a', join(root, 'followed'))
     assertNew()
-    await assertLasts()
+    await assertSurvivesRestart()
     await restart(() => copyFile(net.folder.join('data/private.db'), net.folder.join('older')))
     await net.ledger.begin({ id: 'next', target: net.folder.join('next') }, [cidOf('next')])
     assertNew()
     await restart(() => copyFile(net.folder.join('older'), net.folder.join('data/private.db')))
     assertNew()
-    await assertLasts()
+    await assertSurvivesRestart()
     await net.shares.confirm()
     assertNew()
     await restart(() => net.folder.write('data/witnesses/original', '1'), { downloadsFolder: root })
     assertNew()
   })
 
-  it('leave no record of a path at which nothing is left', async () => {
+  it('are no longer recorded by path once nothing exists at that path', async () => {
     await share()
     await receive(join(root, 'note'), 'received')
     await net.ledger.begin({ id: 'cancelled', target: join(root, 'never') })

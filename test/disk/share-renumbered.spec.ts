@@ -15,7 +15,7 @@ describe('A private download on an exFAT disk', function () {
   let net: ShareFixture
   let disk: Awaited<ReturnType<typeof mountExfat>>
   const at = (path: string): string => join(disk.path, path)
-  const numberOf = async (path: string): Promise<number> => (await stat(at(path))).ino
+  const inodeOf = async (path: string): Promise<number> => (await stat(at(path))).ino
   async function shared(): Promise<string[]> {
     await net.scan()
     return net.paths
@@ -29,15 +29,15 @@ describe('A private download on an exFAT disk', function () {
     await appendFile(at('got/salary'), ' and a note')
     await rename(at('got/salary'), at(`public/${to}`))
   }
-  /** Afterwards, a new file in the share has the number that the download had. */
+  /** Remounts the disk so that a new file in the share, `heir`, gets the download's former inode number. */
   async function remount(): Promise<void> {
-    const number = await numberOf('got/salary')
+    const inode = await inodeOf('got/salary')
     await disk.replug([])
     for (let i = 0; ; i++) {
       await writeFile(at(`public/own ${i}`), `own ${i}`)
-      const taken = await numberOf(`public/own ${i}`)
-      assert.ok(taken <= number)
-      if (taken === number) return await rename(at(`public/own ${i}`), at('public/heir'))
+      const taken = await inodeOf(`public/own ${i}`)
+      assert.ok(taken <= inode)
+      if (taken === inode) return await rename(at(`public/own ${i}`), at('public/heir'))
       await rm(at(`public/own ${i}`))
     }
   }
@@ -59,7 +59,7 @@ describe('A private download on an exFAT disk', function () {
   })
   afterEach(() => resources.disposeAsync())
 
-  it('stays withheld when it is edited, renamed and moved after a remount and a start, unlike the heir of its number', async () => {
+  it('stays withheld when edited, renamed and moved after a remount and restart, unlike the file that reuses its inode number', async () => {
     const { revision } = net.ledger
     await restart(remount)
     assert.deepEqual([await shared(), net.ledger.revision], [['public/heir', 'public/menu'], revision])
@@ -73,7 +73,7 @@ describe('A private download on an exFAT disk', function () {
     assert.deepEqual(await shared(), ['public/heir', 'public/menu', 'public/renamed'])
   })
 
-  it('gets its new number after a remount, without a scan', async () => {
+  it('is tracked under its new inode number after a remount, without a scan', async () => {
     await net.shares.unshare(at('public'))
     await restart(async () => {}, { checkMs: 5 })
     await net.ledger.refresh(disk.path, AbortSignal.timeout(30_000))
@@ -85,7 +85,7 @@ describe('A private download on an exFAT disk', function () {
     assert.deepEqual(await shared(), ['public/menu'])
   })
 
-  it('is recognised by its name when it was moved before its new number was known', async () => {
+  it('is recognised by its name if it was moved before its new inode number was known', async () => {
     await receive('stays')
     await restart(async () => {
       await remount()
@@ -94,12 +94,12 @@ describe('A private download on an exFAT disk', function () {
     assert.deepEqual(await shared(), ['public/heir', 'public/menu'])
   })
 
-  it('keeps its number across a start without a remount', async () => {
+  it('is still recognised by its inode number after a restart without a remount', async () => {
     await restart(() => editAndMove('renamed'))
     assert.deepEqual(await shared(), ['public/menu'])
   })
 
-  it('is found from its path when an earlier version has recorded it', async () => {
+  it('is found by its path if an earlier version recorded it', async () => {
     await restart(async () => {
       const { ino, mtimeNs } = await stat(at('got/salary'), { bigint: true })
       const record = { inode: String(ino), born: String(mtimeNs), isUndated: true, at: Date.now() }
@@ -115,7 +115,7 @@ describe('A private download on an exFAT disk', function () {
     assert.deepEqual(await shared(), ['public/heir', 'public/menu'])
   })
 
-  it('holds up neither a start, nor a share on another disk, nor a stop, when its disk does not answer', async () => {
+  it('does not block startup, a share on another disk or shutdown when its disk hangs', async () => {
     await net.shares.unshare(at('public'))
     const scanner = new (class extends Scanner {
       override facts(path: string): ReturnType<Scanner['facts']> {

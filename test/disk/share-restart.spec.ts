@@ -8,7 +8,7 @@ import { BLOCK_BYTES } from '../../src/wire/limits.ts'
 import type { TemporaryFolder } from './files/temporary.ts'
 import { cidOf, only, ShareFixture } from './share-fixture.ts'
 
-/** Its scans wait until `release` is called. */
+/** A scanner whose scans wait until `release` is called. */
 class SlowScanner extends Scanner {
   readonly #gate = Promise.withResolvers<void>()
   readonly #begun = Promise.withResolvers<void>()
@@ -22,7 +22,7 @@ class SlowScanner extends Scanner {
   }
 }
 
-/** A stopped node that shares `s`. The content of each file is its path. */
+/** Returns the folder of a stopped node that shares `s`. The content of each file is its path. */
 async function stoppedWith(...paths: string[]): Promise<TemporaryFolder> {
   const first = await ShareFixture.start()
   for (const path of paths) await first.folder.write(path, path)
@@ -32,23 +32,23 @@ async function stoppedWith(...paths: string[]): Promise<TemporaryFolder> {
   return first.folder
 }
 
-/** What a node offers before its scan has looked at any file, and afterwards. */
-async function offeredAroundScan(folder: TemporaryFolder, path: string) {
+/** Returns the announced paths and whether `path` is served, both before and after the startup scan. */
+async function servedAroundScan(folder: TemporaryFolder, path: string) {
   const scanner = new SlowScanner()
   await using net = await ShareFixture.start({ folder, ports: { scanner } })
-  const offered = async () => ({
+  const snapshot = async () => ({
     paths: net.paths,
     isServed: (await net.served.find(cidOf(path), 'ann')) !== undefined
   })
   await scanner.begun
-  const before = await offered()
+  const before = await snapshot()
   scanner.release()
   await net.scan()
-  return [before, await offered()]
+  return [before, await snapshot()]
 }
 
 describe('Shares after a restart', () => {
-  it('hash nothing', async () => {
+  it('do not rehash any file', async () => {
     const before = await ShareFixture.start()
     await before.folder.write('s/a', 'x')
     await before.folder.write('s/big', Buffer.alloc(3 * BLOCK_BYTES))
@@ -62,38 +62,38 @@ describe('Shares after a restart', () => {
     assert.equal(net.pool.bytesHashed, 0)
   })
 
-  it('offer their files before the scan, which then removes the deleted ones', async () => {
+  it('serve their files before the scan, which then removes the deleted files', async () => {
     const folder = await stoppedWith('s/a/kept', 's/deleted')
     await rm(folder.join('s/deleted'))
-    assert.deepEqual(await offeredAroundScan(folder, 's/a/kept'), [
+    assert.deepEqual(await servedAroundScan(folder, 's/a/kept'), [
       { paths: ['s/a/kept', 's/deleted'], isServed: true },
       { paths: ['s/a/kept'], isServed: true }
     ])
   })
 
-  it('never serve a file that has changed under its old cid', async () => {
+  it('never serve a modified file under its old cid', async () => {
     const folder = await stoppedWith('s/a')
     await writeFile(folder.join('s/a'), 's/b')
     assert.deepEqual(
-      (await offeredAroundScan(folder, 's/a')).map(({ isServed }) => isServed),
+      (await servedAroundScan(folder, 's/a')).map(({ isServed }) => isServed),
       [false, false]
     )
   })
 
   for (const rules of ['s/.p2pignore', 's/a/.p2pignore'])
-    it(`never offer a file that ${rules} has excluded meanwhile`, async () => {
+    it(`never serve a file that ${rules} has excluded meanwhile`, async () => {
       const folder = await stoppedWith('s/a/diary', 's/b')
       await folder.write(rules, 'diary')
-      assert.deepEqual(await offeredAroundScan(folder, 's/a/diary'), [
+      assert.deepEqual(await servedAroundScan(folder, 's/a/diary'), [
         { paths: [], isServed: false },
         { paths: ['s/b'], isServed: false }
       ])
     })
 
-  it('offer nothing before the scan if the private ledger is damaged', async () => {
+  it('serve nothing before the scan if the private ledger is damaged', async () => {
     const folder = await stoppedWith('s/a')
     await folder.write('data/private.db', 'this is no database'.repeat(300))
-    assert.deepEqual((await offeredAroundScan(folder, 's/a'))[0], { paths: [], isServed: false })
+    assert.deepEqual((await servedAroundScan(folder, 's/a'))[0], { paths: [], isServed: false })
   })
 
   it('have the same cid when the index was lost', async () => {
@@ -108,7 +108,7 @@ describe('Shares after a restart', () => {
     assert.deepEqual([only(net).cid, net.paths], [cid, ['s/a', 's/b/c']])
   })
 
-  it('know that an empty folder stands where their drive was', async () => {
+  it('detect that an empty folder has replaced their drive', async () => {
     const folder = await stoppedWith('s/a')
     await rename(folder.join('s'), folder.join('away'))
     await mkdir(folder.join('s'))
@@ -118,7 +118,7 @@ describe('Shares after a restart', () => {
     assert.ok(net.index.row(only(net).id, 'a'))
   })
 
-  it('keep counting the hour of a missing one, and start again when it was back meanwhile', async () => {
+  it('continue the one-hour grace period of a missing folder, and reset it if the folder returned meanwhile', async () => {
     await using folder = await stoppedWith('s/a')
     const isListedAt = async (minutes: number): Promise<boolean> => {
       const clock = completeClock({ now: () => Date.now() + (minutes * MISSING_GRACE_MS) / 60 })

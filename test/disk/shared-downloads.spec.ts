@@ -12,8 +12,8 @@ import { requires } from '../support/platform.ts'
 import { zeroManifest } from '../unit/content/files.ts'
 import { only, ShareFixture } from './share-fixture.ts'
 
-describe('Shares with a finished download', () => {
-  it('shares that file alone, without hashing it, also after a restart', async () => {
+describe('Resharing a finished download', () => {
+  it('shares only the downloaded file, without hashing it, even after a restart', async () => {
     const before = await ShareFixture.start()
     const manifest = zeroManifest(BLOCK_BYTES + 5)
     await before.folder.write('downloads/other', 'private')
@@ -27,7 +27,7 @@ describe('Shares with a finished download', () => {
     assert.deepEqual([net.announced.get('zeros')?.cid, net.pool.bytesHashed], [manifest.root, 0])
   })
 
-  it('is known to peers by the name that it was fetched with, whatever number it has here', async () => {
+  it('announces the file under its original name, without the number in its local name', async () => {
     const before = await ShareFixture.start()
     const manifest = zeroManifest(5)
     const [first, second] = [
@@ -45,7 +45,7 @@ describe('Shares with a finished download', () => {
     await using net = await ShareFixture.start({ folder: before.folder })
     await net.scan()
     assert.deepEqual(net.paths, ['beach.jpg'])
-    // What lies in two places is offered until both are gone.
+    // Content stored at two paths stays shared until both files are deleted.
     await unlink(other)
     await unlink(first)
     await net.until(() => net.shares.list().length === 1)
@@ -58,7 +58,7 @@ describe('Shares with a finished download', () => {
     assert.deepEqual(net.paths, [])
   })
 
-  it('forgets it when it is deleted', async () => {
+  it('stops when the file is deleted', async () => {
     await using net = await ShareFixture.start()
     const path = await net.folder.write('downloads/zeros', Buffer.alloc(5))
     await net.downloaded(path, zeroManifest(5))
@@ -68,7 +68,7 @@ describe('Shares with a finished download', () => {
     assert.deepEqual(net.paths, [])
   })
 
-  it('leaves it to a share around it, that was there or comes later', async () => {
+  it('is left to an enclosing share, whether that was created before or after the download', async () => {
     await using net = await ShareFixture.start()
     const path = await net.folder.write('downloads/a', Buffer.alloc(5))
     await net.downloaded(path, zeroManifest(5))
@@ -83,7 +83,7 @@ describe('Shares with a finished download', () => {
     assert.deepEqual([net.paths, net.pool.bytesHashed], [['downloads/a', 'downloads/b'], bytesHashed])
   })
 
-  it('adds what comes into a folder that was fetched, also after a restart, and nothing else', async () => {
+  it('adds only downloaded files to a downloaded folder, even after a restart', async () => {
     const before = await ShareFixture.start()
     const file = async (path: string, size: number) => {
       const placed = await before.folder.write(`downloads/f/${path}`, Buffer.alloc(size))
@@ -100,7 +100,7 @@ describe('Shares with a finished download', () => {
     assert.deepEqual(before.paths, ['f/a', 'f/in/b'])
     await before.downloaded(c.placed, c.manifest)
     await before.scan()
-    // By itself: with it the folder would have another cid.
+    // The file is shared separately, because including it would change the folder's cid.
     assert.deepEqual([before.paths, before.pool.bytesHashed], [['c', 'f/a', 'f/in/b'], 0])
     assert.equal((await before.shares.locate(c.placed)).cid, c.manifest.root)
     await before.stop()
@@ -112,7 +112,7 @@ describe('Shares with a finished download', () => {
     assert.deepEqual([net.paths, net.shares.list().length], [['f/a', 'f/c', 'f/in/b'], 1])
   })
 
-  it('shares a folder that was fetched through a symlink', async function () {
+  it('shares a folder that was downloaded through a symlink', async function () {
     requires(this, 'symbolic links')
     await using net = await ShareFixture.start()
     await net.folder.write('disk/f/in/a', Buffer.alloc(5))
@@ -136,7 +136,7 @@ describe('Shares with a finished download', () => {
   ]
   for (const { what, change } of changes) {
     for (const isRunning of [true, false]) {
-      it(`shares it no more when it ${what} ${isRunning ? 'now' : 'while no node runs'}, and tells that once`, async () => {
+      it(`stops when the file ${what} ${isRunning ? 'now' : 'while no node runs'}, and reports that once`, async () => {
         let net = await ShareFixture.start()
         const { folder } = net
         const write = async (path: string) => {
@@ -147,7 +147,7 @@ describe('Shares with a finished download', () => {
         await net.downloaded(file.placed, file.manifest)
         await net.downloaded(folder.join('downloads/f'), [a, b])
         await net.scan()
-        const again = async (): Promise<void> => {
+        const restart = async (): Promise<void> => {
           await net.stop()
           net = await ShareFixture.start({ folder })
           await net.scan()
@@ -159,14 +159,14 @@ describe('Shares with a finished download', () => {
         await net.scan()
         const { announced } = net
         assert.deepEqual([withheld(net), net.paths], [[a.placed, file.placed], ['f/b']])
-        await again()
+        await restart()
         assert.deepEqual([withheld(net), net.paths], [[], ['f/b']])
         for (const { placed } of [file, a]) await appendFile(placed, 'more of mine')
         await net.scan()
         assert.deepEqual([withheld(net), net.paths, net.pool.bytesHashed], [[], ['f/b'], 0])
         const errors = net.shares.list().flatMap(share => share.errors.map(({ path }) => path))
         assert.deepEqual([errors.sort(), problemsOf(net.shares.list())], [['a', 'file'], []])
-        // What the owner offers by himself, he offers as it is.
+        // A file that the user shares explicitly is shared with its current content.
         await net.shares.share(file.placed)
         await net.scan()
         assert.deepEqual(net.paths, ['f/b', 'file'])
@@ -177,7 +177,7 @@ describe('Shares with a finished download', () => {
     }
   }
 
-  it('shares no file that is made anew where one was fetched and deleted, until it is fetched anew', async () => {
+  it('does not share a file created at the path of a deleted download, until that path is downloaded again', async () => {
     await using net = await ShareFixture.start()
     const files = await Promise.all(
       ['a', 'b'].map(async name => ({
@@ -198,7 +198,7 @@ describe('Shares with a finished download', () => {
     assert.deepEqual([net.paths, net.announced.get('f/a')?.cid], [['f/a', 'f/b'], zeroManifest(6).root])
   })
 
-  it('shares nothing of a folder that takes the place of a file, nor a file in that of a folder', async () => {
+  it('shares neither a folder that replaces a downloaded file, nor a file that replaces a downloaded folder', async () => {
     await using net = await ShareFixture.start()
     const file = await net.folder.write('file', Buffer.alloc(5))
     const inside = await net.folder.write('folder/a', Buffer.alloc(5))
@@ -214,7 +214,7 @@ describe('Shares with a finished download', () => {
     assert.deepEqual([net.paths, net.folders.size], [[], 0])
   })
 
-  it('shares what an earlier version fetched, which did not save its cid, unless it was changed since', async () => {
+  it('shares downloads that an earlier version recorded without a cid, unless they have changed since', async () => {
     const before = await ShareFixture.start()
     const { folder } = before
     const write = async (path: string, size: number) => {
@@ -249,7 +249,7 @@ describe('Shares with a finished download', () => {
       assert.deepEqual([net.paths, withheld(net).length], [['a', 'f/c'], run === 1 ? 2 : 0])
       await net.stop()
     }
-    // Without the hashes of that version nobody knows better.
+    // Without that version's hash cache, earlier changes cannot be detected.
     for (const name of ['files.db', 'placed.db']) await rm(folder.join('data', name))
     await writeFile(folder.join('data/shares.json'), JSON.stringify(saved))
     await using net = await ShareFixture.start({ folder })
@@ -259,7 +259,7 @@ describe('Shares with a finished download', () => {
     await net.until(() => withheld(net).length === 1)
   })
 
-  it('does not share it, but remembers it, when told so', async () => {
+  it('is suspended while the reshare option is off, and resumes when it is on again', async () => {
     const before = await ShareFixture.start()
     const path = await before.folder.write('downloads/a', Buffer.alloc(5))
     await before.downloaded(path, zeroManifest(5))
@@ -274,7 +274,7 @@ describe('Shares with a finished download', () => {
     assert.equal(net.shares.list().length, 2)
   })
 
-  it('lists an album from the indexes, also where two copies share a subfolder', async () => {
+  it('lists an album from the indexes, even if two local copies use the same subfolder', async () => {
     await using net = await ShareFixture.start()
     const path = net.folder.join('album/ben')
     for (const copy of ['old', 'new']) {
@@ -331,7 +331,7 @@ describe('Shares with a finished download', () => {
   })
 })
 
-/** Paths of which it was told that they are offered no more. */
+/** Returns the paths reported in `share:withheld` events, sorted. */
 function withheld({ events }: ShareFixture): string[] {
   return events.flatMap(event => (event.type === 'share:withheld' ? event.path : [])).sort()
 }
