@@ -29,7 +29,7 @@ describe('blocking and withdrawing', () => {
     return [...new Set(searches.flatMap(({ hits }) => hits.map(({ name }) => name)))].sort()
   }
 
-  it('disconnects a blocked peer and hides what others forward of it, also after a restart', async () => {
+  it('disconnects a blocked peer and hides its entries when other peers forward them, also after a restart', async () => {
     const [hub, eve] = [await net.start('hub'), await net.start('eve')]
     let ana = await net.start('ana')
     await share(eve, 'spam one.txt')
@@ -115,7 +115,7 @@ describe('blocking and withdrawing', () => {
     await ben.get({ target: own.link })
   })
 
-  it('refuses copies of a blocked author that another holder offers', async () => {
+  it("refuses a blocked author's replicas when another holder offers them", async () => {
     const ben = await net.start('ben', { ...HOLDER, ...FAST })
     const eve = await net.start('eve')
     await eve.backUp(await net.write('spam.txt'))
@@ -148,7 +148,7 @@ describe('blocking and withdrawing', () => {
     await getting
   })
 
-  it('says that sharing again does not narrow an audience', async () => {
+  it('exits with 2 and changes nothing if sharing again would narrow the audience', async () => {
     const ana = await net.start('ana')
     await share(ana, 'tax.txt')
     const { code, err } = await ana.cli('share', net.path('tax.txt'), '--to', 'lan')
@@ -156,7 +156,7 @@ describe('blocking and withdrawing', () => {
     assert.match(err, /losing access: everyone else. Nothing was changed/)
   })
 
-  it('refuses unknown targets, and does not start with a damaged list', async () => {
+  it('refuses invalid targets, and does not start with a damaged block list', async () => {
     const ana = await net.start('ana')
     for (const target of ['nobody', '10.0.0.0/33', ' ', ana.peerId])
       assert.equal((await ana.cli('block', target)).code, 2, target)

@@ -1,5 +1,5 @@
 /**
- * What those hear of a download who have nothing to do with it.
+ * Tests what uninvolved peers learn about a download.
  */
 import assert from 'node:assert/strict'
 import { mkdir, writeFile } from 'node:fs/promises'
@@ -9,8 +9,8 @@ import { writeNoise } from '../support/noise-file.ts'
 
 const MIB = 1024 * 1024
 
-/** Queries that came to a node: each says which cid, or which words, somebody looks for. */
-async function heard(node: TestNode): Promise<number> {
+/** Counts the queries that a node has received. Each reveals the cid or the words that a peer is searching for. */
+async function queriesReceived(node: TestNode): Promise<number> {
   const { search = {} } = await node.stats()
   return (search['query-answered'] ?? 0) + (search['query-unreadable'] ?? 0)
 }
@@ -21,14 +21,14 @@ describe('a bystander', () => {
   let bob: TestNode
   let carl: TestNode
 
-  // Each is a neighbour of the others, and nobody shares on what he fetched.
+  // All three nodes are neighbours, and none reshares its downloads.
   beforeEach(async () => {
     net = await Testnet.start({ nodes: 3, node: { reshare: false } })
     ;[ann, bob, carl] = net.nodes as [TestNode, TestNode, TestNode]
   })
   afterEach(() => net[Symbol.asyncDispose]())
 
-  /** The link to what Ann shares now. */
+  /** Shares `files` from Ann's node and returns the link. */
   async function linkTo(
     name: string,
     files: Record<string, Uint8Array>,
@@ -39,7 +39,7 @@ describe('a bystander', () => {
     for (const [inside, bytes] of Object.entries(files)) await writeFile(join(path, inside), bytes)
     await ann.share(path, { to })
     const link = await eventually(() => ann.link(path), { what: `${name} hashed` })
-    // What is shared after it is announced when that is served.
+    // Once a later share is announced, the first share is being served.
     await writeFile(join(ann.folder, 'later'), 'later')
     await ann.share(join(ann.folder, 'later'))
     const isServed = async () => (await bob.browse(ann.peerId)).some(entry => entry.path === 'later')
@@ -53,32 +53,32 @@ describe('a bystander', () => {
   ]
   for (const { what, files } of contents) {
     for (const to of ['all', 'Bob alone']) {
-      it(`hears nothing of ${what} that Bob gets by a link, shared with ${to}`, async () => {
+      it(`receives no query when Bob downloads ${what} by link, shared with ${to}`, async () => {
         const link = await linkTo('diary', files, to === 'all' ? to : [bob.peerId])
         assert.equal(/restricted/.test(link), to !== 'all')
         await bob.get({ target: link })
-        assert.equal(await heard(carl), 0)
+        assert.equal(await queriesReceived(carl), 0)
       })
     }
   }
 
-  it('hears nothing of what is for some, also when its source is away', async () => {
+  it('receives no query for a restricted share, even when its source is offline', async () => {
     const link = await linkTo('diary', { '': Buffer.from('dear diary') }, [bob.peerId])
     await ann.stop()
     await assert.rejects(bob.get({ target: link, timeoutMs: 7_000 }), /no source/)
-    assert.equal(await heard(carl), 0)
+    assert.equal(await queriesReceived(carl), 0)
   }).timeout(60_000)
 
-  it('is asked for what is for all when its source is away', async () => {
+  it('is queried for a public share when its source is offline', async () => {
     const link = await linkTo('news', { '': Buffer.from('read all about it') }, 'all')
     await ann.stop()
     await assert.rejects(bob.get({ target: link, timeoutMs: 1 }), /no source/)
-    await eventually(async () => (await heard(carl)) > 0)
+    await eventually(async () => (await queriesReceived(carl)) > 0)
   }).timeout(60_000)
 })
 
 describe('a neighbour that is downloading a folder', () => {
-  it('serves its part to a node that cannot reach the source', async () => {
+  it('serves the blocks that it already has to a node that cannot reach the source', async () => {
     await using net = await Testnet.start({ nodes: 3 })
     const [ann, bob, carl] = net.nodes as [TestNode, TestNode, TestNode]
     const album = join(ann.folder, 'album')

@@ -1,5 +1,6 @@
 /**
- * Calls that are refused. Those that are made are tried in long/reachability.spec.ts, where public addresses lead nowhere else.
+ * Tests refused dial-back requests. Accepted ones are tested in long/reachability.spec.ts, where public addresses stay inside the
+ * test network.
  */
 
 import assert from 'node:assert/strict'
@@ -62,19 +63,19 @@ it('refuses to dial back private addresses', async () => {
     protocols: openProtocols(bob, peer => strikes.push(peer)),
     ...rest
   }).start()
-  const calls = new DialBacks({ host: ann, protocols: openProtocols(ann), ...rest })
+  const dialBacks = new DialBacks({ host: ann, protocols: openProtocols(ann), ...rest })
   const connection = await ann.dial(bob.getMultiaddrs())
   const { signal } = new AbortController()
-  for (const [who, addresses] of Object.entries(REFUSED)) {
+  for (const [label, addresses] of Object.entries(REFUSED)) {
     const own = addresses.map(text => multiaddr(text))
-    assert.equal(await calls.ask(connection, own, signal), 'unwilling', who)
+    assert.equal(await dialBacks.ask(connection, own, signal), 'unwilling', label)
   }
   assert.deepEqual(dialled, [])
 
-  const places = [multiaddr('/ip4/5.6.7.8/tcp/4801')]
-  assert.equal(await calls.ask(connection, places, signal), 'unreachable')
+  const publicAddresses = [multiaddr('/ip4/5.6.7.8/tcp/4801')]
+  assert.equal(await dialBacks.ask(connection, publicAddresses, signal), 'unreachable')
   assert.deepEqual(dialled.map(String), [`/ip4/5.6.7.8/tcp/4801/p2p/${ann.peerId}`])
-  assert.equal(await calls.ask(connection, places, signal), 'over-rate')
+  assert.equal(await dialBacks.ask(connection, publicAddresses, signal), 'over-rate')
 
   const stream = await connection.newStream(DIAL_BACK_PROTOCOL)
   stream.send(Uint8Array.of(2, 255, 255))

@@ -1,5 +1,6 @@
 /**
- * A server behind nginx, as the server guide configures it; a campus that reaches only tinyproxy; and a home.
+ * A test network: a server behind nginx, configured as in the server guide; a campus network that can reach only tinyproxy; and a
+ * home network.
  */
 import { execFile, spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'

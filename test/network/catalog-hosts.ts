@@ -1,5 +1,5 @@
 /**
- * Hosts that keep catalogues in step and do nothing else. Whoever is connected is a neighbour.
+ * Minimal hosts that only synchronise catalogs. Every connected peer counts as a neighbour.
  */
 
 import { type GossipSub, gossipsub } from '@chainsafe/libp2p-gossipsub'
@@ -31,11 +31,11 @@ export interface CatalogNode extends AsyncDisposable {
   id: string
   sync: CatalogSync
   exchange: CatalogExchange
-  /** The entries of others. */
+  /** The cached entries of other providers. */
   store: MemoryEntryStore
   pages: MemoryPages
   strikes: string[]
-  /** `provider/path` of what a query finds here. */
+  /** Returns `provider/path` for each cached entry that matches the query. */
   find(text: string): string[]
 }
 
@@ -115,9 +115,9 @@ export async function connect(from: { host: Libp2p }, to: { host: Libp2p }): Pro
   await from.host.dial(to.host.getMultiaddrs())
 }
 
-/** Whether each of two nodes knows that the other listens to the topic. */
+/** Whether each of two nodes knows that the other subscribes to the announcement topic. */
 export function hearEachOther(a: CatalogNode, b: CatalogNode): boolean {
-  const hears = (x: CatalogNode, y: CatalogNode): boolean =>
+  const seesSubscriber = (x: CatalogNode, y: CatalogNode): boolean =>
     x.host.services.pubsub.getSubscribers(ANNOUNCE_TOPIC).some(peer => peer.toString() === y.id)
-  return hears(a, b) && hears(b, a)
+  return seesSubscriber(a, b) && seesSubscriber(b, a)
 }

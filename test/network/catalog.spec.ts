@@ -12,8 +12,8 @@ import { pagesRoot } from '../../src/wire/page.ts'
 import { entries, entry } from '../unit/catalog/fixtures.ts'
 import { connect, hearEachOther, startBareHost, startCatalogNode } from './catalog-hosts.ts'
 
-describe('catalogues of real nodes', () => {
-  it('learn of a shared file and of its removal, and forget everything at goodbye', async () => {
+describe('catalogs of real nodes', () => {
+  it("learn of a shared file and of its removal, and drop all of a provider's entries when it leaves", async () => {
     await using ana = await startCatalogNode('ana')
     await using bob = await startCatalogNode('bob')
     await connect(ana, bob)
@@ -29,7 +29,7 @@ describe('catalogues of real nodes', () => {
     assert.equal(bob.sync.stats()['delta-applied'], 1)
   })
 
-  it('bring a late joiner everything, also what is two links away', async () => {
+  it('give a late joiner all entries, including those of a provider two hops away', async () => {
     await using ana = await startCatalogNode('ana')
     await using bob = await startCatalogNode('bob')
     await using cleo = await startCatalogNode('cleo')
@@ -44,15 +44,15 @@ describe('catalogues of real nodes', () => {
     assert.equal(cleo.sync.nickname(ana.id), 'ana')
     assert.equal(cleo.find('999').length, 1)
 
-    const gone = entry('ana/file 999.txt')
-    ana.pages.change([], [gone])
+    const removed = entry('ana/file 999.txt')
+    ana.pages.change([], [removed])
     await eventually(() => assert.deepEqual(cleo.find('999'), []))
     await eventually(() =>
       assert.deepEqual(bob.store.pagesOf(ana.id).sort(), cleo.store.pagesOf(ana.id).sort())
     )
   })
 
-  it('tell a late joiner of a provider that is too large to cache, and pull nothing of it', async () => {
+  it('list a provider that is too large to cache at a late joiner, without pulling its pages', async () => {
     await using ana = await startCatalogNode('ana')
     await using bob = await startCatalogNode('bob', { maxProviderEntries: 10 })
     await using cleo = await startCatalogNode('cleo')
@@ -88,14 +88,14 @@ describe('catalogues of real nodes', () => {
     assert.deepEqual(seen.sort(), all.map(({ path }) => path).sort())
   })
 
-  it('tell who browses a peer that is not connected', async () => {
+  it('throw when browsing a peer that is not connected', async () => {
     await using bob = await startCatalogNode('bob')
     const peer = peerIdFromPrivateKey(await generateKeyPair('Ed25519')).toString()
     const browsing = bob.sync.browse(peer, { signal: AbortSignal.timeout(30_000) })[Symbol.asyncIterator]()
     await assert.rejects(browsing.next(), { name: 'NodeError', message: `${peer} cannot be reached` })
   })
 
-  it('refuse what a hostile host announces, and still learn from others', async () => {
+  it("reject a hostile host's invalid announcements, and still accept those of other peers", async () => {
     await using bob = await startCatalogNode('bob')
     await using ana = await startCatalogNode('ana')
     const key = await generateKeyPair('Ed25519')
@@ -143,7 +143,7 @@ describe('catalogues of real nodes', () => {
     await evil.stop()
   })
 
-  it('strike a host that sends garbage, and one whose frame is too long', async () => {
+  it('strike a host that sends garbage or an oversized frame', async () => {
     await using bob = await startCatalogNode('bob')
     const evil = await startBareHost(await generateKeyPair('Ed25519'))
     const frames: Uint8Array[] = [new Uint8Array([9, 9, 9]), new Uint8Array(256 * 1024 + 1)]

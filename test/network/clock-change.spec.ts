@@ -11,7 +11,7 @@ const SOON = { within: 20_000 }
 const DAY_MS = 86_400_000
 const { signal } = new AbortController()
 
-/** Ben is connected to Ana, and has a clock that can be set. */
+/** Starts Ana and Ben. Ben is connected to Ana, and has an adjustable clock. */
 async function startPair(nodes: SendNodes, anaOptions = {}) {
   const clock = { shiftMs: 0, now: (): number => Date.now() + clock.shiftMs, timers: systemClock.timers }
   const listen = [`/memory/${randomUUID()}`]
@@ -51,7 +51,7 @@ describe('A node whose clock is changed', () => {
       assert.deepEqual(await readdir(path), ['note'])
     })
 
-  it('starts an update behind downloads without a source after the clock is set back', async () => {
+  it('starts a follow update queued behind stalled downloads after the clock is set back', async () => {
     await using nodes = await SendNodes.create()
     const { ben, clock, link } = await startPair(nodes)
     const lost = Array.from({ length: 4 }, () => cidText('raw', randomBytes(32)))

@@ -1,5 +1,5 @@
 /**
- * Compares what searches cost among real nodes on the memory transport with what they cost in the simulator.
+ * Compares the cost of searches among real nodes on the memory transport with their cost in the simulator.
  */
 import assert from 'node:assert/strict'
 import { seededRandom } from '../../src/base/random.ts'
@@ -16,7 +16,7 @@ import { encodeSearchMessage, type SearchMessage } from '../../src/wire/search-m
 import type { Edge } from '../unit/search/flood/virtual-network.ts'
 import { type Searched, TimedNet } from './timed-hosts.ts'
 
-/** Nodes whose neighbours have an order that can be had by linking real ones. */
+/** Returns a simulated network whose neighbour order can be reproduced by connecting real nodes. */
 export function worldOf(options: { nodes: number; seed: number; filesPerNode: number }): World {
   const edges = edgesOf(new World(options).graph)
   return new World(options, new Graph(options.nodes, edges.flat()))
@@ -31,7 +31,7 @@ function edgesOf(graph: Graph): Edge[] {
   ).flat()
 }
 
-/** Real nodes that are linked as those of `world`, and know what these know. */
+/** Starts real nodes with the same links and cached catalogs as the nodes of `world`. */
 export async function startNetOf(world: World): Promise<TimedNet> {
   const { library, names } = world
   const { nodes } = world.options
@@ -72,7 +72,10 @@ export async function startNetOf(world: World): Promise<TimedNet> {
   return net
 }
 
-/** Asks some queries of each class. Returns all that was sent by the real nodes, by kind. */
+/**
+ * Runs queries of each class on both networks and compares their costs. Returns the number of messages that the real nodes sent,
+ * by kind.
+ */
 export async function compareCosts(
   world: World,
   net: TimedNet,
@@ -94,7 +97,7 @@ function compare(
   { events, sent: all, confirmations, finds }: Searched,
   simulated: ReturnType<QueryRun['run']>
 ): void {
-  // Real nodes look at their deadlines now and then, so a report may come just before a ping that the simulator sends.
+  // Real nodes check their deadlines periodically, so a report may arrive just before a ping that the simulator sends.
   const { have, has: _, ping, pong, ...messages } = simulated.costs.messages
   const sent = all.filter(({ type }) => type !== 'ping' && type !== 'pong')
   assert.deepEqual(
@@ -102,7 +105,7 @@ function compare(
     { ...messages, have },
     what
   )
-  // Confirmations and requests do not use the links.
+  // Confirmations and requests are not sent over neighbour links.
   if (have + finds === 0) {
     const bytes = sent.reduce((sum, message) => sum + framedBytes(message), 0)
     assert.equal(bytes + (ping + pong) * framedBytes({ type: 'ping', nonce: 0 }), simulated.costs.bytes, what)
@@ -114,7 +117,7 @@ function compare(
   assert.deepEqual(done.stages.map(costOf), simulated.stages.map(costOf), what)
 }
 
-/** Without times: real nodes look at their deadlines now and then. */
+/** Returns a stage report without its elapsed time, which differs because real nodes check their deadlines only periodically. */
 function costOf({ elapsedMs: _, ...cost }: StageReport) {
   return cost
 }
@@ -130,7 +133,7 @@ function countByKind(sent: readonly SearchMessage[]): Record<string, number> {
   return counts
 }
 
-/** With the varint that says its length. */
+/** Returns the size of the encoded message, including its varint length prefix. */
 function framedBytes(message: SearchMessage): number {
   const { length } = encodeSearchMessage(message)
   return length + (length < 0x80 ? 1 : length < 0x4000 ? 2 : 3)

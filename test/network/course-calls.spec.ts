@@ -1,5 +1,5 @@
 /**
- * The calls of course projects and the views of the DHT, on real nodes.
+ * Tests the course-project API endpoints and the DHT views on real nodes.
  */
 import assert from 'node:assert/strict'
 import { mkdir, mkdtemp, readFile, rm } from 'node:fs/promises'
@@ -14,7 +14,7 @@ import { eventually } from '../../src/testnet/index.ts'
 
 const WITHIN = 30_000
 
-describe('calls of course projects', function () {
+describe('the course-project endpoints', function () {
   this.timeout(120_000)
   let folder: string
   const running: RunningNode[] = []
@@ -24,16 +24,16 @@ describe('calls of course projects', function () {
     folder = await mkdtemp(join(tmpdir(), 'p2pnode-course-'))
     for (const name of ['ana', 'bob', 'eve']) {
       const bootstrap = running.flatMap(({ node }) => node.status().addresses.slice(0, 1))
-      const place = { data: join(folder, name), downloads: join(folder, `${name}-downloads`) }
-      const one = await createNode({
-        ...place,
+      const folders = { data: join(folder, name), downloads: join(folder, `${name}-downloads`) }
+      const instance = await createNode({
+        ...folders,
         name,
         bootstrap,
         lan: false,
         listen: ['/ip4/127.0.0.1/tcp/0']
       })
-      running.push(one)
-      apis.push(buildApi({ node: one.node, token: name }))
+      running.push(instance)
+      apis.push(buildApi({ node: instance.node, token: name }))
     }
     const areAllKnown = async () =>
       running.every(({ node }) => node.peers().length === 2 && node.dht.table().peers.length === 2)
@@ -42,31 +42,31 @@ describe('calls of course projects', function () {
 
   after(async () => {
     await Promise.all(apis.map(api => api.close()))
-    await Promise.all(running.map(one => one.stop()))
+    await Promise.all(running.map(instance => instance.stop()))
     await rm(folder, { recursive: true, force: true, maxRetries: 5 })
   })
 
-  /** By GET without fields, else by POST as a form, as `curl -d` sends it. */
+  /** Sends a GET request if there are no fields, otherwise a POST request with a form, as `curl -d` does. */
   const call = async (at: number, name: string, fields?: Record<string, string>) => {
     const authorization = `Bearer ${['ana', 'bob', 'eve'][at]}`
     const form = { 'content-type': 'application/x-www-form-urlencoded' }
-    const answer = await apis[at]?.inject({
+    const response = await apis[at]?.inject({
       method: fields === undefined ? 'GET' : 'POST',
       url: name,
       headers: { authorization, ...(fields && form) },
       ...(fields && { payload: String(new URLSearchParams(fields)) })
     })
-    return { status: answer?.statusCode, body: answer?.json() }
+    return { status: response?.statusCode, body: response?.json() }
   }
 
-  it('puts a text at one node, and gets it at another one by its name', async () => {
-    // Its path begins like that of the folder in which the text comes to lie.
+  it('put a text on one node, and get it by name on another', async () => {
+    // This folder's path is a prefix of the path of the folder in which the text is stored.
     const other = await mkdir(join(folder, 'ana-down'), { recursive: true })
     assert.equal((await call(0, '/upload_file', { path: other as string })).status, 200)
     const put = await call(0, '/put', { name: 'lake.txt', content: 'cold and clear' })
     assert.deepEqual([put.status, put.body.size], [200, 14])
-    const isThere = async () => (await call(1, '/get?file=lake.txt')).status === 200
-    await eventually(isThere, { within: WITHIN, what: 'the text at the other node' })
+    const isAvailable = async () => (await call(1, '/get?file=lake.txt')).status === 200
+    await eventually(isAvailable, { within: WITHIN, what: 'the text at the other node' })
     const { body } = await call(1, '/get', { file: 'lake.txt' })
     assert.deepEqual([body.content, body.cid], ['cold and clear', put.body.cid])
     assert.equal((await call(1, '/search?query=lake')).body.hits[0].name, 'lake.txt')
@@ -82,7 +82,7 @@ describe('calls of course projects', function () {
     assert.equal((await call(1, '/get?file=nowhere.txt')).status, 404)
   })
 
-  it('orders the nodes in a ring', async () => {
+  it('order the nodes in a ring', async () => {
     const ids = running.map(({ peerId }) => peerId)
     for (const [i, id] of ids.entries()) {
       const { successor } = (await call(i, '/get_successor')).body as Ring
@@ -97,7 +97,7 @@ describe('calls of course projects', function () {
     }
   })
 
-  it('asks the DHT who is near a key, and who has a cid', async () => {
+  it('query the DHT for the peers closest to a key, and for the providers of a cid', async () => {
     const { body } = await call(0, `/api/v1/dht/closest?key=${running[1]?.peerId}`)
     assert.equal(body.peers[0].peerId, running[1]?.peerId)
     const cid = (await call(0, '/index')).body.files[0].cid
@@ -107,25 +107,25 @@ describe('calls of course projects', function () {
     assert.equal((await call(0, '/api/v1/dht/providers?cid=lake')).status, 400)
   })
 
-  /** As `curl -F` sends it. `cut` drops bytes from the end. */
-  const postForm = async (name: string, parts: [string, string | File][], cut = 0, token = 'ana') => {
+  /** Posts a multipart form, as `curl -F` does. `truncateBy` drops bytes from the end. */
+  const postForm = async (name: string, parts: [string, string | File][], truncateBy = 0, token = 'ana') => {
     const form = new FormData()
     for (const [field, value] of parts) form.append(field, value)
     const request = new Request('http://localhost', { method: 'POST', body: form })
     const bytes = Buffer.from(await request.arrayBuffer())
     const headers = { authorization: `Bearer ${token}`, 'content-type': request.headers.get('content-type')! }
-    const answer = await apis[0]!.inject({
+    const response = await apis[0]!.inject({
       method: 'POST',
       url: name,
       headers,
-      payload: bytes.subarray(0, bytes.length - cut)
+      payload: bytes.subarray(0, bytes.length - truncateBy)
     })
-    return { status: answer.statusCode, body: answer.json() }
+    return { status: response.statusCode, body: response.json() }
   }
   const namesAt = async (at: number): Promise<string[]> =>
     (await call(at, '/index')).body.files.map(({ name }: { name: string }) => name)
 
-  it('shares the files of a multipart form, and lists them at a neighbour', async () => {
+  it('share the files of a multipart form, and list them at a neighbour', async () => {
     const name = 'año nuevo, día 1 - a b c d e f g h i j k.txt'
     const files = [new File(['feliz'], name), new File([new Uint8Array(3e6)], 'zeros.bin')]
     const { status, body } = await postForm('/upload_file', [
@@ -151,7 +151,7 @@ describe('calls of course projects', function () {
     assert.equal((await call(1, '/get', { filename: name })).body.content, 'feliz')
   })
 
-  it('shares nothing of a form that breaks off, or names an audience after its file', async () => {
+  it('share nothing from a form that is truncated, or that names an audience after its file', async () => {
     const file = new File(['private'.repeat(100)], 'passport.txt')
     assert.equal((await postForm('/upload_file', [['file', file]], 200)).status, 400)
     assert.equal(
@@ -167,7 +167,7 @@ describe('calls of course projects', function () {
     assert.ok(!(await namesAt(0)).includes('passport.txt'))
   })
 
-  it('lets a user upload a file, but not share a path', async () => {
+  it('let a user upload a file, but not share a path', async () => {
     const account = { name: 'uma', password: 'blue danube' }
     await apis[0]!.inject({
       method: 'POST',
@@ -183,14 +183,14 @@ describe('calls of course projects', function () {
     )
   })
 
-  it('connects by HOST:PORT, and by ip and port', async () => {
+  it('connect by HOST:PORT, and by ip and port', async () => {
     const port = running[1]!.node.status().addresses[0]!.split('/')[4]!
     const forms: Record<string, string>[] = [{ address: `127.0.0.1:${port}` }, { ip: '127.0.0.1', port }]
     for (const fields of forms)
       assert.equal((await call(0, '/register_peer', fields)).body.peerId, running[1]!.peerId)
   })
 
-  it('looks up every different file of a name, and keeps the rows of the last search', async () => {
+  it('look up all distinct files with a given name, and keep the row numbers of the last search', async () => {
     for (const at of [0, 1]) await call(at, '/put', { filename: 'Twin.txt', content: `of node ${at}` })
     const { row, cid } = (await call(2, '/search_file?filename=lake.txt')).body.hits[0]
     const hasBoth = async () => (await call(2, '/api/v1/lookup?name=twin.txt')).body.files.length === 2
@@ -204,7 +204,7 @@ describe('calls of course projects', function () {
     assert.equal(content.cid, cid)
   })
 
-  it('finds content under each of its names, and returns bytes that are not UTF-8 intact', async () => {
+  it('find content under each of its names, and return bytes that are not UTF-8 intact', async () => {
     const file = new File([Buffer.from('año', 'latin1')], 'latin.txt')
     for (const _ of [1, 2]) await postForm('/upload_file', [['file', file]])
     for (const filename of ['latin.txt', 'latin (2).txt']) {
@@ -213,16 +213,16 @@ describe('calls of course projects', function () {
     }
   })
 
-  it('refuses a deeply nested body', async () => {
+  it('refuse a deeply nested body', async () => {
     const headers = { authorization: 'Bearer ana', 'content-type': 'application/json' }
     const payload = `{"path":${'['.repeat(20_000)}${']'.repeat(20_000)}}`
-    const answer = await apis[0]!.inject({ method: 'POST', url: '/api/v1/shares', headers, payload })
-    assert.deepEqual([answer.statusCode, /nested/.test(answer.body)], [400, true])
+    const response = await apis[0]!.inject({ method: 'POST', url: '/api/v1/shares', headers, payload })
+    assert.deepEqual([response.statusCode, /nested/.test(response.body)], [400, true])
   })
 
-  it('stops during an upload that never ends', async () => {
-    const place = { data: join(folder, 'slow'), downloads: join(folder, 'slow-downloads') }
-    const slow = await createNode({ ...place, lan: false, listen: '127.0.0.1:0' })
+  it('abort an endless upload when the node stops', async () => {
+    const folders = { data: join(folder, 'slow'), downloads: join(folder, 'slow-downloads') }
+    const slow = await createNode({ ...folders, lan: false, listen: '127.0.0.1:0' })
     const { signal } = new AbortController()
     const { value } = await slow.node.drops.open({ signal })[Symbol.asyncIterator]().next()
     const begun = Promise.withResolvers<void>()
@@ -238,7 +238,7 @@ describe('calls of course projects', function () {
     await refused
   })
 
-  it('takes passwords by POST only', async () => {
+  it('accept passwords by POST only', async () => {
     assert.equal((await call(0, '/login?user=ana&password=blue')).status, 405)
     assert.equal((await call(0, '/login', { user: 'ana', password: 'blue' })).status, 401)
   })

@@ -16,17 +16,17 @@ describe(`a DHT client that has only just started${ifDht}`, () => {
   const dht = useDht()
   const start = () => new DhtNode({ nodes: [dht.address], onDebug: () => {} })
 
-  it('joins through the last bootstrap node when all others are silent', async () => {
+  it('joins through the last bootstrap node when the other bootstrap nodes do not respond', async () => {
     await using sockets = new AsyncDisposableStack()
     const silent = Array.from({ length: 3 }, () => sockets.use(createSocket('udp4').bind(0, '127.0.0.1')))
     await Promise.all(silent.map(socket => once(socket, 'listening')))
-    // In the form of the public nodes, which the library tries in turn.
+    // Same address format as the public bootstrap nodes, which the library tries one after another.
     const nodes = [...silent.map(socket => `127.0.0.1@localhost:${socket.address().port}`), dht.address]
     await using client = new DhtNode({ nodes, onDebug: () => {} })
     await assert.doesNotReject(client.check(signal))
   })
 
-  it("sets the pace of the library's pings, and ends them, through its private members", async () => {
+  it("sets the library's ping interval, and stops its pings, through its private members", async () => {
     const HyperDht = loadHyperDht()
     const client = new HyperDht({
       bootstrap: [dht.address],

@@ -6,18 +6,18 @@ import { DhtRecords } from '../../src/adapters/libp2p/word-index/dht-records.ts'
 import { PEER, peerOf } from '../unit/wire/samples.ts'
 import { content, startHost } from './transfer-hosts.ts'
 
-const STRANGER = peerIdFromString(peerOf(new Uint8Array(32).fill(9)))
+const UNTRUSTED_PEER = peerIdFromString(peerOf(new Uint8Array(32).fill(9)))
 
-describe('a stranger who names a provider in the DHT', () => {
-  it('sends us to no machine of our LAN', async () => {
+describe('a provider record from an untrusted DHT peer', () => {
+  it('is stored without its LAN and loopback addresses', async () => {
     const host = await startHost()
     try {
       const provider = peerIdFromString(PEER)
-      const told = ['/ip4/192.168.7.5/tcp/80', '/ip4/127.0.0.1/tcp/80', '/ip4/8.8.4.4/tcp/4801']
+      const advertised = ['/ip4/192.168.7.5/tcp/80', '/ip4/127.0.0.1/tcp/80', '/ip4/8.8.4.4/tcp/4801']
       const dht = {
         async *findProviders() {
-          const providers = [{ id: provider, multiaddrs: told.map(address => multiaddr(address)) }]
-          yield { name: 'PROVIDER', from: STRANGER, providers }
+          const providers = [{ id: provider, multiaddrs: advertised.map(address => multiaddr(address)) }]
+          yield { name: 'PROVIDER', from: UNTRUSTED_PEER, providers }
         }
       }
       const records = new DhtRecords(host as unknown as Host, dht as never, {} as never)
@@ -25,8 +25,8 @@ describe('a stranger who names a provider in the DHT', () => {
       assert.deepEqual(found, [PEER])
       const { addresses } = await host.peerStore.get(provider)
       assert.deepEqual(
-        addresses.map(({ multiaddr: kept }) => `${kept}`),
-        [told[2]]
+        addresses.map(({ multiaddr: stored }) => `${stored}`),
+        [advertised[2]]
       )
     } finally {
       await host.stop()

@@ -1,5 +1,5 @@
 /**
- * What somebody is told who connects to a wrong address.
+ * Tests the error messages for connecting to a wrong address.
  */
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
@@ -45,7 +45,7 @@ describe('connect', () => {
       lan: false,
       dial: false
     })
-  const placeOf = ({ node }: RunningNode): string =>
+  const endpointOf = ({ node }: RunningNode): string =>
     (node.status().addresses[0] as string).replace(/\/p2p\/.*/, '')
   const failure = async (address: string): Promise<string> => {
     const error = await ann.node.connect(address, { signal: AbortSignal.timeout(30_000) }).then(
@@ -57,19 +57,22 @@ describe('connect', () => {
     return error.message
   }
 
-  it('says what is there instead of the node', async () => {
+  it('reports whether another service or nothing is listening at the address', async () => {
     const web = createServer((_, response) => response.end()).listen(0, '127.0.0.1')
     await once(web, 'listening')
-    const place = `/ip4/127.0.0.1/tcp/${(web.address() as AddressInfo).port}`
-    const other = await failure(place)
+    const endpoint = `/ip4/127.0.0.1/tcp/${(web.address() as AddressInfo).port}`
+    const other = await failure(endpoint)
     web.closeAllConnections()
     web.close()
     await once(web, 'close')
-    assert.equal(other, `cannot connect to ${place}: it is not running p2pnode, or it refused the connection`)
-    assert.equal(await failure(place), `cannot connect to ${place}: nothing is listening there`)
+    assert.equal(
+      other,
+      `cannot connect to ${endpoint}: it is not running p2pnode, or it refused the connection`
+    )
+    assert.equal(await failure(endpoint), `cannot connect to ${endpoint}: nothing is listening there`)
   })
 
-  it('is not failed by an automatic dial of the same peer that the policy denies', async () => {
+  it('succeeds although the policy denies a concurrent automatic dial of the same peer', async () => {
     const policy = new DialPolicy({ dial: false })
     const host = await createHost({
       privateKey: await generateKeyPair('Ed25519'),
@@ -98,9 +101,9 @@ describe('connect', () => {
     }
   })
 
-  it('knows its own address, and a node that is not the one that was named', async () => {
-    assert.match(await failure(placeOf(ann)), /: that address belongs to this node$/)
-    const named = `${placeOf(bob)}/p2p/${PEER}`
+  it("reports the node's own address, a PeerId mismatch and an unknown address", async () => {
+    assert.match(await failure(endpointOf(ann)), /: that address belongs to this node$/)
+    const named = `${endpointOf(bob)}/p2p/${PEER}`
     assert.equal(
       await failure(named),
       `cannot connect to ${named}: the node at that address has a different PeerId`
@@ -109,6 +112,6 @@ describe('connect', () => {
   })
 })
 
-it('a certificate that is rejected for its dates is explained by the clock', () => {
+it("suggests checking the clock when a peer's certificate has expired", () => {
   assert.match(dialFailure(new Error('the peer certificate has expired')).message, /check the clock/)
 })

@@ -33,14 +33,14 @@ import {
   withClockAt
 } from './tls-hosts.ts'
 
-describe('TLS on the handle of the socket', () => {
+describe('TLS directly on the socket handle', () => {
   const pairs = [
     ['direct', 'direct'],
     ['direct', 'stock'],
     ['stock', 'direct']
   ] as const
   for (const [dialler, listener] of pairs) {
-    it(`speaks with ${listener} as ${dialler}, and with nobody else's words`, async () => {
+    it(`exchanges data intact between a ${dialler} dialler and a ${listener} listener, also on concurrent streams`, async () => {
       await using ann = await start(dialler)
       await using bob = await start(listener)
       const connection = await dial(ann, bob)
@@ -58,16 +58,16 @@ describe('TLS on the handle of the socket', () => {
     })
   }
 
-  // Fails when a new Node hands out its read buffers in a way that keeps them from being freed.
-  it('has its read buffers freed by a reader of blocks, and loses no byte of another stream', async () => {
+  // Fails if a new Node.js version allocates its read buffers in a way that prevents freeing them.
+  it('lets a block reader free its read buffers without corrupting another stream', async () => {
     await using ann = await start('direct')
     await using bob = await start('direct')
     const connection = await dial(ann, bob)
     const frames = new FrameStream(await connection.newStream(PROTOCOL), { maxFrameBytes: 0 })
     const buffers: ArrayBuffer[] = []
     frames.stream.addEventListener('message', ({ data }) => {
-      for (const piece of data instanceof Uint8Array ? [data] : data)
-        buffers.push(piece.buffer as ArrayBuffer)
+      for (const chunk of data instanceof Uint8Array ? [data] : data)
+        buffers.push(chunk.buffer as ArrayBuffer)
     })
     const [block, other, into] = [garbage(4 * MIB, 1), garbage(MIB, 2), Buffer.alloc(4 * MIB)]
     const [echoed] = await Promise.all([
@@ -79,7 +79,7 @@ describe('TLS on the handle of the socket', () => {
     assert.ok(buffers.some(({ detached }) => detached))
   })
 
-  it('lets its bytes be counted', async () => {
+  it('lets Traffic count the bytes on the wire', async () => {
     await using ann = await start('direct')
     await using bob = await start('stock')
     const traffic = new Traffic()
@@ -88,14 +88,14 @@ describe('TLS on the handle of the socket', () => {
     await echo(connection, garbage(3 * MIB))
     await connection.close()
     await eventually(() => {
-      for (const way of ['sent', 'received']) {
-        const bytes = traffic.toJSON()[`${way} wire`] ?? 0
-        assert.ok(bytes > 3 * MIB && bytes < 3.2 * MIB, `${way} ${bytes}`)
+      for (const direction of ['sent', 'received']) {
+        const bytes = traffic.toJSON()[`${direction} wire`] ?? 0
+        assert.ok(bytes > 3 * MIB && bytes < 3.2 * MIB, `${direction} ${bytes}`)
       }
     })
   })
 
-  it('leaves those alone who speak noise only', async () => {
+  it('falls back to Noise with peers that support only Noise', async () => {
     await using ann = await start('direct', { encrypters: [directTls(), noise()] as Encrypter[] })
     await using bob = await start('stock', { encrypters: [noise()] as Encrypter[] })
     for (const connection of [await dial(ann, bob), await dial(bob, ann)]) {
@@ -104,7 +104,7 @@ describe('TLS on the handle of the socket', () => {
     }
   })
 
-  it('takes no socket from a connection that is not plain TCP', async () => {
+  it('does not take over the socket of a connection that is not plain TCP', async () => {
     await using ann = await start('direct', { inMemory: true })
     await using bob = await start('direct', { inMemory: true })
     const connection = await dial(ann, bob)
@@ -114,7 +114,7 @@ describe('TLS on the handle of the socket', () => {
   })
 
   for (const other of ['direct', 'stock'] as const) {
-    it(`runs over a stream when bytes are already buffered, and speaks with ${other}`, async () => {
+    it(`runs over a stream when bytes are already buffered, and interoperates with a ${other} peer`, async () => {
       for (const isDialled of [false, true]) {
         await using ann = await start('direct', { hasBytesInHand: true })
         await using bob = await start(other)
@@ -129,7 +129,7 @@ describe('TLS on the handle of the socket', () => {
     })
   }
 
-  it('delivers all that was sent before a connection was closed', async () => {
+  it('delivers all data that was sent before a connection was closed', async () => {
     await using ann = await start('direct')
     await using bob = await start('direct')
     let received = 0
@@ -158,7 +158,7 @@ describe('TLS on the handle of the socket', () => {
   ]
   for (const [name, end] of endings) {
     for (const listener of ['direct', 'stock'] as const) {
-      it(`tells both sides when a connection to ${listener} ${name}, in the middle of a stream`, async () => {
+      it(`closes both ends when a connection to a ${listener} peer ${name} in the middle of a stream`, async () => {
         await using ann = await start('direct')
         await using bob = await start(listener)
         const connection = await dial(ann, bob)
@@ -178,7 +178,7 @@ describe('TLS on the handle of the socket', () => {
     }
   }
 
-  it('goes on reading a stream whose own side is closed', async () => {
+  it('continues reading a stream whose write side is closed', async () => {
     await using ann = await start('direct')
     await using bob = await start('direct')
     await bob.host.handle('/test/late', stream => {
@@ -193,10 +193,10 @@ describe('TLS on the handle of the socket', () => {
     assert.equal((await back).length, 300_000)
   })
 
-  it('ends what is idle for too long, and not what is in use', async () => {
+  it('closes an idle connection, but not an active one', async () => {
     await using ann = await start('direct', { inactivityMs: 400 })
     await using bob = await start('direct', { inactivityMs: 60_000 })
-    // A stall of this process is real idleness, and then the attempt says nothing.
+    // If this process stalls, the connection really is idle, so the attempt is retried.
     const connection = await eventually(async () => {
       const used = await dial(ann, bob)
       for (const end = performance.now() + 1_000; performance.now() < end; ) await echo(used, garbage(9))
@@ -208,7 +208,7 @@ describe('TLS on the handle of the socket', () => {
   })
 
   for (const type of ['secp256k1', 'RSA'] as const) {
-    it(`speaks with peers whose key is of type ${type}`, async () => {
+    it(`interoperates with peers whose key type is ${type}`, async () => {
       await using ann = await start('direct')
       await using bob = await start('stock', { privateKey: await generateKeyPair(type as 'RSA') })
       for (const connection of [await dial(ann, bob), await dial(bob, ann)])
@@ -217,7 +217,7 @@ describe('TLS on the handle of the socket', () => {
     })
   }
 
-  it('says which keys peers need when one has another', async function () {
+  it('lists the supported key types when a peer has an unsupported key', async function () {
     requires(this, 'openssl')
     await using ann = await start('direct')
     const certificate = async () => certificateWith(await generateKeyPair('ECDSA'), {})
@@ -225,7 +225,7 @@ describe('TLS on the handle of the socket', () => {
     await assert.rejects(dial(ann, bob), /an ECDSA key; only Ed25519, secp256k1 and RSA are supported/)
   })
 
-  it('refuses a peer that is another one than was dialled', async () => {
+  it('refuses a peer whose PeerId differs from the dialled PeerId', async () => {
     await using ann = await start('direct')
     await using bob = await start('stock')
     await using cleo = await start('stock')
@@ -241,18 +241,18 @@ describe('TLS on the handle of the socket', () => {
       ['whose key somebody else has signed', forged],
       ['whose signature is noise', key => generateCertificate(signing(key, async () => garbage(64)))],
       ['of no libp2p peer', plainCertificate],
-      // Spec, Peer Authentication: one certificate, and no critical extension that is not known.
+      // libp2p TLS spec, Peer Authentication: exactly one certificate, and no unknown critical extension.
       ['that comes with another one', withAnother],
       ['with a critical extension that nobody knows', key => certificateWith(key, { after: [UNKNOWN] })],
       ['that is not there', async () => ({})]
     ]
     for (const [name, certificate] of certificates) {
-      it(`${name}, when it dials and when it is dialled`, async function () {
+      it(`${name}, on outbound and inbound connections`, async function () {
         if (/libp2p peer|another one|critical/.test(name)) requires(this, 'openssl')
         await using honest = await start('direct')
-        await using crook = await start('direct', { certificate })
-        await assert.rejects(dial(honest, crook))
-        await dial(crook, honest).catch(() => undefined)
+        await using hostile = await start('direct', { certificate })
+        await assert.rejects(dial(honest, hostile))
+        await dial(hostile, honest).catch(() => undefined)
         await eventually(() => assert.equal(honest.host.getConnections().length, 0))
         await eventually(() => assert.ok(honest.taken.every(socket => socket.destroyed)))
         assert.equal(honest.taken.length, 2)
@@ -274,7 +274,7 @@ describe('TLS on the handle of the socket', () => {
   })
 
   for (const dialler of ['direct', 'stock'] as const) {
-    it(`turns away a ${dialler} caller at the end of the handshake, and lives on`, async () => {
+    it(`rejects an unwanted ${dialler} dialler at the end of the handshake, and still accepts other peers`, async () => {
       await using ann = await start(dialler)
       await using bob = await start('direct', { isUnwanted: peer => peer.equals(ann.host.peerId) })
       await dial(ann, bob).catch(() => undefined)
@@ -285,13 +285,13 @@ describe('TLS on the handle of the socket', () => {
     })
   }
 
-  it('gives up a handshake in which nothing comes, and leaves nothing open', async () => {
+  it('aborts a handshake that gets no response, and leaves no socket open', async () => {
     const sockets: Socket[] = []
     const mute = createServer(socket => {
       sockets.push(socket.on('error', () => undefined))
-      // Agrees to TLS in the words of multistream-select, and says no more.
-      const said = Buffer.from('\x13/multistream/1.0.0\n\x0b/tls/1.0.0\n')
-      socket.once('data', () => socket.write(said))
+      // Accepts TLS in multistream-select, then sends nothing more.
+      const negotiation = Buffer.from('\x13/multistream/1.0.0\n\x0b/tls/1.0.0\n')
+      socket.once('data', () => socket.write(negotiation))
     }).listen(0, '127.0.0.1')
     await once(mute, 'listening')
     try {
@@ -307,7 +307,7 @@ describe('TLS on the handle of the socket', () => {
   })
 
   for (const listener of ['direct', 'stock'] as const) {
-    it(`lets in a client that offers the ticket of an earlier connection to ${listener}`, async () => {
+    it(`lets a client reconnect to a ${listener} listener with an earlier session ticket`, async () => {
       await using bob = await start(listener)
       const certificate = await generateCertificate(await generateKeyPair('Ed25519'))
       let session: Buffer | undefined
@@ -323,7 +323,7 @@ describe('TLS on the handle of the socket', () => {
         client.on('session', ticket => {
           session = ticket
         })
-        // Whether the server has taken the client's part shows only in what it sends next.
+        // Only the server's next data shows that it has accepted the client's handshake.
         await once(client, 'data')
         await eventually(() => assert.equal(bob.host.getConnections().length, 1))
         client.destroy()
@@ -332,7 +332,7 @@ describe('TLS on the handle of the socket', () => {
     })
   }
 
-  it('goes on when a clock that was ahead at the first connection is corrected', async () => {
+  it('still connects after a clock that was ahead at the first connection is corrected', async () => {
     await using ann = await start('direct')
     await using bob = await start('direct')
     const first = await withClockAt(Date.now() + DAY_MS, () => dial(ann, bob))
@@ -363,7 +363,7 @@ describe('TLS on the handle of the socket', () => {
     }
   })
 
-  it('goes on when a clock that began in 1970 is corrected', async () => {
+  it('still connects after a clock that started in 1970 is corrected', async () => {
     await using ann = await start('direct')
     await using bob = await start('direct')
     const first = await withClockAt(60_000, () => dial(ann, bob))
@@ -373,11 +373,11 @@ describe('TLS on the handle of the socket', () => {
     assert.ok(Buffer.from(garbage(9)).equals(await echo(await dial(ann, other), garbage(9))))
   })
 
-  it('survives noise instead of a handshake', async () => {
+  it('survives garbage instead of a handshake', async () => {
     await using bob = await start('direct')
     const port = Number(/tcp\/(\d+)/.exec(bob.address)?.[1])
     const socket = connect(port, '127.0.0.1').on('error', () => undefined)
-    // Not `once` of events: it takes the reset for an error.
+    // `events.once` would reject on the connection reset.
     const closed = new Promise(resolve => socket.once('close', resolve))
     socket.write(Buffer.from('\x13/multistream/1.0.0\n\x0b/tls/1.0.0\n'))
     await once(socket, 'data')

@@ -1,5 +1,5 @@
 /**
- * What `disconnect` means to the two who were connected.
+ * Tests the effect of `disconnect` on both peers.
  */
 import assert from 'node:assert/strict'
 import { mkdtemp, rm } from 'node:fs/promises'
@@ -28,7 +28,7 @@ describe('a peer that the user disconnected', () => {
     (await node.peers()).map(({ peerId }) => peerId)
   const { signal } = new AbortController()
 
-  it('is turned away when it calls, until the user connects again', async () => {
+  it('is refused when it dials, until the user connects to it again', async () => {
     await using ann = await start('ann')
     await using bob = await start('bob')
     await ann.node.connect(addressOf(bob), { signal })

@@ -35,7 +35,7 @@ describe('a batch of downloads', () => {
     await eventually(async () => (await node.shares()).every(({ state }) => state === 'ready'), WITHIN)
   }
 
-  /** As the page requests the files of a folder. */
+  /** Returns the batch items that the web page would send for the contents of a folder. */
   async function selection(path: string): Promise<BatchItem[]> {
     const { items } = await ben.api.list({ place: ana.peerId, path }, { signal })
     return items.map(item => ({
@@ -55,7 +55,7 @@ describe('a batch of downloads', () => {
   const browse = (node: Pick<BackupNode['api'], 'browse'>, path: string) =>
     Array.fromAsync(node.browse(`${ana.peerId}/${path}`, { signal, terminal: '' }))
 
-  /** The account and the administrator of a node with accounts. */
+  /** Starts a daemon with the user account "kim". Returns the daemon and that account's token. */
   async function startWithAccount() {
     await mkdir(net.path('cleo'))
     const cleo = await startDaemon(net.path('cleo'), { downloads: net.path('cleo/downloads') })
@@ -84,7 +84,7 @@ describe('a batch of downloads', () => {
     assert.deepEqual(names(await ben.downloads()), ['b', 'a'])
   })
 
-  it('takes all rows from the list at the time of the request', async () => {
+  it('resolves all row numbers against the list as it was at the time of the request', async () => {
     const lectures = Array.from({ length: 40 }, (_, i) => `lectures/${10 + i}.txt`)
     await share(ana, 'Files', [...lectures, ...lectures.map(path => path.replace('lectures/', 'films/f'))])
     await browse(ben.api, 'Files/lectures')
@@ -97,7 +97,7 @@ describe('a batch of downloads', () => {
     )
   })
 
-  it('keeps a running `get` on its rows when another list replaces them', async () => {
+  it('keeps a running `get` on its original rows when another list replaces them', async () => {
     await share(ana, 'Files', ['lectures/1.txt', 'lectures/2.txt', 'films/x.txt', 'films/y.txt'])
     await share(ben, 'Own', ['films/x.txt', 'films/y.txt'])
     await browse(ben.api, 'Files/lectures')
@@ -123,7 +123,7 @@ describe('a batch of downloads', () => {
     assert.match(err, /there is no row 99: the last list ends at row/)
   })
 
-  it('lets `get` give up on rows without a source, which stay queued', async () => {
+  it('lets `get` time out on rows without a source, which stay queued', async () => {
     await share(ana, 'Music', JAZZ)
     await browse(ben.api, 'Music/Queen/Jazz')
     await ana.kill()
@@ -139,10 +139,10 @@ describe('a batch of downloads', () => {
     await using cleo = await startWithAccount()
     const { url, token } = (await readApiFile(cleo.data))!
     const headers = { authorization: `Bearer ${token}`, 'content-type': 'application/json' }
-    const asked = request(`${url}/api/v1/downloads/batch`, { method: 'POST', headers })
-    asked.end(JSON.stringify({ items: paths.map(path => ({ target: `${ana.peerId}/Music/${path}` })) }))
+    const httpRequest = request(`${url}/api/v1/downloads/batch`, { method: 'POST', headers })
+    httpRequest.end(JSON.stringify({ items: paths.map(path => ({ target: `${ana.peerId}/Music/${path}` })) }))
     for await (const { event } of cleo.node.events({ signal })) if (event.type === 'download:updated') break
-    await once(asked.destroy(), 'error')
+    await once(httpRequest.destroy(), 'error')
     await eventually(async () => assert.deepEqual(await saved('cleo'), paths.toSorted()), WITHIN)
   })
 
@@ -225,7 +225,7 @@ describe('a batch of downloads', () => {
       await assert.rejects(ben.get({ names: ['1.txt'], ...request }), { code: 'bad-input', field: 'names' })
   })
 
-  it('lets a repeated `get` report that the files were already there', async () => {
+  it('lets a repeated `get` report that the files already exist', async () => {
     await share(ana, 'Music', JAZZ)
     await browse(ben.api, 'Music/Queen/Jazz')
     await net.write('ben/downloads/1.txt', 'other content')
@@ -239,7 +239,7 @@ describe('a batch of downloads', () => {
   })
 
   describe('with files of one folder', () => {
-    it('makes one download of them', async () => {
+    it('combines them into one download', async () => {
       await share(ana, 'Music', JAZZ)
       const items = (await selection('Music/Queen/Jazz')).slice(0, 2)
       const { results, downloads } = await ben.api.getBatch(items, { signal })
@@ -249,7 +249,7 @@ describe('a batch of downloads', () => {
       assert.deepEqual(results, [{ id: downloads[0]?.id }, { id: downloads[0]?.id }])
     })
 
-    it('saves only those files, where single downloads would', async () => {
+    it('saves only those files, at the same paths as single downloads', async () => {
       await share(ana, 'Music', [...JAZZ, 'Queen/Jazz/Scans/1.txt'])
       const files = (await selection('Music/Queen/Jazz')).filter(({ listedAt }) => listedAt?.endsWith('.txt'))
       await finish(await ben.api.getBatch(files.slice(0, 2), { signal }))
@@ -270,7 +270,7 @@ describe('a batch of downloads', () => {
       assert.equal(downloads[0]?.path, dirname(single.downloads[0]?.path ?? ''))
     })
 
-    it('requests a file by itself if the folder has other content under its name', async () => {
+    it('requests a file separately if the folder has different content under its name', async () => {
       await share(ana, 'Music', JAZZ)
       await share(ana, 'Other', ['x/other.txt'])
       const items = await selection('Music/Queen/Jazz')

@@ -13,7 +13,7 @@ function version(label: string, names: string[]): Files {
   return Object.fromEntries(names.map(name => [`Barn/${name}`, `${label} ${name}`]))
 }
 
-/** Returns when `last` is saved. A large file keeps the download running. */
+/** Starts downloading the folder and returns once the files in `last` are saved. A large file keeps the download running. */
 async function beginBarn(net: BackupNodes, names: string[], last = names) {
   const ana = await startOwner(net, 'ana', version('old', names), SLOW)
   await change(net, ana, { 'Barn/long.bin': randomBytes(30_000_000) })
@@ -31,7 +31,7 @@ async function savedAndTrashed(net: BackupNodes): Promise<[Files, string[]]> {
 }
 
 describe('A folder that changes during its download', () => {
-  it('moves the replaced files that it saved to the trash, and keeps all others', async () => {
+  it('moves outdated files that the download saved to the trash, and keeps all other files', async () => {
     await using net = await BackupNodes.create()
     await net.write(`${BARN}/mine.txt`, 'old mine.txt')
     await net.write(`${BARN}/taken.txt`, 'my own')
@@ -62,7 +62,7 @@ describe('A folder that changes during its download', () => {
     ])
   })
 
-  it('does so for each version, and reports the trash after a restart', async () => {
+  it('moves the outdated files of each version to the trash, and reports the trash after a restart', async () => {
     await using net = await BackupNodes.create()
     const { ana, ben, id } = await beginBarn(net, ['1.txt'])
     for (const label of ['second', 'third']) {

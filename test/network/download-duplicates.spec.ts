@@ -16,7 +16,7 @@ describe('A file that is already at its destination', () => {
   })
 
   for (const deleted of ['1.txt', '1 (2).txt'])
-    it(`is found under its number after ${deleted} was deleted`, async () => {
+    it(`is found under its numbered name after ${deleted} was deleted`, async () => {
       await using net = await BackupNodes.create()
       await startOwner(net, 'ana', ALBUM)
       const ben = await net.start('ben')

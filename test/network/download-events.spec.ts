@@ -3,7 +3,7 @@ import type { Download } from '../../src/node/api/api.ts'
 import type { DownloadRequest } from '../../src/node/download/download-record.ts'
 import { content, served, startGetter, startSeed } from './transfer-hosts.ts'
 
-describe('the events of downloads', () => {
+describe('download events', () => {
   it('reproduce the list when downloads are paused, superseded, pruned and cancelled', async () => {
     await using seed = await startSeed([1, 2, 3].map(version => served(content(100, version))))
     const shown = new Map<string, Download>()

@@ -18,19 +18,19 @@ const ANA = tracks('cd', 'Larks/Meadow', 'Larks/Hits')
 const CLEO = { ...tracks('cd', 'Larks/Meadow', 'Larks/Barn'), ...tracks('vinyl', 'Larks/Hits') }
 const MERGED = { ...ANA, ...tracks('cd', 'Larks/Barn'), ...tracks('vinyl', 'Larks/Hits (cleo)') }
 
-async function club(net: BackupNodes, anas: Files = ANA, cleos: Files = CLEO) {
+async function startPeers(net: BackupNodes, anas: Files = ANA, cleos: Files = CLEO) {
   const [ana, cleo] = [await startOwner(net, 'ana', anas, SLOW), await startOwner(net, 'cleo', cleos, SLOW)]
   const ben = await net.start('ben')
   return { ana, ben, cleo, saved: () => net.read('ben/downloads') }
 }
 
-describe('A folder that meets an earlier download', () => {
+describe('A folder download that overlaps an earlier download', () => {
   for (const parents of [true, false]) {
     const how = parents ? 'with its parents' : 'without its parents'
 
-    it(`renames only the album that conflicts with a single album, ${how}`, async () => {
+    it(`renames only the album that conflicts with a separately downloaded album, ${how}`, async () => {
       await using net = await BackupNodes.create()
-      const { ben, saved } = await club(net)
+      const { ben, saved } = await startPeers(net)
       for (const album of ['Meadow', 'Hits'])
         await ben.get({ target: `ana/Music/Larks/${album}`, parents: true })
       const { renamed } = await ben.get({ target: 'cleo/Music/Larks', parents })
@@ -42,7 +42,7 @@ describe('A folder that meets an earlier download', () => {
 
     it(`merges two collections of an artist, and reshares both rips, ${how}`, async () => {
       await using net = await BackupNodes.create()
-      const { ana, ben, cleo, saved } = await club(net)
+      const { ana, ben, cleo, saved } = await startPeers(net)
       for (const owner of ['ana', 'cleo']) await ben.get({ target: `${owner}/Music/Larks`, parents })
       assert.deepEqual(await saved(), MERGED)
 
@@ -57,7 +57,7 @@ describe('A folder that meets an earlier download', () => {
 
     it(`finds the same directories for a repeated get, an update, an album and a track, ${how}`, async () => {
       await using net = await BackupNodes.create()
-      const { ana, ben, cleo, saved } = await club(net)
+      const { ana, ben, cleo, saved } = await startPeers(net)
       const target = 'cleo/Music/Larks'
       await ben.get({ target: 'ana/Music/Larks', parents })
       for (const _ of [1, 2]) await ben.get({ target, parents })
@@ -79,9 +79,9 @@ describe('A folder that meets an earlier download', () => {
     })
   }
 
-  it('saves an album beside the other rip in an artist, and a copy of that album in the same directory', async () => {
+  it("saves a different rip of an album beside the first in the artist's folder, and reuses that directory for an identical rip", async () => {
     await using net = await BackupNodes.create()
-    const { ben, saved } = await club(net)
+    const { ben, saved } = await startPeers(net)
     await startOwner(net, 'dan', CLEO)
     await ben.get({ target: 'ana/Music/Larks', parents: true })
     for (const album of ['Hits', 'Meadow'])
@@ -97,7 +97,7 @@ describe('A folder that meets an earlier download', () => {
   ] as const)
     it(`keeps ${second} apart from a download of ${first} that is only queued, also after a restart`, async () => {
       await using net = await BackupNodes.create()
-      const { ana, ben, cleo, saved } = await club(net)
+      const { ana, ben, cleo, saved } = await startPeers(net)
       const ids = [
         await queuePaused(net, { owner: ana, node: ben }, { target: `ana/Music/${first}`, parents: true }),
         await queuePaused(net, { owner: cleo, node: ben }, { target: `cleo/Music/${second}`, parents: true })
@@ -108,10 +108,10 @@ describe('A folder that meets an earlier download', () => {
       assert.deepEqual(await saved(), expected)
     })
 
-  it('renames the deepest folder that conflicts, and the whole of an album with discs', async () => {
+  it('renames the deepest conflicting folder, but a multi-disc album as a unit', async () => {
     await using net = await BackupNodes.create()
     const albums = ['Pop/Larks/Hits', 'Pop/Owls/Live/CD1', 'Pop/Owls/Live/CD2']
-    const { ben, saved } = await club(net, tracks('cd', ...albums), tracks('vinyl', ...albums))
+    const { ben, saved } = await startPeers(net, tracks('cd', ...albums), tracks('vinyl', ...albums))
     for (const owner of ['ana', 'cleo']) await ben.get({ target: `${owner}/Music/Pop` })
     await ben.get({ target: 'cleo/Music/Pop/Owls/Live/CD2/1.txt', parents: true })
     await ben.get({ target: 'cleo/Music/Pop/Owls', parents: true })
@@ -123,7 +123,7 @@ describe('A folder that meets an earlier download', () => {
 
   it('merges two shares that have an album in common', async () => {
     await using net = await BackupNodes.create()
-    const { ben } = await club(net)
+    const { ben } = await startPeers(net)
     for (const owner of ['ana', 'cleo']) await ben.get({ target: `${owner}/Music` })
     assert.deepEqual(await net.read('ben/downloads/Music'), MERGED)
   })
@@ -131,7 +131,7 @@ describe('A folder that meets an earlier download', () => {
   it('stays apart from an unrelated folder with subfolders, and from another rip with the same scans', async () => {
     await using net = await BackupNodes.create()
     const withScans = (rip: string) => ({ ...tracks(rip, 'Rare'), 'Rare/Scans/front.txt': 'scan' })
-    const { ben, cleo } = await club(
+    const { ben, cleo } = await startPeers(
       net,
       { ...tracks('cd', 'Larks/Hits/CD1', 'Larks/Hits/CD2'), ...withScans('cd') },
       { ...tracks('vinyl', 'Owls/Hits/CD1', 'Owls/Hits/CD2'), ...withScans('vinyl') }
@@ -147,9 +147,9 @@ describe('A folder that meets an earlier download', () => {
     assert.deepEqual([await get('ana/Music'), await get('cleo/Music')], ['Music', 'Music (cleo)'])
   })
 
-  it('does not give a subfolder the name of another one', async () => {
+  it('does not rename a subfolder to the name of another subfolder', async () => {
     await using net = await BackupNodes.create()
-    const { ben, saved } = await club(net, ANA, { ...CLEO, ...tracks('tape', 'Larks/Hits (cleo)') })
+    const { ben, saved } = await startPeers(net, ANA, { ...CLEO, ...tracks('tape', 'Larks/Hits (cleo)') })
     for (const owner of ['ana', 'cleo']) await ben.get({ target: `${owner}/Music/Larks` })
     assert.deepEqual(await saved(), {
       ...MERGED,

@@ -12,7 +12,7 @@ async function share(net: BackupNodes, node: BackupNode, root: string, paths: st
   assert.equal((await node.cli('share', '--wait', net.path(root), ...flags)).code, 0)
 }
 
-async function club(net: BackupNodes) {
+async function startPeers(net: BackupNodes) {
   const [ana, ben, cleo] = [await net.start('ana'), await net.start('ben'), await net.start('cleo')]
   await share(net, ana, 'Music', MUSIC)
   const downloads = ben.api.status().downloads
@@ -30,9 +30,9 @@ async function club(net: BackupNodes) {
 }
 
 describe('Downloads that keep their parent folders', () => {
-  it('are offered as one tree, without private or unrelated files, also after a restart', async () => {
+  it('are reshared as one tree, without private or unrelated files, also after a restart', async () => {
     await using net = await BackupNodes.create()
-    const { ana, ben, cleo, downloads, get, offered } = await club(net)
+    const { ana, ben, cleo, downloads, get, offered } = await startPeers(net)
     await share(net, ana, 'Private', ['Queen/Demo/d1.txt'], '--to', 'ben')
     assert.equal(await get('--parents', 'ana/Music/Queen/Hits'), 'Queen/Hits')
     assert.equal(await get('--parents', 'ana/Music/ABBA/Hits'), 'ABBA/Hits')
@@ -52,9 +52,9 @@ describe('Downloads that keep their parent folders', () => {
     assert.equal(await readFile(join(out.trim(), 'Jazz', 'j1.txt'), 'utf8'), 'j1.txt')
   })
 
-  it('leave the tree when they are unshared, edited, deleted or shared with fewer peers', async () => {
+  it('are removed from the reshared tree when they are unshared, edited, deleted or shared with fewer peers', async () => {
     await using net = await BackupNodes.create()
-    const { ana, ben, downloads, get, offered } = await club(net)
+    const { ana, ben, downloads, get, offered } = await startPeers(net)
     for (const path of ['Queen/Hits', 'Queen/Jazz', 'ABBA/Hits']) await get('--parents', `ana/Music/${path}`)
     assert.equal((await ben.cli('unshare', 'Downloads/Queen/Jazz')).code, 0)
     assert.equal((await ben.cli('share', join(downloads, 'ABBA'), '--to', 'ana')).code, 0)
@@ -81,7 +81,7 @@ describe('Downloads that keep their parent folders', () => {
 
   it('do not mix with a different folder at, above or below their path', async () => {
     await using net = await BackupNodes.create()
-    const { cleo, downloads, get } = await club(net)
+    const { cleo, downloads, get } = await startPeers(net)
     await share(net, cleo, 'Records', ['Queen/Hits/c1.txt', 'ABBA/Hits/c2.txt', 'ABBA/Live/c3.txt'])
     await get('--parents', 'ana/Music/Queen/Hits')
     assert.equal(await get('--parents', 'cleo/Records/Queen/Hits'), 'Queen/Hits (cleo)')
@@ -96,9 +96,9 @@ describe('Downloads that keep their parent folders', () => {
     assert.equal(await get('--parents', 'ana/Music/Queen/Hits'), 'Queen/Hits')
   })
 
-  it('check every part of the path', async () => {
+  it('rename or refuse each path component that is in use, unsafe or the data folder', async () => {
     await using net = await BackupNodes.create()
-    const { ana, ben, downloads, get } = await club(net)
+    const { ana, ben, downloads, get } = await startPeers(net)
     assert.equal((await ben.cli('follow', 'ana/Music/Queen')).code, 0)
     assert.equal(await get('--parents', 'ana/Music/Queen/Jazz'), 'Queen (2)/Jazz')
     await writeFile(join(downloads, 'ABBA'), 'a file')
@@ -114,10 +114,10 @@ describe('Downloads that keep their parent folders', () => {
   })
 })
 
-describe('A reshare with the name of a share', () => {
-  it('leaves the plain name to that share', async () => {
+describe('A reshare with the same name as a share', () => {
+  it('is listed with a suffix, so that the share keeps the plain name', async () => {
     await using net = await BackupNodes.create()
-    const { ben, cleo, get } = await club(net)
+    const { ben, cleo, get } = await startPeers(net)
     await share(net, ben, 'own/Music', ['mine.txt'])
     await get('ana/Music')
     const { items } = await cleo.api.list({ place: 'ben' }, { signal })

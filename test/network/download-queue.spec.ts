@@ -45,7 +45,7 @@ const films = (count: number) => Array.from({ length: count }, (_, i) => `${i + 
 describe('The download queue', function () {
   this.timeout(90_000)
 
-  it('runs four downloads of a slow peer in order, and holds up neither another peer nor a reader', async () => {
+  it("runs four downloads from a slow peer in order, without delaying another peer's downloads or a streaming read", async () => {
     await using net = await BackupNodes.create()
     const [ana, cleo] = [await net.start('ana', SLOW), await net.start('cleo')]
     let ben = await net.start('ben')
@@ -80,7 +80,7 @@ describe('The download queue', function () {
     assert.ok(!running(ben).includes(rows[4] as string))
   })
 
-  it('records many small rows in groups, and keeps a download and a share for each', async () => {
+  it('batches the database syncs of many small downloads, and keeps a download and a share for each', async () => {
     await using net = await BackupNodes.create()
     const [ana, ben] = [await net.start('ana'), await net.start('ben')]
     await share(net, ana, 'Clips', films(40))
@@ -93,7 +93,7 @@ describe('The download queue', function () {
     assert.ok(syncs.length > 0 && syncs.length < 60, `${syncs.length} syncs; one at a time takes 80`)
   })
 
-  it('completes 200 downloads from five peers that are slow, leave, return and edit, across a restart', async () => {
+  it('completes 200 downloads across a restart, from five peers that are slow, go offline, return and edit their files', async () => {
     await using net = await BackupNodes.create()
     const random = seededRandom(7)
     const names = ['ana', 'bo', 'cleo', 'dan', 'eve']
@@ -157,14 +157,14 @@ describe('The download queue', function () {
     }
   }).timeout(180_000)
 
-  it('fetches what a folder or a file has become while it waited', async () => {
+  it('fetches the current version of a folder or file that changed while it was queued', async () => {
     await using net = await BackupNodes.create()
     const [ana, ben] = [await net.start('ana', SLOW), await net.start('ben')]
     await share(net, ana, 'Films', films(4), 4_000_000)
     await share(net, ana, 'Music', ['Barn/1.txt', 'Barn/2.txt', 'Gone/3.txt', 'list.txt'])
     const first = []
     for (const film of films(4)) first.push(await queue(ben, `ana/Films/${film}`))
-    const [barn, list, gone] = [
+    const [barn, list, deletedFolder] = [
       await queue(ben, 'ana/Music/Barn'),
       await queue(ben, 'ana/Music/list.txt'),
       await queue(ben, 'ana/Music/Gone')
@@ -182,7 +182,7 @@ describe('The download queue', function () {
     })
     assert.equal(rowOf(ben, barn.id).changed, true)
     await eventually(
-      () => assert.match(rowOf(ben, gone.id).error ?? '', /ana does not share Music\/Gone;/),
+      () => assert.match(rowOf(ben, deletedFolder.id).error ?? '', /ana does not share Music\/Gone;/),
       WITHIN
     )
   })
@@ -205,7 +205,7 @@ describe('The download queue', function () {
     assert.deepEqual(await net.read('ben/downloads'), { 'Barn/1.txt': '1.txt', 'Barn/long.bin': 'short' })
   })
 
-  it('keeps the folders of an offline peer across a restart, and saves them apart when it returns', async () => {
+  it('keeps the folder downloads of an offline peer across a restart, and saves them in separate directories when it returns', async () => {
     await using net = await BackupNodes.create()
     const ana = await net.start('ana')
     let ben = await net.start('ben')
@@ -232,7 +232,7 @@ describe('The download queue', function () {
     ])
   })
 
-  it('merges copies of a folder, but not other folders of its name, and finds each again after a clear', async () => {
+  it('merges folders with matching content but not unrelated folders of the same name, and reuses each directory after a clear', async () => {
     await using net = await BackupNodes.create()
     const [ana, ben, cleo] = [await net.start('ana'), await net.start('ben'), await net.start('cleo')]
     await share(net, ana, 'Music', [
@@ -259,7 +259,7 @@ describe('The download queue', function () {
     assert.equal(await get(ben, 'ana/Music/Old/Owls/Hits', '-o', `${net.path('ben/downloads')}/`), 'Hits')
   })
 
-  it('keeps folders apart after they have left the list, and when a directory is reused', async () => {
+  it('keeps folders apart after their downloads are removed from the list, and when a directory is reused', async () => {
     await using net = await BackupNodes.create()
     const [ana, ben] = [await net.start('ana'), await net.start('ben')]
     await share(net, ana, 'Music', ['Larks/Hits/1.txt', 'Owls/Hits/2.txt', 'Wrens/Hits/3.txt'])
@@ -304,7 +304,7 @@ describe('The download queue', function () {
     await isIncomplete(undefined)
   })
 
-  it('stops offering a deleted folder without a warning, and fetches it again', async () => {
+  it('stops resharing a deleted folder without a warning, and can fetch it again', async () => {
     await using net = await BackupNodes.create()
     const [ana, ben] = [await net.start('ana'), await net.start('ben')]
     await share(net, ana, 'Music', ['Barn/1.txt', 'song.txt'])

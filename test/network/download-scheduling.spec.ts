@@ -11,9 +11,9 @@ import { SmallDisk, whyNoDisks } from './torture-disk.ts'
 
 const { signal } = new AbortController()
 const uploading = (upload: number) => ({ rates: { upload, peerUpload: null, download: null } })
-/** Two blocks. */
+/** A track size that spans two blocks, in bytes. */
 const TRACK = 1_100_000
-/** No test lasts until it has arrived from a slow peer. */
+/** A file size too large to finish downloading from a slow peer during any test. */
 const ENDLESS = 40_000_000
 
 async function share(net: BackupNodes, node: BackupNode, root: string, sizes: Record<string, number> = {}) {
@@ -65,7 +65,7 @@ describe('The download scheduler, with real nodes', function () {
     assert.equal(b().state, 'done')
   })
 
-  it('lets a small file, a small folder, a follow and a folder that is moved to the front pass a running folder', async () => {
+  it('lets a small file, a small folder, a follow and a folder moved to the front overtake a running folder download', async () => {
     await using net = await BackupNodes.create()
     const [ana, ben] = [await net.start('ana', uploading(600_000)), await net.start('ben')]
     await share(net, ana, 'Music', {
@@ -82,7 +82,7 @@ describe('The download scheduler, with real nodes', function () {
     for (const path of ['list.txt', 'Notes']) await ben.get({ target: `ana/Music/${path}` })
     await ben.follow({ target: 'ana/Music/Followed' })
     await eventually(async () => (await ben.follows())[0]?.state === 'up-to-date', WITHIN)
-    // That takes longer than the timeout, which a wait for a turn does not use up.
+    // This takes longer than the timeout, but time spent queued does not count towards it.
     await eventually(() => long().bytesDone >= 3 * BLOCK_BYTES, WITHIN)
     assert.partialDeepStrictEqual(short(), BUSY)
 
@@ -92,7 +92,7 @@ describe('The download scheduler, with real nodes', function () {
     await eventually(() => long().bytesDone > bytesDone, WITHIN)
   })
 
-  it('fetches at most four small files from a peer at once', async () => {
+  it('fetches at most four small files from a peer concurrently', async () => {
     await using net = await BackupNodes.create()
     const [ana, ben] = [await net.start('ana', uploading(20_000)), await net.start('ben')]
     await share(net, ana, 'Photos', album('.', 5, 900_000))
@@ -101,7 +101,7 @@ describe('The download scheduler, with real nodes', function () {
     assert.partialDeepStrictEqual((await queue(ben, 'ana/Photos/5.mp3'))(), BUSY)
   })
 
-  it('takes from an idle peer what that has of an album, and the rest when its turn comes', async () => {
+  it('fetches the album files that an idle peer has, and the rest once the busy owner is free', async () => {
     await using net = await BackupNodes.create()
     const [ana, ben, cleo] = [
       await net.start('ana', uploading(600_000)),
@@ -159,7 +159,7 @@ describe('The download scheduler, with real nodes', function () {
     await becomes(meadow, DONE)
   })
 
-  it('asks no other peer for the files of a restricted album', async () => {
+  it('requests the files of a restricted album from no other peer', async () => {
     await using net = await BackupNodes.create()
     const [ana, ben, cleo] = [
       await net.start('ana', uploading(2_000_000)),
@@ -192,7 +192,7 @@ describe('The download scheduler, with real nodes', function () {
       assert.equal((await ben.get({ target: `ana/Music/${path}`, parents: true })).alreadySaved, true)
   })
 
-  it('starts only the films that fit on the disk together, and the rest when there is room', async function () {
+  it('starts only the films that fit on the disk together, and the rest when space is freed', async function () {
     const why = await whyNoDisks()
     if (why !== undefined) {
       ;(this.test as Mocha.Test).title += ` [skipped: ${why}]`
@@ -223,7 +223,7 @@ describe('The download scheduler, with real nodes', function () {
     assert.ok(!(await readdir(net.path('disk'))).some(name => name.endsWith('.part')))
   })
 
-  it('says that a half-done album was moved, and fetches all of it again', async () => {
+  it('reports that a partly downloaded album was moved, and fetches all of it again on resume', async () => {
     await using net = await BackupNodes.create()
     const [ana, ben] = [await net.start('ana', uploading(3_000_000)), await net.start('ben')]
     await share(net, ana, 'Music', album('Cave', 8, TRACK))
@@ -236,7 +236,7 @@ describe('The download scheduler, with real nodes', function () {
     assert.deepEqual(await net.read('ben/downloads'), await net.read('Music'))
   })
 
-  it('explains that several paths are read as one', async () => {
+  it('tells the user to get one path at a time when given several', async () => {
     await using net = await BackupNodes.create()
     const [ana, ben] = [await net.start('ana'), await net.start('ben')]
     await share(net, ana, 'Music', { 'A/1.mp3': 9, 'B/1.mp3': 9 })
@@ -265,7 +265,7 @@ describe('The download scheduler, with real nodes', function () {
     await eventually(() => filmBytes() > (seen[7] as number), WITHIN)
   })
 
-  it('gives a track that is fetched ahead no priority', async () => {
+  it('gives no priority to a prefetched track', async () => {
     await using net = await BackupNodes.create()
     const [ana, ben] = [await net.start('ana', uploading(4_000_000)), await net.start('ben')]
     await share(net, ana, 'Media', { 'next.flac': 6 * BLOCK_BYTES, 'film.mkv': 20 * BLOCK_BYTES })
@@ -279,7 +279,7 @@ describe('The download scheduler, with real nodes', function () {
     assert.ok(film().bytesDone - before >= 3 * BLOCK_BYTES, `${film().bytesDone - before}`)
   })
 
-  it('keeps what it has of the last three tracks through a long pause', async () => {
+  it('keeps the buffered blocks of the last three tracks through a long pause', async () => {
     await using net = await BackupNodes.create()
     const clock = new SkippingClock()
     const [ana, ben] = [await net.start('ana', uploading(4_000_000)), await net.start('ben', { clock })]
@@ -303,7 +303,7 @@ describe('The download scheduler, with real nodes', function () {
     )
   })
 
-  it('stops fetching a track when its reader leaves, and continues from its buffer when one returns', async () => {
+  it('stops fetching a track when its reader closes, and resumes from the buffer for the next reader', async () => {
     await using net = await BackupNodes.create()
     const [ana, ben] = [await net.start('ana', uploading(2_000_000)), await net.start('ben')]
     await share(net, ana, 'Media', { 'skipped.flac': 10 * BLOCK_BYTES, 'film.mkv': 8 * BLOCK_BYTES })

@@ -26,7 +26,7 @@ const selection = (names: string[], more: { parents?: boolean; update?: boolean 
 
 describe('A download of named files of a folder', () => {
   for (const parents of [true, false])
-    it(`fetches and reshares exactly those, ${parents ? 'with' : 'without'} its parents`, async () => {
+    it(`fetches and reshares exactly the named files, ${parents ? 'with' : 'without'} parent folders`, async () => {
       await using net = await BackupNodes.create()
       const ana = await startOwner(net, 'ana', BARN)
       await change(net, ana, {
@@ -44,7 +44,7 @@ describe('A download of named files of a folder', () => {
       await assert.rejects(ben.get(selection(['Live', 'typo'])), /none of the selected files/)
     })
 
-  it('shares its directory with other selections and the whole folder, apart from another rip', async () => {
+  it('uses the same directory as other selections and the complete folder, separate from a different rip', async () => {
     await using net = await BackupNodes.create()
     await startOwner(net, 'ana', BARN)
     await startOwner(net, 'cleo', tracks('vinyl', 'Larks/Barn'))
@@ -70,7 +70,7 @@ describe('A download of named files of a folder', () => {
     )
   })
 
-  it('keeps its names across a restart', async () => {
+  it('keeps its list of names across a restart', async () => {
     await using net = await BackupNodes.create()
     const owner = await startOwner(net, 'ana', BARN, SLOW)
     const node = await net.start('ben')

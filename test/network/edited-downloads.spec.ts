@@ -5,8 +5,8 @@ import { eventually, type TestNode, Testnet } from '../../src/testnet/index.ts'
 import { cidOf } from '../disk/share-fixture.ts'
 import { failsWith } from './transfer-outcomes.ts'
 
-describe('What somebody writes into a form that he fetched', () => {
-  it('is read by nobody else, and he is told that the form is offered no more', async () => {
+describe('A downloaded file that the user edits', () => {
+  it('is no longer reshared, and its share reports the change', async () => {
     await using net = await Testnet.start({ nodes: 2 })
     const [ann, bob] = net.nodes as [TestNode, TestNode]
     const form = join(ann.folder, 'form.txt')
@@ -14,14 +14,14 @@ describe('What somebody writes into a form that he fetched', () => {
     await ann.share(form)
     const { link } = await eventually(() => ann.link(form))
     const { path } = await bob.get({ target: link })
-    const offered = async (): Promise<string[]> => (await ann.browse(bob.peerId)).map(({ cid }) => cid)
-    await eventually(async () => assert.deepEqual(await offered(), [cidOf('Name: ____')]))
+    const sharedCids = async (): Promise<string[]> => (await ann.browse(bob.peerId)).map(({ cid }) => cid)
+    await eventually(async () => assert.deepEqual(await sharedCids(), [cidOf('Name: ____')]))
     await writeFile(path, 'Name: Bob')
     await eventually(async () => {
       const [share] = await bob.shares()
       assert.match(share?.errors[0]?.message ?? '', /changed since it was downloaded/)
     })
-    await eventually(async () => assert.deepEqual(await offered(), []))
+    await eventually(async () => assert.deepEqual(await sharedCids(), []))
     const target = `p2p:${cidOf('Name: Bob')}?p=${bob.address}`
     await failsWith(() => ann.get({ target, timeoutMs: 100 }), /not shared with you/)
   }).timeout(60_000)

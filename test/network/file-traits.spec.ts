@@ -7,8 +7,8 @@ import { requires } from '../support/platform.ts'
 const SUMMER = Date.UTC(2009, 7, 11)
 const MIB = 1024 * 1024
 
-describe('Files that are fetched', () => {
-  it('keep their dates and the right to be run', async function () {
+describe('Downloaded files', () => {
+  it('keep their modification times and executable bits', async function () {
     requires(this, 'POSIX file modes')
     await using net = await Testnet.start({ nodes: 2 })
     const [ann, bob] = [net.node(0), net.node(1)]
@@ -30,8 +30,8 @@ describe('Files that are fetched', () => {
     const single = await eventually(() => ann.link(join(folder, 'film.mkv')))
     const alone = await bob.get({ target: single.link, output: join(bob.folder, 'film.mkv') })
     for (const [name, , mode] of files) {
-      const facts = await stat(join(path, name))
-      assert.deepEqual([facts.mtimeMs, facts.mode & 0o111], [SUMMER, mode & 0o111], name)
+      const stats = await stat(join(path, name))
+      assert.deepEqual([stats.mtimeMs, stats.mode & 0o111], [SUMMER, mode & 0o111], name)
     }
     assert.equal((await stat(alone.path)).mtimeMs, SUMMER)
   })

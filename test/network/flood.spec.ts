@@ -1,12 +1,12 @@
 /**
- * The classic flood on networks of exact shape: how far it goes, and what it costs.
+ * Tests the range and cost of the classic flood on fixed topologies.
  */
 import assert from 'node:assert/strict'
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { complete, line, ring, star, Testnet, type Topology } from '../../src/testnet/index.ts'
 
-/** A network in which every node shares one file: `flooded N.txt`, N being its number. */
+/** Starts a network in which every node shares one file, `flooded N.txt`, where N is the node's index. */
 async function flooded(nodes: number, topology: Topology): Promise<Testnet> {
   return await Testnet.start({ nodes, topology }, async net => {
     for (const node of net.nodes) {
@@ -33,7 +33,7 @@ async function flood(net: Testnet, from: number, ttl: number, trace = false) {
   }
 }
 
-/** One network for all tests of a `describe`. */
+/** Starts one network for all tests of a `describe`. */
 function shared(nodes: number, topology: Topology): () => Testnet {
   let net: Testnet
   before(async () => {
@@ -44,10 +44,10 @@ function shared(nodes: number, topology: Topology): () => Testnet {
 }
 
 describe('a classic flood', () => {
-  describe('along a line', () => {
+  describe('in a line topology', () => {
     const net = shared(7, line)
 
-    it('goes as many hops as its ttl says, and not one more', async () => {
+    it('travels exactly as many hops as its ttl', async () => {
       assert.deepEqual((await flood(net(), 0, 1)).found, [0, 1])
       const three = await flood(net(), 0, 3)
       assert.deepEqual(three.found, [0, 1, 2, 3])
@@ -55,7 +55,7 @@ describe('a classic flood', () => {
       assert.deepEqual(four.found, [0, 1, 2, 3, 4])
       assert.deepEqual((await flood(net(), 0, 6)).found, [0, 1, 2, 3, 4, 5, 6])
       assert.deepEqual((await flood(net(), 2, 2)).found, [0, 1, 2, 3, 4])
-      // Queries out, one for each link. Back: a report on each link, and hits, which each node on the way may pass on together.
+      // Outbound: one query per link. Inbound: one report per link, plus hits, which each forwarding node may batch.
       assert.equal(three.nodes, 3)
       assert.equal(four.nodes, 4)
       assert.equal(four.duplicates, 0)
@@ -63,7 +63,7 @@ describe('a classic flood', () => {
       assert.equal(four.messages, 4 + 4 + (4 + 3 + 2 + 1))
     })
 
-    it('tells how many peers it came to at each hop when it is traced, and else only of the neighbours', async () => {
+    it('reports the number of peers reached at each hop when traced, and otherwise only for the first hop', async () => {
       const plain = await flood(net(), 1, 3)
       assert.deepEqual([plain.peersByHop, plain.peersUntold], [[2], 2])
       const traced = await flood(net(), 1, 3, true)
@@ -74,7 +74,7 @@ describe('a classic flood', () => {
       assert.deepEqual([wide?.stage, wide?.peersByHop, wide?.peersUntold], ['flood', [1, 1, 1], undefined])
     })
 
-    it('is what a search comes to when nobody near has it', async () => {
+    it('is the fallback of a search when no nearby peer has the file', async () => {
       const { hits } = await net().node(0).search('"flooded 6"')
       assert.deepEqual(
         hits.map(({ name }) => name),
@@ -90,18 +90,18 @@ describe('a classic flood', () => {
     })
   })
 
-  it('reaches every node of a ring once, and meets itself on the far side', async () => {
+  it('reaches every node of a ring once, with duplicates on the far side', async () => {
     await using net = await flooded(6, ring)
     const { found, nodes, duplicates, truncated } = await flood(net, 0, 7)
     assert.deepEqual(found, [0, 1, 2, 3, 4, 5])
     assert.equal(nodes, 5)
-    // Two arms meet. How many copies cross there depends on which arm was quicker: a late one with more hops left
-    // is carried on.
+    // The two branches of the flood meet. The number of duplicates depends on which branch was faster, because a late duplicate
+    // with more hops left is forwarded.
     assert.ok(duplicates !== undefined && duplicates >= 1 && duplicates <= 3, `${duplicates} duplicates`)
     assert.equal(truncated, false)
   })
 
-  it('asks the hub of a star for all the others', async () => {
+  it('reaches the other leaves of a star through its hub', async () => {
     await using net = await flooded(6, star)
     assert.deepEqual((await flood(net, 3, 1)).found, [0, 3])
     const { found, nodes, duplicates } = await flood(net, 3, 2)
@@ -110,18 +110,19 @@ describe('a classic flood', () => {
     assert.equal(duplicates, 0)
   })
 
-  describe('in a complete network', () => {
+  describe('in a fully connected network', () => {
     const net = shared(5, complete)
 
-    it('crosses every link both ways, but those of the asker', async () => {
+    it("crosses every link in both directions, except the requester's links", async () => {
       const { found, nodes, duplicates = 0 } = await flood(net(), 0, 7)
       assert.deepEqual(found, [0, 1, 2, 3, 4])
       assert.equal(nodes, 4)
-      // More where a detour was quicker than the direct way: then the direct copy, with more hops left, is carried on.
+      // There are more duplicates if an indirect route was faster than the direct link, because the direct query, with more hops
+      // left, is then forwarded too.
       assert.ok(duplicates >= 4 * 3 && duplicates <= 2 * 4 * 3, `${duplicates} duplicates`)
     })
 
-    it('names every node that it came to, when the asker wants to draw it', async () => {
+    it('lists every visited node when the requester enables tracing', async () => {
       const request = { text: 'flooded', strategy: 'flood', ttl: 7, trace: true } as const
       const { done } = await net().node(0).search(request)
       const flood = done.stages.find(({ stage }) => stage === 'flood')
@@ -140,7 +141,7 @@ describe('a classic flood', () => {
       assert.ok(untraced.done.stages.every(({ visits }) => visits === undefined))
     })
 
-    it('does not come to be when a search has as many hits as it wants', async () => {
+    it('is not needed when a search has already reached its hit limit', async () => {
       const { hits, done } = await net().node(0).search({ text: 'flooded', limit: 2 })
       assert.equal(hits.length, 2)
       assert.equal(done.hits, 2)
