@@ -36,21 +36,21 @@ export class IndexStage {
 
   constructor(options: IndexStageOptions) {
     const { requests, query, handlers } = options
-    const { world, asker } = requests
-    const { places, contacts } = world.index
+    const { world, asker: requester } = requests
+    const { places: keySpace, contacts } = world.index
     this.#options = options
     const frequency = (word: string): number =>
-      world.frequencyAt(asker, wordNumber(word), MAX_COUNTED_FREQUENCY)
+      world.frequencyAt(requester, wordNumber(word), MAX_COUNTED_FREQUENCY)
     const keys = lookupKeys(lookupWords(query, frequency).map(wordNumber), words => {
-      const key = places.keyOf(words)
+      const key = keySpace.keyOf(words)
       this.#wordsOfKey.set(key, words)
       return key
     })
-    const known = [...new Set(keys.flatMap(key => contacts.nearest(asker, key, KNOWN_SERVERS)))]
+    const known = [...new Set(keys.flatMap(key => contacts.nearest(requester, key, KNOWN_SERVERS)))]
     const timeoutMs = (peer: number): number => requestTimeoutMs(requests.link(peer))
     this.#lookup = new RemoteLookup({
       keys,
-      space: places,
+      space: keySpace,
       known,
       timeoutMs,
       groupOf: undefined,

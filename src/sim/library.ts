@@ -1,12 +1,12 @@
 /**
- * Who shares what: files with their words, and the nodes that have copies. Numbers only; names are made when asked for.
+ * The simulated shared files: their words, and the nodes that have them. Only numbers are stored; names are generated on demand.
  *
- * Copies of a file fall as r^-2.3, so about 70 % of the files exist once, and at most 5 % of the nodes have one. A quarter
- * of the nodes shares nothing, the others' collections are log-normal. A name has five words, and how often a word occurs
- * follows Zipf and Mandelbrot.
+ * The probability that a file has r copies falls as r^-2.3, so about 70 % of the files exist once, and at most 5 % of the nodes
+ * have any one file. A quarter of the nodes share nothing; the library sizes of the others are log-normal. A name has five words,
+ * whose frequencies follow the Zipf-Mandelbrot law.
  *
- * Of heavy-tailed libraries only a uniform sample is stored, from which the targets of queries are drawn. The other files that
- * match a query are generated when it is asked, as single copies.
+ * For heavy-tailed libraries only a uniform sample is stored, from which query targets are drawn. The other files that match a
+ * query are generated on demand, each with a single copy.
  */
 import { firstIndex } from '../base/first-index.ts'
 import type { Random } from '../base/ports.ts'
@@ -22,49 +22,51 @@ export interface SimLibraryOptions extends Pick<WorldOptions, 'nodes' | 'filesPe
 export const WORDS = 200_000
 export const WORDS_PER_FILE = 5
 const COPIES_EXPONENT = 2.3
-/** Part of the nodes that may have a copy of one file. */
-const MOST_COPIES = 0.05
+/** The maximum fraction of the nodes that have the same file. */
+const MAX_COPY_FRACTION = 0.05
 const FREE_RIDERS = 0.25
-/** Deviation of the logarithm of a collection's size. */
-const COLLECTION_SPREAD = 1.2
-/** Chance of the word of rank i, counted from 0, is as 1 / (i + this). */
+/** The standard deviation of the logarithm of a library's size. */
+const LIBRARY_SIZE_SPREAD = 1.2
+/** The probability of the word with 0-based rank i is proportional to 1 / (i + WORD_OFFSET). */
 const WORD_OFFSET = 51
-/** Heavy-tailed libraries are log-normal, too. These figures are assumptions: no measured distribution is published. */
+/** The log-normal parameters of heavy-tailed libraries. They are assumptions, because no measured distribution is published. */
 const HEAVY = { median: 3_000, spread: 2, most: 1_000_000 }
-/** Of these, the copies that are stored for each node, on average. */
+/** The average number of files per node that are stored as the sample of a heavy-tailed library. */
 const SAMPLE_PER_NODE = 30
 
 export class SimLibrary {
   readonly nodes: number
-  /** Those that are stored. */
+  /** The number of distinct files that are stored. */
   readonly files: number
-  /** Copies in the network for each one that is stored. */
+  /** The number of file copies in the network that each stored copy represents. */
   readonly scale: number
-  /** Most copies that a file may have. */
+  /** The maximum number of copies of one file. */
   readonly mostCopies: number
   readonly #words: Uint32Array
   readonly #holders: PackedLists
   readonly #filesOfNode: PackedLists
   readonly #filesOfWord: PackedLists
-  readonly #wordUpTo = sums(WORDS, i => 1 / (i + WORD_OFFSET))
-  readonly #shareUpTo: Float64Array
+  readonly #cumulativeWordWeights = cumulativeSums(WORDS, i => 1 / (i + WORD_OFFSET))
+  readonly #cumulativeSizes: Float64Array
   readonly #isHeavy: boolean
   readonly #seed: number
-  /** Files that were generated for queries, numbered from `files` on; and their numbers, by the words of the query. */
+  /** The files generated for queries, numbered from `files` upwards. `#generatedFor` maps a query's words to their numbers. */
   readonly #generated: Array<{ words: Uint32Array; holders: Uint32Array }> = []
   readonly #generatedFor = new Map<string, number[]>()
 
   constructor(options: SimLibraryOptions) {
     const { nodes, filesPerNode, random } = options
     this.nodes = nodes
-    this.mostCopies = Math.max(2, Math.floor(nodes * MOST_COPIES))
+    this.mostCopies = Math.max(2, Math.floor(nodes * MAX_COPY_FRACTION))
     this.#isHeavy = filesPerNode === 'heavy'
-    this.#shareUpTo = sums(nodes, () => (this.#isHeavy ? heavyCollection(random) : collection(random)))
+    this.#cumulativeSizes = cumulativeSums(nodes, () =>
+      this.#isHeavy ? drawHeavyLibrarySize(random) : drawLibrarySize(random)
+    )
     const stored = nodes * (filesPerNode === 'heavy' ? SAMPLE_PER_NODE : filesPerNode)
-    const total = this.#shareUpTo.at(-1) as number
-    const copies = placeCopies(
+    const total = this.#cumulativeSizes.at(-1) as number
+    const copies = assignCopies(
       this.#isHeavy ? Math.min(total, stored) : stored,
-      this.#shareUpTo,
+      this.#cumulativeSizes,
       this.mostCopies,
       random
     )
@@ -72,7 +74,7 @@ export class SimLibrary {
     this.files = copies.files
     this.#holders = new PackedLists(copies.file, copies.node, copies.files)
     this.#filesOfNode = new PackedLists(copies.node, copies.file, options.nodes)
-    this.#words = drawWords(copies.files, this.#wordUpTo, random)
+    this.#words = drawWords(copies.files, this.#cumulativeWordWeights, random)
     const fileOfWord = Uint32Array.from(this.#words, (_, i) => Math.floor(i / WORDS_PER_FILE))
     this.#filesOfWord = new PackedLists(this.#words, fileOfWord, WORDS)
     this.#seed = this.#words[0] ?? 0
@@ -85,26 +87,26 @@ export class SimLibrary {
     )
   }
 
-  /** Nodes that have a copy. */
+  /** Returns the nodes that have a file. */
   holdersOf(file: number): Uint32Array {
     if (file >= this.files) return this.#generated[file - this.files]!.holders
     return this.#holders.of(file)
   }
 
-  /** All files of a node, stored or not. */
+  /** Returns the number of files that a node shares, including those outside the stored sample. */
   sizeOf(node: number): number {
     const stored = this.filesOf(node).length
     return this.#isHeavy
-      ? Math.max(stored, (this.#shareUpTo[node] as number) - (this.#shareUpTo[node - 1] ?? 0))
+      ? Math.max(stored, (this.#cumulativeSizes[node] as number) - (this.#cumulativeSizes[node - 1] ?? 0))
       : stored
   }
 
-  /** The share of all names that have a word. */
+  /** Returns the fraction of all file names that contain a word. */
   chanceOf(word: number): number {
-    return WORDS_PER_FILE / (word + WORD_OFFSET) / (this.#wordUpTo.at(-1) as number)
+    return WORDS_PER_FILE / (word + WORD_OFFSET) / (this.#cumulativeWordWeights.at(-1) as number)
   }
 
-  /** Those that are stored. */
+  /** Returns the stored files of a node. */
   filesOf(node: number): Uint32Array {
     return this.#filesOfNode.of(node)
   }
@@ -113,7 +115,7 @@ export class SimLibrary {
     return this.#filesOfWord.of(word)
   }
 
-  /** Files that have all the words. */
+  /** Returns the files whose names contain all the words. */
   filesWithAll(words: readonly number[]): number[] {
     const rarest = words.reduce((a, b) => (this.filesWith(b).length < this.filesWith(a).length ? b : a))
     const found: number[] = []
@@ -129,8 +131,8 @@ export class SimLibrary {
     const known = this.#generatedFor.get(key)
     if (known !== undefined) return known
     const random = seededRandom(words.reduce((seed, word) => hash32(seed, word, 0), this.#seed))
-    const unstored = (this.#shareUpTo.at(-1) as number) * (1 - 1 / this.scale)
-    // Each further word has one place less in the name.
+    const unstored = (this.#cumulativeSizes.at(-1) as number) * (1 - 1 / this.scale)
+    // Each further word has one position fewer available in the name.
     const expected = words.reduce(
       (count, word, i) => count * this.chanceOf(word) * (1 - i / WORDS_PER_FILE),
       unstored
@@ -139,11 +141,11 @@ export class SimLibrary {
     // A Poisson process of rate 1, run for the expected count.
     const gap = (): number => -Math.log(1 - random.next())
     for (let at = gap(); at < expected; at += gap()) {
-      const others = drawWords(1, this.#wordUpTo, random).filter(word => !words.includes(word))
+      const others = drawWords(1, this.#cumulativeWordWeights, random).filter(word => !words.includes(word))
       files.push(this.files + this.#generated.length)
       this.#generated.push({
         words: Uint32Array.from([...words, ...others].slice(0, WORDS_PER_FILE)),
-        holders: Uint32Array.of(drawFrom(this.#shareUpTo, random))
+        holders: Uint32Array.of(drawFrom(this.#cumulativeSizes, random))
       })
     }
     this.#generatedFor.set(key, files)
@@ -151,19 +153,19 @@ export class SimLibrary {
   }
 }
 
-/** Places copies of one file after the other until there are enough. `file[i]` has a copy at `node[i]`. */
-function placeCopies(wanted: number, shareUpTo: Float64Array, mostCopies: number, random: Random) {
-  const file = new Uint32Array(wanted + mostCopies)
-  const node = new Uint32Array(wanted + mostCopies)
-  const copiesUpTo = sums(mostCopies, i => (i + 1) ** -COPIES_EXPONENT)
+/** Assigns copies of successive files to nodes until there are `wanted` copies. `file[i]` has a copy at `node[i]`. */
+function assignCopies(wanted: number, cumulativeSizes: Float64Array, maxCopies: number, random: Random) {
+  const file = new Uint32Array(wanted + maxCopies)
+  const node = new Uint32Array(wanted + maxCopies)
+  const copiesUpTo = cumulativeSums(maxCopies, i => (i + 1) ** -COPIES_EXPONENT)
   let files = 0
   let length = 0
   while (length < wanted) {
     const copies = drawFrom(copiesUpTo, random) + 1
     const holders = new Set<number>()
-    // The largest collections are drawn again and again, so a popular file may end with fewer copies than it should.
+    // The largest libraries are drawn repeatedly, so a popular file may end up with fewer copies than intended.
     for (let tries = 0; holders.size < copies && tries < 4 * copies; tries++) {
-      holders.add(drawFrom(shareUpTo, random))
+      holders.add(drawFrom(cumulativeSizes, random))
     }
     for (const holder of holders) {
       file[length] = files
@@ -174,12 +176,12 @@ function placeCopies(wanted: number, shareUpTo: Float64Array, mostCopies: number
   return { files, file: file.slice(0, length), node: node.slice(0, length) }
 }
 
-function collection(random: Random): number {
-  const size = Math.exp(COLLECTION_SPREAD * normalOf(1 - random.next(), random.next()))
+function drawLibrarySize(random: Random): number {
+  const size = Math.exp(LIBRARY_SIZE_SPREAD * normalOf(1 - random.next(), random.next()))
   return random.next() < FREE_RIDERS ? 0 : size
 }
 
-function heavyCollection(random: Random): number {
+function drawHeavyLibrarySize(random: Random): number {
   const size = HEAVY.median * Math.exp(HEAVY.spread * normalOf(1 - random.next(), random.next()))
   return random.next() < FREE_RIDERS ? 0 : Math.min(HEAVY.most, Math.ceil(size))
 }
@@ -196,8 +198,8 @@ function drawWords(files: number, upTo: Float64Array, random: Random): Uint32Arr
   return words
 }
 
-/** Running sums of `weight(0)`, `weight(1)` and so on. */
-function sums(count: number, weight: (i: number) => number): Float64Array {
+/** Returns the cumulative sums of `weight(0)`, `weight(1)` and so on. */
+function cumulativeSums(count: number, weight: (i: number) => number): Float64Array {
   const upTo = new Float64Array(count)
   let sum = 0
   for (let i = 0; i < count; i++) {
@@ -207,7 +209,7 @@ function sums(count: number, weight: (i: number) => number): Float64Array {
   return upTo
 }
 
-/** An index, with the chances of which `upTo` holds the running sums. */
+/** Draws a random index, given the cumulative weights in `upTo`. */
 function drawFrom(upTo: Float64Array, random: Random): number {
   const last = upTo.length - 1
   const point = random.next() * (upTo[last] as number)

@@ -1,5 +1,6 @@
 /**
- * The links and reservations of a network with NAT. Nodes join one by one, and public nodes admit them by the rules of `reach`.
+ * The links and relay reservations of a network with NAT. Nodes join one by one, and public nodes admit them by the real node's
+ * rules.
  */
 import type { Random } from '../base/ports.ts'
 import { sample } from '../base/random.ts'
@@ -9,7 +10,10 @@ import { MAX_REFERRALS } from '../wire/limits.ts'
 import type { Routers } from './routers.ts'
 import { Graph, MIN_DEGREE } from './topology.ts'
 
-/** Public nodes that a node tries before it gives up. A real node keeps trying, but finds room only when another leaves. */
+/**
+ * The number of public nodes that a node tries before it gives up. A real node keeps trying, but gets a slot only when another
+ * node leaves.
+ */
 const MAX_TRIES = 4 * MIN_DEGREE
 
 export class NatNetwork {
@@ -19,11 +23,11 @@ export class NatNetwork {
   readonly graph: Graph
   readonly #random: Random
   readonly #networks: string[]
-  /** By node, oldest first. */
+  /** The neighbours of each node, oldest first. */
   readonly #neighbours: number[][]
-  /** By node: the public nodes that it dialled, whether or not they had room. */
+  /** The public nodes that each node dialled, whether or not they admitted it. */
   readonly #dialled: number[][]
-  /** A guest's relays, or a relay's guests; oldest first. */
+  /** The relays of each node behind NAT, or the clients of each relay, oldest first. */
   readonly #reservations: number[][]
 
   constructor(nodes: number, routers: Routers, random: Random) {
@@ -40,19 +44,19 @@ export class NatNetwork {
     const joining = [...this.publicNodes, ...this.guests]
     for (const node of joining) joining.push(...this.#link(node))
     const reserving = [...this.guests]
-    for (const guest of reserving) reserving.push(...this.#reserve(guest))
+    for (const client of reserving) reserving.push(...this.#reserve(client))
     const edges = this.#neighbours.flatMap((peers, node) =>
       peers.flatMap(peer => (node < peer ? [node, peer] : []))
     )
     this.graph = new Graph(nodes, edges)
   }
 
-  /** The relays of a guest, or the guests of a relay. */
+  /** Returns the relays of a node behind NAT, or the clients of a relay. */
   reservationsOf(node: number): readonly number[] {
     return this.#reservations[node] ?? []
   }
 
-  /** @returns the nodes that were evicted */
+  /** Connects a node to public neighbours. @returns the nodes that were evicted */
   #link(node: number): number[] {
     const neighbours = this.#neighbours[node] as number[]
     const dialled = this.#dialled[node] as number[]
@@ -74,20 +78,23 @@ export class NatNetwork {
     return evicted
   }
 
-  /** @returns the guests that were evicted */
-  #reserve(guest: number): number[] {
-    const relays = this.#reservations[guest] as number[]
-    const untried = this.#dialled[guest] as number[]
+  /** Makes relay reservations for a node behind NAT. @returns the clients that were evicted */
+  #reserve(client: number): number[] {
+    const relays = this.#reservations[client] as number[]
+    const untried = this.#dialled[client] as number[]
     const evicted: number[] = []
     while (relays.length < RESERVATIONS_PER_CLIENT && untried.length > 0) {
       evicted.push(
-        ...(this.#admit(this.#reservations, MAX_RESERVATIONS, untried.shift() as number, guest) ?? [])
+        ...(this.#admit(this.#reservations, MAX_RESERVATIONS, untried.shift() as number, client) ?? [])
       )
     }
     return evicted
   }
 
-  /** Records the pair at both ends if `host` makes room. @returns the evicted nodes; undefined if the newcomer is refused */
+  /**
+   * Records the pair at both ends if `host` admits the newcomer. @returns the evicted nodes, or undefined if the newcomer is
+   * refused
+   */
   #admit(slots: number[][], max: number, host: number, newcomer: number): number[] | undefined {
     const networkOf = (node: number): string => this.#networks[node] as string
     const held = slots[host] as number[]

@@ -1,5 +1,5 @@
 /**
- * The figures that only a simulation with NAT has: how files are fetched, and the load on public nodes.
+ * The statistics specific to a simulation with NAT: how files are fetched, and the load on public nodes.
  */
 import type { NatNetwork } from './nat-network.ts'
 import { type QueryOutcome, QueryRun } from './query-run.ts'
@@ -9,11 +9,13 @@ import type { Routes } from './routes.ts'
 import { INDEX_ONLY } from './strategies.ts'
 import type { World } from './world.ts'
 
-/** Words of a file name that a download looks up when its sources do not respond. */
+/** The number of words of a file name that a download looks up when its sources do not respond. */
 const NAME_WORDS = 3
 const NOT_FETCHED: FetchResult = { path: 'none', isConfirmed: false, needsDht: false }
 
-/** Downloads the target of a successful search, or else its first true result. Undefined: the query has no target. */
+/**
+ * Simulates downloading the target of a successful search, or else its first real result. Undefined if the query has no target.
+ */
 export function fetchResult(
   world: World,
   routes: Routes,
@@ -67,7 +69,7 @@ export function natReport(world: World, nat: NatNetwork): NatReport {
     reservations: load(node => nat.reservationsOf(node).length),
     records: load(node => records.loadOf(node).records),
     fullServers: publicNodes.filter(node => records.loadOf(node).accepted < 1).length,
-    guestsWithoutNeighbour: guests.filter(guest => graph.neighboursOf(guest).length === 0).length,
-    guestsWithoutReservation: guests.filter(guest => nat.reservationsOf(guest).length === 0).length
+    guestsWithoutNeighbour: guests.filter(node => graph.neighboursOf(node).length === 0).length,
+    guestsWithoutReservation: guests.filter(node => nat.reservationsOf(node).length === 0).length
   }
 }

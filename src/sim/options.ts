@@ -1,5 +1,5 @@
 /**
- * What can be said of a virtual network. Light, so that the help of the command can name it.
+ * The options of a virtual network. This module is lightweight, so that the CLI help can import it.
  */
 
 export const TOPOLOGIES = ['random', 'power-law', 'ring', 'line'] as const
@@ -9,17 +9,17 @@ export interface WorldOptions {
   nodes: number
   seed: number
   topology: TopologyName
-  /** Copies that a node shares, on average. `heavy`: heavy-tailed libraries of up to a million files. */
+  /** The average number of files that a node shares, or `heavy` for heavy-tailed libraries of up to a million files. */
   filesPerNode: number | 'heavy'
-  /** Mean time that a node stays, ms; Infinity: all stay. */
+  /** The mean session length of a node, in ms, or Infinity if no node leaves. */
   sessionMs: number
-  /** Part of the nodes that take everything and answer nothing. */
+  /** The fraction of nodes that accept every message and never respond. */
   droppers: number
-  /** Part of the nodes that answer every query with inventions. */
+  /** The fraction of nodes that respond to every query with fake hits. */
   spammers: number
-  /** The spammers are one gang: all invent the same, and name one another as providers. */
+  /** Whether the spammers collude: all return the same fake hits, and name one another as providers. */
   gang: boolean
-  /** Share of the nodes that are behind NAT, below 1; it replaces `topology`. Undefined: NAT is not modelled. */
+  /** The fraction of nodes behind NAT, below 1. It replaces `topology`. Undefined if NAT is not modelled. */
   nat?: number | undefined
 }
 

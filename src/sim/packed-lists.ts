@@ -1,5 +1,5 @@
 /**
- * Lists of numbers by a key from 0 up, one after the other in one array.
+ * Lists of numbers, indexed by a 0-based key and stored contiguously in one array.
  */
 export class PackedLists {
   readonly #offsets: Uint32Array

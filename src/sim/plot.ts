@@ -1,5 +1,5 @@
 /**
- * A report as a picture: what a query costs and whether it succeeds, strategy by strategy.
+ * Renders a report as an SVG chart of the cost and the success rate of queries, by strategy.
  */
 import type { ClassReport, SimReport } from './report.ts'
 import { QUERY_CLASSES, type QueryClass } from './workload.ts'
@@ -8,20 +8,20 @@ const WIDTH = 760
 const LEFT = 70
 const RIGHT = 130
 const PANEL_HEIGHT = 190
-/** Between the title of a panel and its highest line, for the number on a bar that reaches up to there. */
+/** The space between a panel's title and its top grid line, reserved for the label of a full-height bar. */
 const HEADROOM = 24
 const GAP = 56 + HEADROOM
 const TOP = 46 + HEADROOM
 const HEIGHT = TOP + 2 * PANEL_HEIGHT + GAP + 40
-/** Told apart also by those who do not see red and green alike (Okabe and Ito). */
+/** Colours that people with red-green colour blindness can distinguish (Okabe and Ito). */
 const COLOURS: Record<QueryClass, string> = {
   singleton: '#d55e00',
   rare: '#e69f00',
   popular: '#0072b2',
   none: '#777777'
 }
-/** Of a digit, with some room. */
-const DIGIT = 7
+/** The width of a digit, including some spacing. */
+const DIGIT_WIDTH = 7
 const STYLE =
   'text{font:12px sans-serif;fill:#222}.title{font-size:13px;font-weight:bold}.grid{stroke:#ddd}.axis{stroke:#888}' +
   '.number{paint-order:stroke;stroke:#fff;stroke-width:3;text-anchor:middle}'
@@ -29,14 +29,14 @@ const STYLE =
 interface Panel {
   title: string
   top: number
-  /** From 0 at the bottom to 1 at the top. */
+  /** Maps a value to its height, from 0 at the bottom to 1 at the top. */
   place: (value: number) => number
   ticks: Array<{ value: number; label: string }>
   value: (report: ClassReport) => number | null
   label: (value: number) => string
 }
 
-/** An SVG document. */
+/** Returns the chart as an SVG document. */
 export function plot(report: SimReport): string {
   const panels = [costPanel(report), successPanel()]
   const title = `${report.nodes.toLocaleString('en')} nodes${conditions(report)}, seed ${report.seed}`
@@ -63,10 +63,10 @@ function conditions({ sessionMs, droppers, spammers, nat }: SimReport): string {
   ].join('')
 }
 
-/** Powers of ten, as far as there are values. */
+/** Builds the cost panel, with a logarithmic axis that covers the largest value. */
 function costPanel({ strategies }: SimReport): Panel {
-  const most = Math.max(10, ...strategies.flatMap(({ classes }) => classes.map(({ messages }) => messages)))
-  const decades = Math.ceil(Math.log10(most))
+  const max = Math.max(10, ...strategies.flatMap(({ classes }) => classes.map(({ messages }) => messages)))
+  const decades = Math.ceil(Math.log10(max))
   return {
     title: 'messages per query, network-wide',
     top: TOP,
@@ -112,8 +112,8 @@ function drawPanel(panel: Panel, { strategies }: SimReport): string[] {
       const hover = `<title>${strategy}, ${report.class}: ${label(shown)}</title>`
       const place = `x="${num(x)}" y="${num(at)}" width="${num(bar - 2)}" height="${num(height)}"`
       parts.push(`<rect ${place} fill="${COLOURS[report.class]}">${hover}</rect>`)
-      // Narrow bars have no room for a number; hovering shows it.
-      if (label(shown).length * DIGIT < bar)
+      // A narrow bar has no space for its label, which is then shown only on hover.
+      if (label(shown).length * DIGIT_WIDTH < bar)
         parts.push(text(x + bar / 2 - 1, at - 3, label(shown), 'class="number"'))
     }
   }

@@ -1,5 +1,6 @@
 /**
- * Which words of its files a node publishes: the rule of the publisher, applied at once. A test compares with it.
+ * Computes which words of its files a node publishes, by applying the publisher's rules directly. A test compares it with the
+ * real publisher.
  */
 import {
   MAX_ITEMS_PER_KEY,
@@ -18,14 +19,14 @@ type Publications = ReadonlyMap<number, ReadonlySet<number>>
 
 export class PublishedRecords {
   readonly #library: SimLibrary
-  /** Of nodes that share so much that a limit may count; 'all': none does. */
+  /** The publications of nodes that share enough for a limit to matter, or 'all' if no limit is reached. */
   readonly #large = new Map<number, Publications | 'all'>()
 
   constructor(library: SimLibrary) {
     this.#library = library
   }
 
-  /** The share of its files that a node publishes. */
+  /** Returns the fraction of its files that a node publishes. */
   shareOf(node: number): number {
     const size = this.#library.sizeOf(node)
     return size > MAX_PUBLISHING_ENTRIES ? 0 : Math.min(1, MAX_PUBLISHED_ITEMS / size)
@@ -33,7 +34,8 @@ export class PublishedRecords {
 
   has(node: number, word: number, file: number): boolean {
     if (this.#library.sizeOf(node) > MAX_PUBLISHING_ENTRIES) return false
-    // Of a sampled library only the odds are known. They are understated a little, as if no word were in two names.
+    // For a sampled library only the probability is known. It is slightly understated, because it assumes that no word occurs in
+    // two names.
     if (this.#library.scale > 1) {
       const words = WORDS_PER_FILE * Math.min(MAX_PUBLISHED_ITEMS, this.#library.sizeOf(node))
       return (
@@ -59,7 +61,7 @@ function fits(library: SimLibrary, files: Uint32Array): boolean {
   return counts.size <= MAX_PUBLISHED_KEYS && counts.values().every(count => count <= MAX_ITEMS_PER_KEY)
 }
 
-/** The rarest word of every file first, then the second rarest: there may not be room for all. */
+/** Selects the rarest word of every file first, then the second rarest, and so on, because the limits may not allow all words. */
 function publicationsOf(library: SimLibrary, all: Uint32Array): Publications {
   const files = all.subarray(0, MAX_PUBLISHED_ITEMS)
   const counts = new Map<string, number>()

@@ -1,6 +1,6 @@
 /**
- * The entries of one query in the whole network, found once: every node that is asked takes its part from here. This is
- * the one shared store that stands behind the catalogues of all virtual nodes.
+ * The matches of one query in the entire network, computed once. Every queried node reads its own matches from here, so this one
+ * shared store backs the catalogs of all virtual nodes.
  */
 import type { EntryStore, ProviderEntry } from '../catalog/index.ts'
 import type { Entry } from '../wire/entry.ts'
@@ -9,16 +9,16 @@ import type { World } from './world.ts'
 
 export class QueryMatches {
   readonly #world: World
-  /** Numbers of the words that must all be in a name. */
+  /** The numbers of the words that a matching name must all contain. */
   readonly words: readonly number[]
-  /** Files that fit the query, newest first. */
+  /** The matching files, newest first. */
   readonly files: readonly number[]
-  /** By node, the files it has a copy of. */
+  /** The matching files of each node. */
   readonly #byNode = new Map<number, number[]>()
   readonly #entries = new Map<number, Entry>()
   readonly #fileByCid = new Map<string, number>()
 
-  /** @param isDecoy - its words are in no name */
+  /** @param isDecoy - the query is a decoy, so no file matches */
   constructor(world: World, words: readonly number[], isDecoy = false) {
     this.#world = world
     this.words = words
@@ -36,7 +36,7 @@ export class QueryMatches {
     this.files = files.sort((a, b) => this.entryOf(b).modified - this.entryOf(a).modified)
   }
 
-  /** Of a file that fits. */
+  /** Returns the entry of a matching file. */
   entryOf(file: number): Entry {
     return this.#entries.get(file) as Entry
   }
@@ -45,12 +45,12 @@ export class QueryMatches {
     return this.#fileByCid.get(cid)
   }
 
-  /** Files that fit and that `node` shares. */
+  /** Returns the matching files that `node` shares. */
   at(node: number): readonly number[] {
     return this.#byNode.get(node) ?? []
   }
 
-  /** What `node` finds among all entries that it knows. */
+  /** Returns a store that searches the own and cached entries of `node`. */
   storeOf(node: number): Pick<EntryStore, 'search' | 'count'> {
     const { known, library, names } = this.#world
     return {
@@ -71,7 +71,7 @@ export class QueryMatches {
   }
 }
 
-/** What somebody types to find names with these words. */
+/** Returns the query text for these word numbers. */
 export function queryText(words: readonly number[]): string {
   return words.map(wordOf).join(' ')
 }

@@ -10,17 +10,17 @@ import { WORDS } from './library.ts'
 import type { World } from './world.ts'
 
 export interface ServerLoad {
-  /** Records that the server stores. */
+  /** The number of records that the server stores. */
   records: number
-  /** Share of the records within the limits of their words for which it has room. */
+  /** The fraction of the records within the per-word limits that fit in the server's store. */
   accepted: number
-  /** Distinct providers of its records. */
+  /** The number of distinct providers of the stored records. */
   providers: number
 }
 
 export const NO_LOAD: Readonly<ServerLoad> = { records: 0, accepted: 1, providers: 0 }
 
-/** @param holdersOf - the servers that store a word */
+/** Computes the load of each server. @param holdersOf - returns the servers that store a word */
 export function recordLoads(world: World, holdersOf: (word: number) => number[]): Map<number, ServerLoad> {
   const { library, names, options } = world
   const wordsAt = new Map<number, number[]>()
@@ -35,29 +35,29 @@ export function recordLoads(world: World, holdersOf: (word: number) => number[])
   const loads = new Map<number, ServerLoad>()
   for (const [server, words] of wordsAt) {
     const load = { ...NO_LOAD }
-    let offered = 0
+    let submitted = 0
     for (const word of words) {
-      const limit = offered + HOLDER_LIMITS.perKey
+      const limit = submitted + HOLDER_LIMITS.perKey
       for (const file of library.filesWith(word)) {
-        if (offered === limit) break
+        if (submitted === limit) break
         const holders = library.holdersOf(file)
-        const count = Math.min(holders.length, HOLDER_LIMITS.providersPerCid, limit - offered)
+        const count = Math.min(holders.length, HOLDER_LIMITS.providersPerCid, limit - submitted)
         for (let i = 0; i < count; i++) {
           const provider = holders[i] as number
-          if (offered++ >= capacity || countedAt[provider] === server) continue
+          if (submitted++ >= capacity || countedAt[provider] === server) continue
           countedAt[provider] = server
           load.providers++
         }
       }
     }
-    load.records = Math.min(offered, capacity)
-    load.accepted = load.records / offered
+    load.records = Math.min(submitted, capacity)
+    load.accepted = load.records / submitted
     loads.set(server, load)
   }
   return loads
 }
 
-/** How many records of this size fit into a holder, by count and by the bytes that its store charges. */
+/** Returns how many records of this size fit in a holder's store, under both its count and its byte limit. */
 function capacityFor(item: Entry): number {
   const store = new MemoryRecordStore<number, number, Entry>({
     idOf: ({ cid }) => cid,

@@ -1,5 +1,5 @@
 /**
- * What a simulation found out, for every strategy and class of queries.
+ * The results of a simulation, for every strategy and query class.
  */
 import { DEFAULT_LIMIT } from '../search/index.ts'
 import type { QueryOutcome } from './query-run.ts'
@@ -11,24 +11,24 @@ export interface SimReport {
   nodes: number
   seed: number
   topology: string
-  /** The mean, or `heavy`; and the files of the median and of the largest library that is not empty. */
+  /** The mean number of files per node, or `heavy`, and the file counts of the median and the largest non-empty library. */
   libraries: { filesPerNode: number | 'heavy'; median: number; largest: number }
-  /** Searches that ran at the same time. */
+  /** The number of searches that ran concurrently. */
   together: number
-  /** Mean stay of a node, ms; null: nobody leaves. */
+  /** The mean session length of a node, in ms, or null if no node leaves. */
   sessionMs: number | null
   droppers: number
   spammers: number
   gang: boolean
-  /** Only with NAT. */
+  /** Only present if NAT is modelled. */
   nat?: NatReport
   strategies: StrategyReport[]
 }
 
 export interface NatReport {
-  /** Share of the nodes that are behind NAT. */
+  /** The fraction of nodes that are behind NAT. */
   share: number
-  /** The assumed shares of the guests. */
+  /** The assumed fraction of each router type among the nodes behind NAT. */
   routers: { mapping: number; punchable: number; symmetric: number }
   sharedAddresses: { share: number; guests: number }
   publicNodes: number
@@ -36,26 +36,26 @@ export interface NatReport {
   neighbours: Load
   reservations: Load
   records: Load
-  /** Public nodes that refuse records because their store is full. */
+  /** The number of public nodes that refuse records because their store is full. */
   fullServers: number
   guestsWithoutNeighbour: number
   guestsWithoutReservation: number
 }
 
-/** Per public node. */
+/** The mean and the maximum of a value over the public nodes. */
 export interface Load {
   mean: number
   max: number
 }
 
-/** Shares of all queries of a class. `none` includes the files that were not found. */
+/** The download outcomes, as fractions of all queries of a class. `none` includes the files that were not found. */
 export interface FetchReport extends Record<Path, number> {
-  /** Direct or relayed. */
+  /** The fraction that can be fetched, directly or through a relay. */
   fetchable: number
   fetchableInterval: [low: number, high: number]
-  /** A provider confirmed the result during the search. */
+  /** The fraction whose result a provider confirmed during the search. */
   confirmed: number
-  /** Fetchable, but no index server returned an address for a reachable provider. */
+  /** The fraction that can be fetched although no index server returned an address for a reachable provider. */
   needsDht: number
 }
 
@@ -74,63 +74,63 @@ export interface ClassReport {
   class: QueryClass
   queries: number
   /**
-   * Part of the queries that found their target, or enough other results that are true; of those that match nothing the
-   * part that showed nothing. Null without queries.
+   * The fraction of queries that found their target or enough other real results. For queries that match nothing, it is the
+   * fraction that showed nothing. Null if there were no queries.
    */
   success: number | null
-  /** Where the true value lies with 95 % probability (Wilson). */
+  /** The 95 % confidence interval of `success` (Wilson score). */
   successInterval: [low: number, high: number] | null
-  /** Part of the queries that showed the very file that was meant. Null without such queries. */
+  /** The fraction of queries that showed their target file. Null if no query had a target. */
   targetFound: number | null
   /** The expected `targetFound` of a perfect search. A page cannot hold all matches of some queries. */
   targetFoundAtBest: number | null
-  /** The queries whose matches fit on one page, and the part of them that showed the very file. */
+  /** The number of queries whose matches fit on one page, and the fraction of them that showed their target. */
   withinPage: { queries: number; targetFound: number | null }
-  /** Part of the queries that showed every match, or a full page of them. */
+  /** The fraction of queries that showed every match, or a full page of matches. */
   allFound: number | null
-  /** Queries that reported no gap, and lacked a match. */
+  /** The number of queries that missed a match without reporting a gap. */
   silentMisses: number
-  /** Per query, over the whole network. */
+  /** The mean number of messages per query, across the network. */
   messages: number
-  /** Per query, with those of the connections that were made for it. */
+  /** The mean number of bytes per query, including connection setup. */
   bytes: number
   firstHitMs: Quantiles
-  /** Time to the result that was meant. */
+  /** The time until the target file was shown. */
   targetMs: Quantiles
   elapsedMs: Quantiles
   messagesByKind: Record<MessageKind, number>
   messageBytes: number
-  /** Connections made, and their bytes. */
+  /** The mean number of connections opened per query and, in `dialBytes`, their setup cost. */
   dials: number
   dialBytes: number
   nodesReached: number
-  /** Part of the first ten results shown that nobody has. */
+  /** The fraction of the top ten results that no honest node has. */
   fakesShown: number
-  /** Queries whose search says that it is truncated. */
+  /** The number of queries whose search reported being truncated. */
   truncated: number
-  /** Only with NAT, and for queries with a target. */
+  /** Only present if NAT is modelled and the queries have a target. */
   fetch?: FetchReport
 }
 
-/** Null: there is nothing to take them of. */
+/** The median and the 99th percentile, or null if there are no samples. */
 export interface Quantiles {
   p50: number | null
   p99: number | null
 }
 
-/** What counts of one query. */
+/** The measurements of one query. */
 export interface QueryResult
   extends Pick<
     QueryOutcome,
     'costs' | 'firstHitMs' | 'targetMs' | 'elapsedMs' | 'nodesReached' | 'truncated'
   > {
   succeeded: boolean
-  /** Matching files in the whole network. */
+  /** The number of matching files that honest nodes have. */
   matches: number
   hasAll: boolean
   isSilentMiss: boolean
   fetch?: FetchResult | undefined
-  /** Of the first ten rows. */
+  /** The number of rows shown among the top ten and, in `fakesShown`, how many of them are fakes. */
   shown: number
   fakesShown: number
 }
@@ -208,13 +208,13 @@ export function quantiles(values: ReadonlyArray<number | null>): Quantiles {
   return { p50: at(0.5), p99: at(0.99) }
 }
 
-/** 95 % interval of a part of which `count` of `of` were seen (E. B. Wilson, 1927). */
-export function wilson(count: number, of: number): [low: number, high: number] {
+/** Returns the 95 % Wilson score interval for `count` successes in `trials` trials (E. B. Wilson, 1927). */
+export function wilson(count: number, trials: number): [low: number, high: number] {
   const z = 1.96
-  const part = count / of
-  const middle = part + (z * z) / (2 * of)
-  const spread = z * Math.sqrt((part * (1 - part)) / of + (z * z) / (4 * of * of))
-  const scale = 1 + (z * z) / of
+  const proportion = count / trials
+  const middle = proportion + (z * z) / (2 * trials)
+  const spread = z * Math.sqrt((proportion * (1 - proportion)) / trials + (z * z) / (4 * trials * trials))
+  const scale = 1 + (z * z) / trials
   return [round(Math.max(0, (middle - spread) / scale), 4), round(Math.min(1, (middle + spread) / scale), 4)]
 }
 

@@ -1,39 +1,42 @@
 /**
- * Requests of the asker to peers that may have to be dialled first: what they cost, and how long they take.
+ * Models the cost and the duration of the searching node's requests to peers, which may have to be dialled first.
  */
 import type { Routes } from './routes.ts'
 import type { MessageKind, VirtualNetwork } from './virtual-network.ts'
 import type { World } from './world.ts'
 
 /**
- * Round trips and bytes of a connection by TCP, TLS and yamux until streams can be opened, and of opening a stream; measured
- * between two bare hosts over a line of 120 ms, whose request and answer then take another round trip.
+ * The round trips and bytes needed to set up a TCP, TLS and yamux connection, and to open a stream. Measured between two bare
+ * hosts over a 120 ms link; the request and its response then take one more round trip.
  */
 const DIAL_ROUND_TRIPS = 3.5
 const DIAL_BYTES = 6_500
 const STREAM_ROUND_TRIPS = 1
 const STREAM_BYTES = 390
-/** Estimated, over both links: the relay's hop and stop streams, one exchange on each, then a dial without the TCP handshake. */
+/**
+ * The estimated round trips to set up a relayed connection, over both links: the relay's hop and stop streams, one exchange on
+ * each, then a dial without the TCP handshake.
+ */
 const CIRCUIT_ROUND_TRIPS = STREAM_ROUND_TRIPS + 1 + (DIAL_ROUND_TRIPS - 1)
-/** Knocking at a door that nobody opens. */
-const KNOCK_BYTES = 180
+/** The bytes sent in a failed dial. */
+const FAILED_DIAL_BYTES = 180
 
 export class Requests {
   readonly world: World
   readonly asker: number
-  /** Undefined: every node can be dialled. */
+  /** The routes to nodes behind NAT. Undefined if every node can be dialled. */
   readonly routes: Routes | undefined
   readonly #network: VirtualNetwork
   readonly #connected: Set<number>
-  /** By peer: the relay of the open circuit. */
+  /** The relay of the open circuit to each peer. */
   readonly #circuits = new Map<number, number>()
 
-  constructor(world: World, network: VirtualNetwork, asker: number, routes?: Routes) {
+  constructor(world: World, network: VirtualNetwork, requester: number, routes?: Routes) {
     this.routes = routes
     this.world = world
-    this.asker = asker
+    this.asker = requester
     this.#network = network
-    this.#connected = new Set(world.graph.neighboursOf(asker))
+    this.#connected = new Set(world.graph.neighboursOf(requester))
   }
 
   get now(): number {
@@ -45,12 +48,12 @@ export class Requests {
     return { isWarm, rttMs: isWarm ? 2 * this.world.latencyMs(this.asker, peer) : null }
   }
 
-  /** @param onArrived - called when the request is there. @returns false if the peer cannot be reached */
+  /** Sends a request. @param onArrived - called when it reaches the peer. @returns false if the peer cannot be reached */
   send(kind: MessageKind, peer: number, bytes: number, onArrived: () => void): boolean {
     const isRelayed = this.routes?.needsRelay(peer) === true
     const relay = isRelayed ? (this.#circuits.get(peer) ?? this.routes?.knownRelay(peer)) : undefined
     if (!this.world.index.churn.isAlive(peer) || (isRelayed && relay === undefined)) {
-      this.#network.count(kind, KNOCK_BYTES)
+      this.#network.count(kind, FAILED_DIAL_BYTES)
       return false
     }
     let setupMs = 0
@@ -63,18 +66,18 @@ export class Requests {
       roundTrips += CIRCUIT_ROUND_TRIPS
     }
     this.#network.after(
-      setupMs + (2 * roundTrips + 1) * this.#cross(kind, peer, bytes + STREAM_BYTES),
+      setupMs + (2 * roundTrips + 1) * this.#transmit(kind, peer, bytes + STREAM_BYTES),
       onArrived
     )
     return true
   }
 
-  /** @param onArrived - called when the asker has the answer */
+  /** Sends a peer's response. @param onArrived - called when it reaches the searching node */
   answer(kind: MessageKind, peer: number, bytes: number, onArrived: () => void): void {
-    this.#network.after(this.#cross(kind, peer, bytes), onArrived)
+    this.#network.after(this.#transmit(kind, peer, bytes), onArrived)
   }
 
-  /** Counts a new connection, unless one is open. @returns the round trips that a direct one takes */
+  /** Counts a new connection, unless one is open. @returns the round trips that a direct dial takes */
   #dial(peer: number): number {
     if (this.#connected.has(peer)) return 0
     this.#connected.add(peer)
@@ -83,8 +86,8 @@ export class Requests {
     return DIAL_ROUND_TRIPS
   }
 
-  /** Counts a message on each link between the asker and the peer. @returns its latency, ms */
-  #cross(kind: MessageKind, peer: number, bytes: number): number {
+  /** Counts a message on each link between the searching node and the peer. @returns its latency, in ms */
+  #transmit(kind: MessageKind, peer: number, bytes: number): number {
     const relay = this.#circuits.get(peer)
     this.#network.count(kind, bytes)
     if (relay === undefined) return this.world.latencyMs(this.asker, peer)

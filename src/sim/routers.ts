@@ -5,9 +5,11 @@ import { hash32, uniform } from './hashed-random.ts'
 
 export type RouterType = 'none' | 'mapping' | 'punchable' | 'symmetric'
 
-/** Shares of the guests. */
+/** The fraction of each router type among the nodes behind NAT. */
 export const ROUTER_MIX = { mapping: 0.2, punchable: 0.65, symmetric: 0.15 } as const
-/** Share of the guests without a port mapping that use a school's or carrier's address, and the mean size of such a group. */
+/**
+ * The fraction of NAT nodes without a port mapping that share a school's or carrier's address, and the mean size of such a group.
+ */
 export const SHARED_ADDRESSES = { share: 0.25, guests: 40 } as const
 
 export class Routers {
@@ -15,14 +17,17 @@ export class Routers {
   readonly #nat: number
   readonly #seed: number
 
-  /** @param options.nat - share of the nodes that are behind NAT, below 1 */
+  /** @param options.nat - the fraction of nodes that are behind NAT, below 1 */
   constructor(options: { nodes: number; nat: number; seed: number }) {
     this.#nodes = options.nodes
     this.#nat = options.nat
     this.#seed = options.seed
   }
 
-  /** Guests are spread evenly over the node numbers, so that their share is exact and node 0 is public. */
+  /**
+   * Whether a node is public. NAT nodes are spread evenly over the node numbers, so that their fraction is exact and node 0 is
+   * public.
+   */
   isPublic(node: number): boolean {
     return Math.floor((node + 1) * this.#nat) === Math.floor(node * this.#nat)
   }
@@ -39,7 +44,7 @@ export class Routers {
     return router === 'none' || router === 'mapping'
   }
 
-  /** The address by which public nodes count this node's share of their limits. */
+  /** Returns the address under which public nodes count this node against their per-network limits. */
   networkOf(node: number): string {
     const { share, guests } = SHARED_ADDRESSES
     const router = this.routerOf(node)

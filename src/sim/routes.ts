@@ -1,8 +1,8 @@
 /**
- * What one searching node knows of the addresses of providers behind NAT, and whether these still lead to them.
+ * Tracks the addresses that one searching node knows for providers behind NAT, and whether they are still valid.
  *
- * An index record has the relay addresses that its provider had when it last published the word. As in the real node, the
- * DHT is asked only for a peer without any known address, so it does not replace stale ones.
+ * An index record has the relay addresses that its provider had when it last published the word. As in the real node, the DHT is
+ * queried only for a peer without any known address, so it does not replace stale ones.
  */
 import { DEFAULT_RELAY_BYTES } from '../reach/limits.ts'
 import { RelayQuota } from '../reach/relay-quota.ts'
@@ -18,14 +18,14 @@ const DHT_SELF_QUERY_MS = 5 * 60_000
 export class Routes {
   readonly #world: World
   readonly #nat: NatNetwork
-  readonly #asker: number
-  /** By provider: the age of the newest addresses that index servers returned. */
+  readonly #requester: number
+  /** The age of the newest addresses that index servers returned for each provider. */
   readonly #addressAgeMs = new Map<number, number>()
 
-  constructor(world: World, nat: NatNetwork, asker: number) {
+  constructor(world: World, nat: NatNetwork, requester: number) {
     this.#world = world
     this.#nat = nat
-    this.#asker = asker
+    this.#requester = requester
   }
 
   learn(provider: number, ageMs: number): void {
@@ -37,7 +37,7 @@ export class Routes {
     return !this.#nat.routers.isDialable(provider) && !this.#isNeighbour(provider)
   }
 
-  /** A relay of the provider that the asker has an address for. */
+  /** Returns a relay of the provider for which the searching node has an address. */
   knownRelay(provider: number): number | undefined {
     const { churn } = this.#world.index
     const ageMs =
@@ -50,15 +50,18 @@ export class Routes {
     return this.#nat.reservationsOf(provider).find(relay => churn.ageMs(relay) >= ageMs)
   }
 
-  /** How a download of `bytes` reaches the provider. It also tries the relays to which the asker is connected. */
+  /**
+   * Returns the path by which a download of `bytes` reaches the provider. It also tries the relays to which the searching node is
+   * connected.
+   */
   pathTo(provider: number, bytes: number): Path {
     if (!this.needsRelay(provider)) return 'direct'
     const { routers } = this.#nat
     const relay =
       this.#nat.reservationsOf(provider).find(each => this.#isNeighbour(each)) ?? this.knownRelay(provider)
     if (relay === undefined) return 'none'
-    if (routers.allowDirect(this.#asker, provider)) return 'direct'
-    const networks = [routers.networkOf(this.#asker), routers.networkOf(provider)]
+    if (routers.allowDirect(this.#requester, provider)) return 'direct'
+    const networks = [routers.networkOf(this.#requester), routers.networkOf(provider)]
     return new RelayQuota(DEFAULT_RELAY_BYTES, 0).grant(networks, 0).bytes >= bytes ? 'relayed' : 'none'
   }
 
@@ -68,6 +71,6 @@ export class Routes {
   }
 
   #isNeighbour(peer: number): boolean {
-    return this.#nat.graph.neighboursOf(this.#asker).includes(peer)
+    return this.#nat.graph.neighboursOf(this.#requester).includes(peer)
   }
 }

@@ -1,5 +1,5 @@
 /**
- * How a server of the index is asked in a virtual network, and what it answers.
+ * Simulates a query to an index server, and its response.
  */
 import type { ParsedQuery } from '../catalog/index.ts'
 import { MAX_CLOSER } from '../search/word-index/index.ts'
@@ -10,9 +10,9 @@ import type { Requests } from './requests.ts'
 
 export interface ServerRequest {
   query: ParsedQuery
-  /** Of the query. */
+  /** The matches of the query in the entire network. */
   matches: QueryMatches
-  /** Words of the key. */
+  /** The words of the key that is looked up. */
   keyWords: readonly number[]
 }
 
@@ -20,57 +20,57 @@ export interface ServerResponse {
   hits: IndexHit[]
   full: boolean
   closer: number[]
-  /** With NAT: the providers whose addresses are included, and the age of these. */
+  /** The providers whose addresses are included, with the age of the addresses. Only filled if NAT is modelled. */
   addresses?: [provider: number, ageMs: number][]
 }
 
 export interface IndexServerHandlers {
   onSent(bytes: number): void
-  /** Called when the answer has arrived, if one ever does. */
-  onAnswered(answer: ServerResponse, bytes: number): void
+  /** Called when the response arrives. Never called if the server does not respond. */
+  onAnswered(response: ServerResponse, bytes: number): void
 }
 
 export function queryServer(
   requests: Requests,
   peer: number,
-  question: ServerRequest,
+  request: ServerRequest,
   { onSent, onAnswered }: IndexServerHandlers
 ): void {
-  const key = requests.world.index.places.keyOf(question.keyWords)
-  const sent = findBytes(question.query.text)
+  const key = requests.world.index.places.keyOf(request.keyWords)
+  const sent = findBytes(request.query.text)
   onSent(sent)
   requests.send('find', peer, sent, () => {
-    const answer = answerOf(requests, peer, key, question)
-    if (answer === undefined) return
-    const bytes = foundBytes(answer)
+    const response = responseOf(requests, peer, key, request)
+    if (response === undefined) return
+    const bytes = foundBytes(response)
     requests.answer('found', peer, bytes, () => {
-      for (const [provider, ageMs] of answer.addresses ?? []) requests.routes?.learn(provider, ageMs)
-      onAnswered(answer, bytes)
+      for (const [provider, ageMs] of response.addresses ?? []) requests.routes?.learn(provider, ageMs)
+      onAnswered(response, bytes)
     })
   })
 }
 
-/** Undefined: none ever comes. */
-function answerOf(
-  { world, asker }: Requests,
+/** Returns a server's response, or undefined if it never responds. */
+function responseOf(
+  { world, asker: requester }: Requests,
   peer: number,
   key: number,
   { query, matches, keyWords }: ServerRequest
 ): ServerResponse | undefined {
-  const character = world.characterOf(peer)
-  if (character === 'dropper') return undefined
-  if (character === 'spammer') return { hits: world.fakesOf(peer, query.text), full: false, closer: [] }
-  const kept = world.index.records.find(peer, matches, keyWords)
+  const behaviour = world.characterOf(peer)
+  if (behaviour === 'dropper') return undefined
+  if (behaviour === 'spammer') return { hits: world.fakesOf(peer, query.text), full: false, closer: [] }
+  const stored = world.index.records.find(peer, matches, keyWords)
   const own = matches.at(peer).map(file => ({ item: file, providers: [peer] }))
-  const hits = [...own, ...kept.hits].map(({ item, providers }) => ({
+  const hits = [...own, ...stored.hits].map(({ item, providers }) => ({
     entry: matches.entryOf(item),
     providers: providers.map(provider => world.providerOf(provider))
   }))
-  const closer = world.index.contacts.nearest(peer, key, 2 * MAX_CLOSER).filter(other => other !== asker)
+  const closer = world.index.contacts.nearest(peer, key, 2 * MAX_CLOSER).filter(other => other !== requester)
   const addresses: ServerResponse['addresses'] = []
-  for (const provider of world.nat === undefined ? [] : kept.hits.flatMap(({ providers }) => providers)) {
+  for (const provider of world.nat === undefined ? [] : stored.hits.flatMap(({ providers }) => providers)) {
     const ageMs = world.index.records.addressAgeMs(peer, provider, keyWords)
     if (ageMs !== undefined) addresses.push([provider, ageMs])
   }
-  return { hits, full: kept.full, closer: closer.slice(0, MAX_CLOSER), addresses }
+  return { hits, full: stored.full, closer: closer.slice(0, MAX_CLOSER), addresses }
 }

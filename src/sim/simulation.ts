@@ -1,5 +1,5 @@
 /**
- * A whole simulation: the same queries by every strategy in one world. Equal options give equal reports.
+ * Runs a simulation: the same queries with every strategy, in one virtual network. The same options give the same report.
  */
 import { DEFAULT_LIMIT, ENOUGH_RESULTS } from '../search/index.ts'
 import { fetchResult, natReport } from './nat-report.ts'
@@ -21,11 +21,14 @@ import { World } from './world.ts'
 
 export interface SimulationOptions extends Partial<WorldOptions> {
   strategies: readonly Strategy[]
-  /** Queries of each class. */
+  /** The number of queries per class. */
   queries: number
-  /** The same for floods, which cost as much as thousands of other searches; by default few. */
+  /**
+   * The number of queries per class for flood strategies. The default is small, because a flood costs as much as thousands of
+   * other searches.
+   */
   floodQueries?: number | undefined
-  /** Searches that start a second apart, and share the rates of the links. Default: 1. */
+  /** The number of concurrent searches, which start a second apart and share the links' rate limits. Default: 1. */
   together?: number | undefined
 }
 
@@ -36,15 +39,18 @@ export interface SimProgress {
   of: number
 }
 
-/** Rows of a result page that people look at. */
+/** The number of top rows that a user is assumed to read. */
 const SHOWN_ROWS = 10
-/** Queries of each class for a flood, up to this ttl and beyond: one that reaches everybody costs the same each time. */
+/**
+ * The default number of flood queries per class, up to a ttl of `FEW_HOPS`. Larger floods reach every node and always cost the
+ * same, so they need fewer.
+ */
 const FLOOD_QUERIES = 20
 const FEW_HOPS = 3
-const TOGETHER_APART_MS = 1_000
+const START_INTERVAL_MS = 1_000
 const FAR_FLOOD_QUERIES = 2
 
-/** Yields after every query, so that the caller can show progress, rest, or stop. */
+/** Runs the simulation. Yields after every query, so that the caller can show progress, pause or stop. */
 export function* simulate(options: SimulationOptions): Generator<SimProgress, SimReport> {
   const { strategies, queries: _, floodQueries: __, together = 1, ...given } = options
   const world = new World(given)
@@ -92,7 +98,7 @@ export function runTogether(world: World, queries: readonly SimQuery[], strategy
   const runs = queries.map((query, i) => {
     const routes = world.nat && new Routes(world, world.nat, query.asker)
     const run = new QueryRun(world, query, strategy, routes, nodes)
-    run.startIn(i * TOGETHER_APART_MS)
+    run.startIn(i * START_INTERVAL_MS)
     return { run, routes }
   })
   nodes.network.run()

@@ -1,5 +1,5 @@
 /**
- * The ways of searching that are compared.
+ * The search strategies that the simulator compares.
  */
 import type { FloodLimits, SearchSessionOptions } from '../search/index.ts'
 import { MAX_QUERY_REACH } from '../wire/limits.ts'
@@ -8,26 +8,26 @@ import { MAX_QUERY_REACH } from '../wire/limits.ts'
 export interface Strategy {
   name: string
   session: Pick<SearchSessionOptions, 'strategy' | 'ttl'> & { wide?: true }
-  /** It continues until there are no more results. */
+  /** Whether the search continues until there are no more results. */
   isExhaustive?: true
-  /** The number of providers from which a network counts as large, if not the node's own. */
+  /** The number of providers from which a network counts as large. Default: the real node's threshold. */
   smallNetwork?: number
-  /** Of the engines; without it the node's own. */
+  /** The limits of the flood engines. Default: the real node's limits. */
   limits?: FloodLimits
 }
 
-/** A budget that no flood uses up, and that still divides into whole numbers. */
+/** A budget that no flood exhausts, but that is small enough for exact integer arithmetic. */
 const NO_BOUND = 1e15
 
-/** What holds a flood back is its ttl alone. */
+/** Limits under which a flood is bounded only by its ttl. */
 export const UNBOUNDED: FloodLimits = { budget: NO_BOUND, classicBudget: NO_BOUND, rate: undefined }
 
 export const AUTO: Strategy = { name: 'auto', session: { strategy: 'auto', ttl: MAX_QUERY_REACH } }
 
-/** As `search --wide`. */
+/** The strategy of `search --wide`. */
 export const WIDE: Strategy = { name: 'wide', session: { ...AUTO.session, wide: true } }
 
-/** As `search --all`. */
+/** The strategy of `search --all`. */
 export const EXHAUSTIVE: Strategy = { ...WIDE, name: 'exhaustive', isExhaustive: true }
 
 export const INDEX_ONLY: Strategy = { name: 'index', session: { strategy: 'index', ttl: MAX_QUERY_REACH } }
@@ -43,7 +43,7 @@ export const ALL_STRATEGIES: readonly Strategy[] = [
   floodStrategy(MAX_QUERY_REACH)
 ]
 
-/** `auto`, `index`, `flood-4` and so on; undefined for another word. */
+/** Returns the strategy with a name such as `auto`, `index` or `flood-4`, or undefined if the name is unknown. */
 export function strategyOf(name: string): Strategy | undefined {
   const named = [AUTO, WIDE, EXHAUSTIVE, INDEX_ONLY].find(strategy => strategy.name === name)
   if (named !== undefined) return named

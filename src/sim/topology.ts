@@ -1,5 +1,5 @@
 /**
- * Who is linked with whom among very many nodes.
+ * Generates the neighbour graph of a large virtual network.
  */
 import type { Random } from '../base/ports.ts'
 import type { TopologyName } from './options.ts'
@@ -9,7 +9,7 @@ export class Graph {
   readonly nodes: number
   readonly #neighbours: PackedLists
 
-  /** @param edges - both ends one after the other; none twice */
+  /** @param edges - a flat list of the two endpoints of each edge, without duplicate edges */
   constructor(nodes: number, edges: readonly number[]) {
     this.nodes = nodes
     const others = Uint32Array.from(edges, (_, i) => edges[i ^ 1] as number)
@@ -21,15 +21,18 @@ export class Graph {
   }
 }
 
-/** Neighbours of real nodes: each chooses up to 12, and accepts up to 32. */
+/** The degree bounds of a real node, which dials up to 12 neighbours and accepts up to 32. */
 export const MIN_DEGREE = 12
 const MAX_DEGREE = 32
-/** Exponent measured in Gnutella of 2001; few links at least, and at most twice what a node accepts. */
+/**
+ * The power-law degree distribution. The exponent was measured in Gnutella in 2001; the maximum is twice what a real node
+ * accepts.
+ */
 const POWER_LAW = { exponent: 2.3, min: 4, max: 64 }
 
 export function buildTopology(name: TopologyName, nodes: number, random: Random): Graph {
   const range = (length: number): number[] => Array.from({ length }, (_, i) => i)
-  // So few that each would be linked with all.
+  // With so few nodes, every node would be linked to every other.
   if (nodes <= MIN_DEGREE + 1 && (name === 'random' || name === 'power-law')) return complete(nodes)
   switch (name) {
     case 'line':
@@ -66,7 +69,10 @@ function complete(nodes: number): Graph {
   return new Graph(nodes, edges)
 }
 
-/** Joins the loose ends of all nodes in random pairs. A pair that cannot be is left out, so a few nodes have less. */
+/**
+ * Builds a graph by randomly pairing the edge endpoints of all nodes. Self-loops and duplicates are skipped, so a few nodes get a
+ * lower degree.
+ */
 function withDegrees(degrees: readonly number[], random: Random): Graph {
   const ends = new Uint32Array(degrees.reduce((sum, degree) => sum + degree, 0))
   let at = 0

@@ -1,5 +1,5 @@
 /**
- * What virtual nodes, words and files are called: real PeerIds, cids and paths, made from their numbers when asked for.
+ * Generates valid PeerIds, cids and paths on demand from the numbers of virtual nodes, words and files.
  */
 import { hash } from 'node:crypto'
 import { base58btc } from 'multiformats/bases/base58'
@@ -9,18 +9,18 @@ import type { PeerKey } from '../base/ports.ts'
 import type { Entry } from '../wire/entry.ts'
 import { hash32 } from './hashed-random.ts'
 
-/** An Ed25519 key as PeerId: identity multihash of 36 bytes, of which the first four say what it is. */
+/** The prefix of an Ed25519 PeerId: an identity multihash of 36 bytes, the first four of which encode the key type and length. */
 const PEER_PREFIX = [0x00, 0x24, 0x08, 0x01, 0x12, 0x20]
 const RAW_CODEC = 0x55
 const SHA2_256 = 0x12
-/** Three syllables are enough for every word of the library, and never a stop word. */
+/** The letters of generated words. Three syllables give enough words for the library, and never form a stop word. */
 const CONSONANTS = 'bdfghklmnprstvwz'
 const VOWELS = 'aeiou'
 const SYLLABLES = CONSONANTS.length * VOWELS.length
 const MIME = 'audio/mpeg'
-/** Files are up to three years older than this, in ms since the epoch. */
+/** The latest modification time of a file, in ms since the epoch. Files are up to three years older. */
 const NEWEST = 1_700_000_000_000
-const OLDEST_MS = 3 * 365 * 86_400_000
+const MAX_AGE_MS = 3 * 365 * 86_400_000
 const MEAN_BYTES = 4_000_000
 
 export class VirtualNames {
@@ -32,7 +32,7 @@ export class VirtualNames {
     this.#seed = seed
   }
 
-  /** Multihash of a node's PeerId. */
+  /** Returns the multihash of a node's PeerId. */
   peerBytes(node: number): Uint8Array {
     const key = hash('sha256', `${this.#seed} node ${node}`, 'buffer')
     return Uint8Array.from([...PEER_PREFIX, ...key])
@@ -48,17 +48,17 @@ export class VirtualNames {
     return peer
   }
 
-  /** Only of peers that were named before. */
+  /** Returns the node number of a PeerId that `peerOf` has returned before. */
   nodeOf(peer: PeerKey): number | undefined {
     return this.#nodes.get(peer)
   }
 
-  /** @param words - of the file's name */
+  /** Returns the entry of a file. @param words - the word numbers of the file's name */
   entryOf(file: number, words: ArrayLike<number>): Entry {
     return this.#entry(`file ${file}`, Array.from(words, wordOf).join(' '), file)
   }
 
-  /** An entry that nobody has: what a liar answers. */
+  /** Returns a fake entry, as sent by a spammer. */
   fakeOf(liar: number, index: number, name: string): Entry {
     return this.#entry(`fake ${liar} ${index}`, name, hash32(this.#seed, liar, index))
   }
@@ -71,12 +71,12 @@ export class VirtualNames {
       path: name,
       size: hash32(this.#seed, number, 1) % (2 * MEAN_BYTES),
       mime: MIME,
-      modified: NEWEST - Math.floor((hash32(this.#seed, number, 2) / 2 ** 32) * OLDEST_MS)
+      modified: NEWEST - Math.floor((hash32(this.#seed, number, 2) / 2 ** 32) * MAX_AGE_MS)
     }
   }
 }
 
-/** The word with this number; all have six letters. */
+/** Returns the six-letter word with this number. */
 export function wordOf(number: number): string {
   let rest = number
   let word = ''
@@ -88,7 +88,7 @@ export function wordOf(number: number): string {
   return word
 }
 
-/** The number of a word: the reverse of `wordOf`. */
+/** Returns the number of a word: the inverse of `wordOf`. */
 export function wordNumber(word: string): number {
   let number = 0
   for (let i = 2; i >= 0; i--) {

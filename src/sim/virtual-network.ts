@@ -1,6 +1,6 @@
 /**
- * Virtual time and the links between virtual nodes, for the queries that run together: what is sent arrives after the latency of its link, and
- * is counted. Nodes are made when something first comes to them.
+ * Virtual time and the links between virtual nodes, for a group of concurrent queries. Each message is counted, and arrives after
+ * the latency of its link. A node is created when its first message arrives.
  */
 import type { SearchAction } from '../search/index.ts'
 import type { SearchMessage } from '../wire/search-message.ts'
@@ -8,7 +8,10 @@ import { EventHeap } from './event-heap.ts'
 import { searchMessageBytes } from './message-bytes.ts'
 import type { World } from './world.ts'
 
-/** `find` and `found` are of the word index, `ask` and `answer` of the library protocol. `receipt`: a frame with nothing else. */
+/**
+ * The kinds of messages that are counted. `find` and `found` belong to the word index, `ask` and `answer` to the library
+ * protocol. `receipt` is a frame with a receipt but no hits.
+ */
 export const MESSAGE_KINDS = [
   'query',
   'hits',
@@ -26,12 +29,12 @@ export const MESSAGE_KINDS = [
 ] as const
 export type MessageKind = (typeof MESSAGE_KINDS)[number]
 
-/** What a query cost, over the whole network. */
+/** The cost of a query across the entire network. */
 export interface Costs {
   messages: Record<MessageKind, number>
-  /** Of these messages, frames included. */
+  /** The total size of the messages, including framing. */
   bytes: number
-  /** Connections that were made for it, and their bytes. */
+  /** The number of connections opened for the query and, in `dialBytes`, their setup cost. */
   dials: number
   dialBytes: number
 }
@@ -45,15 +48,15 @@ export interface NetworkNode {
 
 export interface VirtualNetworkOptions {
   world: World
-  /** Called once per node. Undefined: it takes everything and does nothing. */
+  /** Creates a node's engine, once per node. Returns undefined for a node that ignores all messages. */
   nodeAt: (node: number) => NetworkNode | undefined
-  /** What a node's engine tells its shell, beside sending. */
+  /** Called with every action of a node's engine other than `send`. */
   onNews: (node: number, action: Exclude<SearchAction<number>, { kind: 'send' }>) => void
 }
 
-interface Live {
+interface NodeState {
   engine: NetworkNode | undefined
-  /** When a tick of it is due; Infinity: none. */
+  /** The time of the node's next tick, or Infinity if none is scheduled. */
   tickAt: number
 }
 
@@ -66,42 +69,42 @@ export class VirtualNetwork {
   }
   now = 0
   readonly #options: VirtualNetworkOptions
-  /** By number of the node. */
-  readonly #live: Array<Live | undefined>
+  /** The nodes created so far, by node number. */
+  readonly #states: Array<NodeState | undefined>
   #reached = 0
   readonly #heap = new EventHeap<() => void>()
 
   constructor(options: VirtualNetworkOptions) {
     this.#options = options
-    this.#live = new Array<Live | undefined>(options.world.options.nodes)
+    this.#states = new Array<NodeState | undefined>(options.world.options.nodes)
   }
 
-  /** Nodes to which something came. */
+  /** The number of nodes that have sent or received a flood engine message. */
   get nodesReached(): number {
     return this.#reached
   }
 
-  /** Carries out what an engine decided. */
+  /** Executes the actions of a node's engine. */
   perform(node: number, actions: readonly SearchAction<number>[]): void {
     for (const action of actions) {
       if (action.kind === 'send') this.#send(node, action.to, action.message)
       else this.#options.onNews(node, action)
     }
-    this.#planTick(node, this.#liveAt(node))
+    this.#scheduleTick(node, this.#stateOf(node))
   }
 
-  /** Does something `ms` from now. */
+  /** Schedules a task to run `ms` from now. */
   after(ms: number, task: () => void): void {
     this.#heap.push(this.now + ms, task)
   }
 
-  /** Counts a message that is not the engines'. */
+  /** Adds a message to the costs without delivering it. */
   count(kind: MessageKind, bytes: number): void {
     this.costs.messages[kind]++
     this.costs.bytes += bytes
   }
 
-  /** Until nothing is left to happen. */
+  /** Runs the scheduled tasks until none is left. */
   run(): void {
     for (let next = this.#heap.pop(); next !== undefined; next = this.#heap.pop()) {
       this.now = next.at
@@ -109,14 +112,14 @@ export class VirtualNetwork {
     }
   }
 
-  #liveAt(node: number): Live {
-    let live = this.#live[node]
-    if (live === undefined) {
-      live = { engine: this.#options.nodeAt(node), tickAt: Number.POSITIVE_INFINITY }
-      this.#live[node] = live
+  #stateOf(node: number): NodeState {
+    let state = this.#states[node]
+    if (state === undefined) {
+      state = { engine: this.#options.nodeAt(node), tickAt: Number.POSITIVE_INFINITY }
+      this.#states[node] = state
       this.#reached++
     }
-    return live
+    return state
   }
 
   #send(from: number, to: number, message: SearchMessage): void {
@@ -126,21 +129,21 @@ export class VirtualNetwork {
   }
 
   #deliver(from: number, to: number, message: SearchMessage): void {
-    const { engine } = this.#liveAt(to)
-    // The link answers pings, also that of a node that ignores everything else.
+    const { engine } = this.#stateOf(to)
+    // Pings are handled at the link level, so even a node that ignores everything else responds.
     if (message.type === 'ping') this.#send(to, from, { ...message, type: 'pong' })
     else if (engine !== undefined) this.perform(to, engine.onMessage(from, message, this.now))
   }
 
-  /** At most one tick waits for each node; one that comes too early asks for the next. */
-  #planTick(node: number, live: Live): void {
-    const due = live.engine?.nextDeadline
-    if (due === undefined || live.tickAt <= due) return
-    live.tickAt = due
+  /** Schedules a node's next tick. At most one is pending per node; a tick that fires early schedules the next one. */
+  #scheduleTick(node: number, state: NodeState): void {
+    const due = state.engine?.nextDeadline
+    if (due === undefined || state.tickAt <= due) return
+    state.tickAt = due
     this.#heap.push(due, () => {
-      if (live.tickAt !== due) return
-      live.tickAt = Number.POSITIVE_INFINITY
-      this.perform(node, live.engine?.tick(this.now) ?? [])
+      if (state.tickAt !== due) return
+      state.tickAt = Number.POSITIVE_INFINITY
+      this.perform(node, state.engine?.tick(this.now) ?? [])
     })
   }
 }
