@@ -1,5 +1,5 @@
 /**
- * A node that starts again: what it offered is there at once, and becomes true again soon.
+ * A restarted node lists its previous entries immediately, and soon brings them up to date with the disk.
  */
 import assert from 'node:assert/strict'
 import { existsSync } from 'node:fs'
@@ -13,7 +13,7 @@ import { freePort } from '../support/free-port.ts'
 
 const DAY_MS = 24 * 60 * 60_000
 
-describe('a node that starts again', function () {
+describe('A restarted node', function () {
   this.timeout(60_000)
   let folder: string
   let share: string
@@ -43,37 +43,37 @@ describe('a node that starts again', function () {
       .filter(({ mime }) => mime !== 'inode/directory')
       .map(({ name }) => name)
       .sort()
-  const offers = async (running: RunningNode, names: string[]): Promise<void> => {
-    const isSo = async (): Promise<boolean> => `${files(running)}` === `${names}`
-    await eventually(isSo, { what: `${names} are offered` })
+  const waitForFiles = async (running: RunningNode, names: string[]): Promise<void> => {
+    const hasFiles = async (): Promise<boolean> => `${files(running)}` === `${names}`
+    await eventually(hasFiles, { what: `${names} are offered` })
   }
   const ALL = ['green apple.txt', 'pear.txt', 'red apple.txt']
 
-  it('offers what it offered before from the first moment', async () => {
+  it('lists its previous entries immediately', async () => {
     const first = await start()
-    await offers(first, ALL)
+    await waitForFiles(first, ALL)
     await first.stop()
     await using again = await start()
     assert.deepEqual(files(again), ALL)
   })
 
-  it('takes back what was deleted and changed while it was off', async () => {
+  it('withdraws deleted files and updates files that changed while it was stopped', async () => {
     const first = await start()
-    await offers(first, ALL)
+    await waitForFiles(first, ALL)
     await first.stop()
     await rm(join(share, 'pear.txt'))
     await writeFile(join(share, 'red apple.txt'), 'another apple')
     await using again = await start()
-    await offers(again, ['green apple.txt', 'red apple.txt'])
+    await waitForFiles(again, ['green apple.txt', 'red apple.txt'])
     const size = async (): Promise<boolean> =>
       again.node.entries().some(({ name, size }) => name === 'red apple.txt' && size === 13)
     await eventually(size, { what: 'the new red apple is offered' })
-    await offers(again, ['green apple.txt', 'red apple.txt'])
+    await waitForFiles(again, ['green apple.txt', 'red apple.txt'])
   })
 
-  it('keeps entries of a share that is away', async () => {
+  it('pauses a share whose folder is missing, and keeps its entries', async () => {
     const first = await start()
-    await offers(first, ALL)
+    await waitForFiles(first, ALL)
     await first.stop()
     await rm(share, { recursive: true })
     await using again = await start()
@@ -82,17 +82,17 @@ describe('a node that starts again', function () {
     assert.deepEqual(files(again), ALL)
   })
 
-  it('sets a damaged file index aside, says so, and has all entries again', async () => {
+  it('renames a corrupt file index, warns about it and rebuilds all entries', async () => {
     const first = await start()
-    await offers(first, ALL)
+    await waitForFiles(first, ALL)
     await first.stop()
     const id = first.peerId
-    const catalogue = join(folder, 'data', 'files.db')
-    await writeFile(catalogue, 'no database '.repeat(1_000))
+    const indexPath = join(folder, 'data', 'files.db')
+    await writeFile(indexPath, 'no database '.repeat(1_000))
     await using again = await start()
-    await offers(again, ALL)
+    await waitForFiles(again, ALL)
     assert.equal(again.peerId, id)
-    assert.ok(existsSync(`${catalogue}.corrupt-1`))
+    assert.ok(existsSync(`${indexPath}.corrupt-1`))
     assert.ok(again.node.status().warnings.some(warning => warning.includes('files.db.corrupt-1')))
   })
 
@@ -151,14 +151,14 @@ describe('a node that starts again', function () {
   })
 })
 
-describe('two friends who are off for weeks', function () {
+describe('Two neighbours that are offline for weeks', function () {
   this.timeout(90_000)
   let folder: string
   let ticking: NodeJS.Timeout
 
   beforeEach(async () => {
     folder = await mkdtemp(join(tmpdir(), 'p2pnode-friends-'))
-    // The date is ours to set, and goes on as it does outside.
+    // The test controls the date, which otherwise advances in real time.
     mock.timers.enable({ apis: ['Date'], now: Date.now() })
     ticking = setInterval(() => mock.timers.tick(20), 20)
   })
@@ -169,7 +169,7 @@ describe('two friends who are off for weeks', function () {
     await rm(folder, { recursive: true, force: true, maxRetries: 5 })
   })
 
-  it('meet again, however long ago they met first', async () => {
+  it('reconnect, however long ago they first connected', async () => {
     const ports = { ann: await freePort(), bob: await freePort() }
     const start = (name: 'ann' | 'bob'): Promise<RunningNode> =>
       createNode({

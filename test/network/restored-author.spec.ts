@@ -18,7 +18,7 @@ describe('An album whose member restores a backup', function () {
       .list()[0]
       ?.kept?.map(path => basename(path))
       .sort()
-  const holds = (expected: Record<string, string>, folder = COPY) =>
+  const waitForFiles = (expected: Record<string, string>, folder = COPY) =>
     eventually(
       async () => {
         const names = (await readdir(at(folder))).filter(name => !name.startsWith('.'))
@@ -56,7 +56,7 @@ describe('An album whose member restores a backup', function () {
     await ana.node.groupFolders.create('Trip')
     await eventually(() => ben.node.groupFolders.join('Trip'))
     await writeTree(at(OWN), { may: 'may', diary: 'short' })
-    await holds({ may: 'may', diary: 'short' })
+    await waitForFiles({ may: 'may', diary: 'short' })
   })
   afterEach(() => nodes[Symbol.asyncDispose]())
 
@@ -67,29 +67,29 @@ describe('An album whose member restores a backup', function () {
       await replace('ben', 'stick')
       ben = await nodes.start('ben', [ana])
       await writeTree(at(OWN), { june: 'june', diary: 'long' })
-      await holds({ may: 'may', june: 'june', diary: 'long' })
+      await waitForFiles({ may: 'may', june: 'june', diary: 'long' })
       await ben.stop()
       await replace('stick', 'ben')
       ben = kind === 'group backup' ? await restore('ben', ana) : await nodes.start('ben', [ana])
-      await holds({ may: 'may', june: 'june', diary: 'short', 'diary (2)': 'long' })
+      await waitForFiles({ may: 'may', june: 'june', diary: 'short', 'diary (2)': 'long' })
       assert.deepEqual(kept(), ['diary (2)', 'june'])
 
       await rm(at(`${OWN}/may`))
       await writeTree(at(OWN), { june: 'another' })
-      await holds({ june: 'another', 'june (2)': 'june', diary: 'short', 'diary (2)': 'long' })
+      await waitForFiles({ june: 'another', 'june (2)': 'june', diary: 'short', 'diary (2)': 'long' })
       await eventually(() => assert.equal(ana.node.shares().find(({ path }) => path === at(COPY))?.files, 2))
       await ana.node.follows.resolve({ path: at(COPY), keep: 'theirs' })
-      await holds({ june: 'another', diary: 'short' })
+      await waitForFiles({ june: 'another', diary: 'short' })
       assert.equal(kept(), undefined)
     })
 
-  it('tells the author of the kept files, and returns the unedited ones without overwriting', async () => {
+  it('reports the files that a follower kept to their author, and recovers the unedited ones without overwriting', async () => {
     await ben.node.group.backup(at('group.key'))
     await replace(OWN, 'stick')
     await assert.rejects(ben.node.recoverShare(ownShare().id), /no follower has reported/)
     const film = 'frame'.repeat(300_000)
     await writeTree(at(OWN), { film, diary: 'long', note: 'ben' })
-    await holds({ may: 'may', film, diary: 'long', note: 'ben' })
+    await waitForFiles({ may: 'may', film, diary: 'long', note: 'ben' })
     await ben.stop()
     await replace('stick', OWN)
     ben = await restore('ben', ana)
@@ -101,24 +101,24 @@ describe('An album whose member restores a backup', function () {
     await ben.stop()
     ben = await nodes.start('ben')
     ana = await nodes.start('ana', [ben])
-    await holds({ film, diary: 'short', 'diary (2)': 'long' }, OWN)
+    await waitForFiles({ film, diary: 'short', 'diary (2)': 'long' }, OWN)
     await eventually(() => assert.match(ownShare().remarks.join(), /may be incomplete/))
     await eventually(() => assert.deepEqual(kept(), ['note']))
     await eventually(() => assert.equal(ana.node.shares().find(({ path }) => path === at(COPY))?.files, 3))
   })
 
-  it('returns a missing subfolder on joining, without what a member with an older version has kept', async () => {
+  it('recovers a missing subfolder on joining, but not deleted files that an outdated member still has', async () => {
     const join = (await ana.node.group.invite('cai')).link
     let cai = await nodes.start('cai', [], { dial: true, join })
     await eventually(() => cai.node.groupFolders.join('Trip'))
-    await holds({ may: 'may', diary: 'short' }, 'cai/downloads/Trip/ben')
+    await waitForFiles({ may: 'may', diary: 'short' }, 'cai/downloads/Trip/ben')
     await cai.stop()
     await ben.node.group.backup(at('group.key'))
     await rm(at(`${OWN}/may`))
     await writeTree(at(OWN), { june: 'june' })
-    await holds({ june: 'june', diary: 'short' })
+    await waitForFiles({ june: 'june', diary: 'short' })
     await ben.stop()
-    // Only the member with the older version can supply it now.
+    // Now only the member with the older version can supply the original diary.
     await writeTree(at(COPY), { diary: 'edited' })
     await ana.stop()
     ana = await nodes.start('ana', [], { reshare: false })
@@ -128,18 +128,18 @@ describe('An album whose member restores a backup', function () {
     assert.match((await ben.node.groupFolders.list())[0]!.problem!.message, /recover its files/)
     await ben.node.groupFolders.join('Trip')
     const own = 'new/downloads/Trip/ben'
-    await holds({ june: 'june', diary: 'short' }, own)
-    await holds({ june: 'june', diary: 'short' }, 'cai/downloads/Trip/ben')
+    await waitForFiles({ june: 'june', diary: 'short' }, own)
+    await waitForFiles({ june: 'june', diary: 'short' }, 'cai/downloads/Trip/ben')
     assert.equal(ownShare(own).warning, null)
     for (const name of ['june', 'diary']) await rm(at(`${own}/${name}`))
-    await holds({ diary: 'edited' })
+    await waitForFiles({ diary: 'edited' })
   })
 
-  it('continues a recovery where the album is moved to, and keeps no second copy of a renumbered file', async () => {
+  it('continues a recovery after the album is moved, and does not duplicate a renumbered file', async () => {
     const [name, film] = [process.platform === 'win32' ? 'film' : 'film 10:30', 'frame'.repeat(300_000)]
     const others = { may: 'may', [name.replace(':', '_')]: film }
     await writeTree(at(OWN), { [name]: film })
-    await holds({ ...others, diary: 'short' })
+    await waitForFiles({ ...others, diary: 'short' })
     await ben.node.group.backup(at('group.key'))
     await ana.node.settings.set('upload-rate', '10KB')
     await Promise.all([ben.stop(), ana.stop()])
@@ -151,20 +151,20 @@ describe('An album whose member restores a backup', function () {
     await rename(at('new/downloads/Trip'), at('moved'))
     await ben.node.groupFolders.join('Trip', { output: at('moved') })
     await ana.node.settings.set('upload-rate', '100MB')
-    await holds({ may: 'may', [name]: film, diary: 'new', 'diary (2)': 'short' }, 'moved/ben')
-    await holds({ ...others, diary: 'new', 'diary (2)': 'short' })
+    await waitForFiles({ may: 'may', [name]: film, diary: 'new', 'diary (2)': 'short' }, 'moved/ben')
+    await waitForFiles({ ...others, diary: 'new', 'diary (2)': 'short' })
   })
 
-  it('returns the files of an album that is newer than the backup', async () => {
+  it('recovers the files of an album that is newer than the backup', async () => {
     await ben.node.group.backup(at('group.key'))
     await ben.node.groupFolders.create('Party')
     await writeTree(at('ben/downloads/Party/ben'), { cake: 'cake' })
     await eventually(() => ana.node.groupFolders.join('Party'))
-    await holds({ cake: 'cake' }, 'ana/downloads/Party/ben')
+    await waitForFiles({ cake: 'cake' }, 'ana/downloads/Party/ben')
     await ben.stop()
     await newLaptop(ana)
     await eventually(() => ben.node.groupFolders.join('Party'))
-    await holds({ cake: 'cake' }, 'new/downloads/Party/new')
+    await waitForFiles({ cake: 'cake' }, 'new/downloads/Party/new')
   })
 
   it('stops sharing the subfolder of the identity that a restore replaces', async () => {
@@ -187,7 +187,7 @@ describe('An album whose member restores a backup', function () {
     assert.deepEqual(strays, [at('new/downloads/Essays/ben')])
   })
 
-  it('continues inboxes as a pupil and as their creator', async () => {
+  it('resumes inboxes, both as a contributor and as their creator', async () => {
     await ana.node.groupFolders.create('Essays', { inbox: true })
     await ben.node.groupFolders.create('Forms', { inbox: true })
     await eventually(() => ben.node.groupFolders.join('Essays'))
@@ -196,14 +196,14 @@ describe('An album whose member restores a backup', function () {
       'ben/downloads/Essays/ben/essay': 'essay',
       'ana/downloads/Forms/ana/form': 'form'
     })
-    await holds({ essay: 'essay' }, 'ana/downloads/Essays/ben')
-    await holds({ form: 'form' }, 'ben/downloads/Forms/ana')
+    await waitForFiles({ essay: 'essay' }, 'ana/downloads/Essays/ben')
+    await waitForFiles({ form: 'form' }, 'ben/downloads/Forms/ana')
     await ben.node.group.backup(at('group.key'))
     await ben.stop()
     await newLaptop(ana)
     for (const name of ['Essays', 'Forms']) await ben.node.groupFolders.join(name)
-    await holds({ essay: 'essay' }, 'new/downloads/Essays/ben')
-    await holds({ form: 'form' }, 'new/downloads/Forms/ana')
+    await waitForFiles({ essay: 'essay' }, 'new/downloads/Essays/ben')
+    await waitForFiles({ form: 'form' }, 'new/downloads/Forms/ana')
     await eventually(() => assert.equal(ownShare('new/downloads/Essays/ben').files, 1))
   })
 
@@ -214,14 +214,14 @@ describe('An album whose member restores a backup', function () {
     await ben.node.setAudience(id, [ana.node.status().peerId])
     await writeTree(at('notes'), { secret: 'secret' })
     await eventually(() => ana.node.follows.add({ target: 'ben/notes' }))
-    await holds({ open: 'open', secret: 'secret' }, 'ana/downloads/notes')
+    await waitForFiles({ open: 'open', secret: 'secret' }, 'ana/downloads/notes')
     await ben.stop()
     await rm(at('notes/secret'))
     ben = await restore('ben', ana)
     await ben.node.confirmShares()
     await eventually(() => assert.equal(ownShare('notes').kept?.files, 1))
     await ben.node.recoverShare(id)
-    await holds({ open: 'open', secret: 'secret' }, 'notes')
+    await waitForFiles({ open: 'open', secret: 'secret' }, 'notes')
     await eventually(() => assert.equal(ownShare('notes').kept, undefined))
     // A rescan lists no reason for a file until it has checked it again.
     const isPublished = () => ben.node.entries().some(({ name }) => name === 'secret')
@@ -234,20 +234,20 @@ describe('An album whose member restores a backup', function () {
     assert.ok(!isPublished())
   })
 
-  it('recovers files while another one waits for confirmation', async () => {
+  it('recovers files while another file waits for confirmation', async () => {
     await writeTree(at('notes'), { old: 'old' })
     const { id } = await ben.node.share(at('notes'))
     await eventually(() => ana.node.follows.add({ target: 'ben/notes' }))
     await ben.node.group.backup(at('group.key'))
     await writeTree(at('notes'), { lost: 'lost' })
-    await holds({ old: 'old', lost: 'lost' }, 'ana/downloads/notes')
+    await waitForFiles({ old: 'old', lost: 'lost' }, 'ana/downloads/notes')
     await ben.stop()
     await rename(at('notes'), at('away'))
     ben = await restore('ben', ana)
     await eventually(() => assert.ok(ownShare('notes').kept))
     await writeTree(at('notes'), { old: 'old', draft: 'draft' })
     await ben.node.recoverShare(id)
-    await holds({ old: 'old', lost: 'lost', draft: 'draft' }, 'notes')
+    await waitForFiles({ old: 'old', lost: 'lost', draft: 'draft' }, 'notes')
     await eventually(() => assert.equal(ownShare('notes').kept, undefined))
     assert.deepEqual(ownShare('notes').remarks, [])
     await eventually(async () =>
@@ -255,13 +255,13 @@ describe('An album whose member restores a backup', function () {
     )
   })
 
-  it('applies what another member changed since the backup, without conflicts', async () => {
+  it("applies another member's changes since the backup, without conflicts", async () => {
     await ana.node.group.backup(at('group.key'))
     await ana.stop()
     await rm(at(`${OWN}/may`))
     await writeTree(at(OWN), { diary: 'long' })
     await ben.node.scan(undefined, new AbortController())
     ana = await restore('ana', ben)
-    await holds({ diary: 'long' })
+    await waitForFiles({ diary: 'long' })
   })
 })

@@ -8,7 +8,7 @@ import type { ListedEntry } from '../../src/wire/entry.ts'
 import { getSent, SendNodes } from './send-nodes.ts'
 
 const SOON = { within: 30_000, what: 'the expected state' }
-/** More than two pages. */
+/** Enough files to fill more than two pages. */
 const FILES = 230
 const { signal } = new AbortController()
 
@@ -25,13 +25,13 @@ describe('A restricted share', function () {
   let nodes: SendNodes
   let owner: RunningNode
   let friend: RunningNode
-  let stranger: RunningNode
+  let outsider: RunningNode
 
   before(async () => {
     nodes = await SendNodes.create()
     owner = await nodes.start('owner')
-    stranger = await nodes.start('stranger', [owner])
-    friend = await nodes.start('friend', [owner, stranger])
+    outsider = await nodes.start('stranger', [owner])
+    friend = await nodes.start('friend', [owner, outsider])
     await Promise.all(
       Array.from({ length: FILES - 1 }, (_, i) => nodes.write(`papers/scan ${i}`, `scan ${i}`))
     )
@@ -44,7 +44,7 @@ describe('A restricted share', function () {
     return (await owner.node.scan(id, { signal }))[0]?.cid as string
   }
 
-  const queriesAtStranger = (): number => stranger.node.stats().search?.['query-answered'] ?? 0
+  const queriesAtOutsider = (): number => outsider.node.stats().search?.['query-answered'] ?? 0
 
   it('is browsed and searched by its audience', async () => {
     const entries = await browse(friend, owner)
@@ -59,35 +59,35 @@ describe('A restricted share', function () {
     assert.equal((await search(friend, { text: 'scan', limit: 120 })).length, 120)
   })
 
-  it('is invisible to a stranger, even through a peer that has listed it', async () => {
+  it('is invisible to a peer outside its audience, even through a peer that has listed it', async () => {
     await browse(friend, owner)
-    for (const peer of [owner, friend]) assert.deepEqual(await browse(stranger, peer), [])
+    for (const peer of [owner, friend]) assert.deepEqual(await browse(outsider, peer), [])
     for (const strategy of ['auto', 'flood', 'index'] as const)
-      assert.deepEqual(await search(stranger, { text: 'passport', strategy }), [])
-    for (const { node } of [owner, friend, stranger]) assert.equal(node.status().catalogue.entries, 0)
+      assert.deepEqual(await search(outsider, { text: 'passport', strategy }), [])
+    for (const { node } of [owner, friend, outsider]) assert.equal(node.status().catalogue.entries, 0)
   })
 
-  it('looks to a stranger like a share that does not exist, also while it is scanned', async () => {
+  it('is indistinguishable from a missing share for a peer outside its audience, also during a scan', async () => {
     owner.node.pauseHashing()
     const scanned = await owner.node.share(dirname(await nodes.write('drafts/a', 'a')), {
       to: [friend.peerId]
     })
-    const answerTo = async (path: string) => {
+    const responseTo = async (path: string) => {
       const sent = () => owner.node.stats()['library-streams']?.['bytes-out'] ?? 0
       const before = sent()
-      const error = await stranger.node.list({ place: owner.peerId, path }, { signal }).catch(String)
+      const error = await outsider.node.list({ place: owner.peerId, path }, { signal }).catch(String)
       return [String(error).replace(path, 'PATH'), sent() - before]
     }
-    const absent = await answerTo('absent')
+    const absent = await responseTo('absent')
     assert.match(String(absent), /PATH was not found/)
     for (const path of ['papers', 'papers/passport.txt', `papers~${owner.node.shares()[0]?.id}`, 'drafts'])
-      assert.deepEqual(await answerTo(path), absent, path)
+      assert.deepEqual(await responseTo(path), absent, path)
     await owner.node.unshare(scanned.id)
     owner.node.resumeHashing()
   })
 
   it('is fetched by a saved search or an unlisted cid without a query, and is not reshared', async () => {
-    const before = queriesAtStranger()
+    const before = queriesAtOutsider()
     const { path } = await getSent(friend, await share(await nodes.write('will.txt', 'will')))
     assert.equal(await readFile(path, 'utf8'), 'will')
     await friend.node.addWant('payslip', { get: true })
@@ -98,18 +98,18 @@ describe('A restricted share', function () {
       SOON
     )
     assert.equal(friend.node.wants()[0]?.matches[0]?.restricted, true)
-    assert.deepEqual([queriesAtStranger(), friend.node.shares()], [before, []])
+    assert.deepEqual([queriesAtOutsider(), friend.node.shares()], [before, []])
   })
 
   it('is listed according to its current audience, and not when its cid is blocked', async () => {
     const path = await nodes.write('contract.txt', 'contract')
     const cid = await share(path)
-    await owner.node.setAudience(path, [stranger.peerId])
-    await eventually(async () => (await search(stranger, { text: 'contract' })).length === 1, SOON)
+    await owner.node.setAudience(path, [outsider.peerId])
+    await eventually(async () => (await search(outsider, { text: 'contract' })).length === 1, SOON)
     assert.deepEqual(await search(friend, { text: 'contract' }), [])
-    for (const { node } of [owner, stranger]) {
+    for (const { node } of [owner, outsider]) {
       await node.access.block(cid)
-      assert.deepEqual(await browse(stranger, owner), [])
+      assert.deepEqual(await browse(outsider, owner), [])
       await node.access.unblock(cid)
     }
     await owner.node.unshare(path)
@@ -122,17 +122,17 @@ describe('A restricted share', function () {
     assert.partialDeepStrictEqual(events, [{ type: 'done', hits: 0 }])
   })
 
-  it('is not requested from strangers after a restart, even when its owner has withdrawn it', async () => {
+  it('is not requested from peers outside its audience after a restart, even if its owner has withdrawn it', async () => {
     const path = await nodes.write('diary.txt', 'diary')
     const cid = await share(path)
     await search(friend, { text: 'diary' })
     await friend.stop()
     await owner.node.unshare(path)
-    friend = await nodes.start('friend', [owner, stranger])
-    const before = queriesAtStranger()
+    friend = await nodes.start('friend', [owner, outsider])
+    const before = queriesAtOutsider()
     for (const target of [cid, '1']) await assert.rejects(getSent(friend, target, 600), /diary\.txt/)
     assert.deepEqual(await search(friend, { text: cid, strategy: 'flood' }), [])
-    assert.equal(queriesAtStranger(), before)
+    assert.equal(queriesAtOutsider(), before)
     assert.equal((await search(friend, { text: 'passport' })).length, 1)
   })
 })

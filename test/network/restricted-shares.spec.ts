@@ -21,7 +21,7 @@ import { failsWith } from './transfer-outcomes.ts'
 
 const MIB = 1024 * 1024
 
-describe('What came from a share for some', () => {
+describe('A download from a restricted share', () => {
   let net: Testnet
   let ann: TestNode
   let bob: TestNode
@@ -51,7 +51,7 @@ describe('What came from a share for some', () => {
     { what: 'folder', files: { 'a.txt': 'a', 'b.txt': 'b', large: Buffer.alloc(MIB + 5, 'l') } }
   ]
   for (const { what, files } of cases) {
-    it(`is neither announced nor served by who fetched it, also after a restart: a ${what}`, async () => {
+    it(`is neither announced nor served by the downloader, even after a restart: a ${what}`, async () => {
       const path = join(ann.folder, what)
       if (!('' in files)) await mkdir(path)
       for (const [inside, bytes] of Object.entries(files)) await writeFile(join(path, inside), bytes)
@@ -64,7 +64,7 @@ describe('What came from a share for some', () => {
           bob = await net.restart(1)
           await carl.connect(bob.address)
         }
-        // What is shared after it is announced after it.
+        // Announcements are ordered: once this later share is announced, the download would have been too.
         const open = join(bob.folder, `${what} ${when}`)
         await writeFile(open, `${what} ${when}`)
         const later = await shareReady(bob, open, 'all')
@@ -88,7 +88,7 @@ describe('What came from a share for some', () => {
   }
 })
 
-describe('A link to a share for some', () => {
+describe('A link to a restricted share', () => {
   it('still leads to its source after a restart', async () => {
     await using net = await Testnet.start({ nodes: 2 })
     const path = join(net.node(0).folder, 'diary')
@@ -106,7 +106,7 @@ describe('A link to a share for some', () => {
   }).timeout(60_000)
 })
 
-describe('A download of which a source says that it is for some', () => {
+describe('A download that a source marks as restricted', () => {
   async function get(
     { downloads }: Getter,
     target: string,
@@ -123,25 +123,25 @@ describe('A download of which a source says that it is for some', () => {
     return last as Download
   }
 
-  it('serves nothing while it runs, and is not shared again, though another source gives it to all', async () => {
+  it('is not served while it runs and is not reshared, even though another source serves it publicly', async () => {
     const file = content(12 * MIB)
     const gates = [new BlockGate(1), new BlockGate(1)] as const
     await using open = await startSeed([gates[0].guard(served(file))])
     await using closed = await startSeed([gates[1].guard(served(file, { restricted: true }))])
     await using getter = await startGetter([open, closed])
-    let looks = 0
+    let checks = 0
     const { state, sources } = await get(getter, file.manifest.root, async ({ restricted, sources }) => {
       if (!restricted) return
-      looks++
+      checks++
       assert.equal(await getter.downloads.find(file.manifest.root, 'anybody'), undefined)
       if (sources.filter(({ bytes }) => bytes > 0).length === 2) for (const gate of gates) gate.open()
     })
     assert.deepEqual([state, sources.filter(({ bytes }) => bytes > 0).length], ['done', 2])
-    assert.ok(looks > 1)
+    assert.ok(checks > 1)
     assert.deepEqual(getter.finished, [])
   })
 
-  it('stays so when it goes on after a restart with other sources', async () => {
+  it('stays restricted when it resumes from other sources after a restart', async () => {
     const file = content(8 * MIB)
     const data = await mkdtemp(join(tmpdir(), 'p2pnode-restricted-'))
     try {
@@ -159,7 +159,7 @@ describe('A download of which a source says that it is for some', () => {
     }
   })
 
-  it('is a whole folder when one small file of it is', async () => {
+  it('is restricted as a whole folder if one small file in it is restricted', async () => {
     const files = [content(5, 1), content(6, 2)]
     const root = folderOf(files, ['0', '1'])
     for (const restricted of [false, true]) {
@@ -171,7 +171,7 @@ describe('A download of which a source says that it is for some', () => {
   })
 
   for (const what of ['file', 'folder']) {
-    it(`is not announced from where a file for all was, and withdraws no other: a ${what}`, async () => {
+    it(`is not announced at the former path of a public file, and withdraws no other file: a ${what}`, async () => {
       const files = [content(5, 1), content(MIB + 6, 2)]
       const folder = folderOf(files, ['a', 'b'])
       const secret = [folder, ...files.map(file => served(file))].map(file => ({ ...file, restricted: true }))
@@ -192,15 +192,15 @@ describe('A download of which a source says that it is for some', () => {
       })
       const [root, name] = what === 'file' ? [files[0]!.manifest.root, 'a'] : [folder.root, 'f']
       await get(getter, `p2p:${root}?name=${name}`)
-      const there = await readdir(inside)
-      assert.deepEqual(there.sort(), what === 'file' ? ['a', 'a (2)', 'c'] : ['a', 'a (2)', 'b', 'c'])
+      const savedNames = await readdir(inside)
+      assert.deepEqual(savedNames.sort(), what === 'file' ? ['a', 'a (2)', 'c'] : ['a', 'a (2)', 'b', 'c'])
       sharing.withdrawn.splice(0)
       await sharing.scan()
       assert.deepEqual([sharing.paths, sharing.withdrawn], [['f/a', 'f/c'], []])
     })
   }
 
-  it('is a copy of what this node itself shares with some', async () => {
+  it('is also restricted if it is copied from a restricted share of this node', async () => {
     const file = content(MIB + 3)
     const own = { find: async () => served(file, { restricted: true }) }
     await using getter = await startGetter([], { holdings: { ...own, findPublic: async () => undefined } })
@@ -209,7 +209,7 @@ describe('A download of which a source says that it is for some', () => {
   })
 })
 
-/** A folder in memory. */
+/** Builds a served folder in memory. */
 function folderOf(files: readonly Content[], names: readonly string[]): ServedFile {
   const { cid, nodes } = buildDirectory(
     files.map(({ bytes, manifest }, i) => {

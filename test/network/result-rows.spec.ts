@@ -26,7 +26,7 @@ const LIBRARIES = {
   ben: [...tracks('Unsorted/b', 'barn', 4), 'Unsorted/rain1.mp3']
 }
 
-describe('Overlapping libraries', function () {
+describe('Results from overlapping libraries', function () {
   this.timeout(90_000)
   let net: BackupNodes
   let ben: BackupNode
@@ -45,7 +45,7 @@ describe('Overlapping libraries', function () {
   })
   after(() => net[Symbol.asyncDispose]())
 
-  /** The lines of a search in a terminal of 80 columns. */
+  /** Returns the lines that a search prints in a terminal of 80 columns. */
   async function terminal(...words: string[]): Promise<string[]> {
     const world = aWorld()
     Object.assign(world.stdout, { isTTY: true, columns: 80 })
@@ -66,7 +66,7 @@ describe('Overlapping libraries', function () {
     return files.flatMap(file => (file.isFile() ? file.name : [])).sort()
   }
 
-  it('have one line for each album or rip, and mark my files under any name', async () => {
+  it('have one line for each album or rip, and mark files that the user has under any name', async () => {
     const lines = await terminal('larks')
     assert.deepEqual(
       lines.map(line => Number.parseInt(line, 10)),
@@ -81,7 +81,7 @@ describe('Overlapping libraries', function () {
     ])
   })
 
-  it('have each album once on Home', async () => {
+  it('list each album once on the Home page', async () => {
     await eventually(async () => {
       const { folders, rows } = await ben.api.news({ signal: AbortSignal.timeout(30_000) })
       const shown = rows.map(
@@ -91,7 +91,7 @@ describe('Overlapping libraries', function () {
     }, WITHIN)
   })
 
-  it('offer the matching folders for a name that is no file', async () => {
+  it('suggest the matching folders if no file has the requested name', async () => {
     const { code, err } = await ben.cli('get', 'Live')
     assert.notEqual(code, 0)
     assert.match(
@@ -100,14 +100,14 @@ describe('Overlapping libraries', function () {
     )
   })
 
-  it('number the first result 1, also after the next page', async () => {
+  it('keep row number 1 for the first result after the next page is shown', async () => {
     const [first] = await terminal('meadow', 'ext:mp3,flac', '--limit', '1')
     assert.match(first ?? '', /^1 /)
     assert.match((await terminal('--more'))[0] ?? '', /^2 /)
     assert.equal((await saved('1', 'first')).length, 6)
   })
 
-  it('save no file twice for a range', async () => {
+  it('save no file twice when a range of rows is downloaded', async () => {
     await terminal('larks')
     const names = await saved('1-5', 'albums')
     assert.deepEqual([names.length, new Set(names).size], [22, 22])

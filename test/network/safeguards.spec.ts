@@ -45,7 +45,7 @@ describe('Safeguards', () => {
     await write(root, paths)
     await run(ana, 'share', '--wait', net.path(root), ...flags)
   }
-  async function offered(node: BackupNode) {
+  async function sharedPaths(node: BackupNode) {
     await node.api.scan(undefined, { signal })
     return node.api
       .entries()
@@ -55,7 +55,7 @@ describe('Safeguards', () => {
   const linkOf = async (root: string) => (await ana.link(net.path(root))).link
   const move = (from: string, to: string) => renameSync(net.path(from), net.path(to))
   const remove = (path: string) => rmSync(net.path(path), { recursive: true })
-  const holds = (root: string, paths: string[], state = 'up-to-date') =>
+  const waitForFiles = (root: string, paths: string[], state = 'up-to-date') =>
     eventually(async () => {
       const found = Object.keys(await net.read(root)).filter(path => !path.startsWith('.'))
       assert.deepEqual(found.sort(), paths.toSorted())
@@ -65,7 +65,7 @@ describe('Safeguards', () => {
   async function follow(paths: string[]) {
     await share('Photos', paths)
     await ben.follow({ target: await linkOf('Photos') })
-    await holds(COPY, paths)
+    await waitForFiles(COPY, paths)
   }
   async function formGroup() {
     await ana.group.create('club')
@@ -76,25 +76,25 @@ describe('Safeguards', () => {
     const { id } = await ana.api.groupFolders.create('Trip')
     await write('ana/downloads/Trip/ana', paths)
     await eventually(() => ben.api.groupFolders.join('Trip'), WITHIN)
-    await holds('ben/downloads/Trip/ana', paths)
+    await waitForFiles('ben/downloads/Trip/ana', paths)
     return id
   }
 
-  it('hold back only a large deletion and what needs it, however many files are added', async () => {
+  it('hold back only a large deletion and the changes that depend on it, however many files are added', async () => {
     const [good, bad, added] = [numbered('good', 10), numbered('bad/', 15), numbered('new', 20)]
     await follow([...good, ...bad])
     move('Photos/bad', 'bad')
-    await holds(COPY, [...good, ...bad], 'needs-confirmation')
+    await waitForFiles(COPY, [...good, ...bad], 'needs-confirmation')
     await net.write('Photos/good0', 'edited')
     await write('Photos', ['bad', ...added])
-    await holds(COPY, [...good, ...bad, ...added], 'needs-confirmation')
+    await waitForFiles(COPY, [...good, ...bad, ...added], 'needs-confirmation')
     await ben.kill()
     ben = await net.start('ben')
     await write('Photos', ['last'])
-    await holds(COPY, [...good, ...bad, ...added, 'last'], 'needs-confirmation')
+    await waitForFiles(COPY, [...good, ...bad, ...added, 'last'], 'needs-confirmation')
     assert.equal((await net.read(COPY)).good0, 'edited')
     await run(ben, 'follows', '--confirm', 'Photos')
-    await holds(COPY, [...good, 'bad', ...added, 'last'])
+    await waitForFiles(COPY, [...good, 'bad', ...added, 'last'])
   })
 
   it('hold back a replacement that would overflow the trash, but no addition', async function () {
@@ -102,7 +102,7 @@ describe('Safeguards', () => {
     requires(this, 'Linux')
     await follow(['a', 'b'])
     remove('Photos/b')
-    await holds(COPY, ['a'])
+    await waitForFiles(COPY, ['a'])
     const trashed = Object.keys(await net.read(COPY)).find(path => path.endsWith('/b'))
     truncateSync(net.path(`${COPY}/${trashed}`), MAX_TRASH_BYTES)
     await net.write('Photos/a', 'edited')
@@ -119,18 +119,18 @@ describe('Safeguards', () => {
   it('do not count content that remains under another name as deleted', async () => {
     await follow([...numbered('raw/best/', 22), 'raw/a', 'raw/b'])
     cpSync(net.path('Photos/raw/best'), net.path('Photos/best'), { recursive: true })
-    await holds(COPY, [...numbered('raw/best/', 22), 'raw/a', 'raw/b', ...numbered('best/', 22)])
+    await waitForFiles(COPY, [...numbered('raw/best/', 22), 'raw/a', 'raw/b', ...numbered('best/', 22)])
     move('Photos/raw', 'raw')
-    await holds(COPY, numbered('best/', 22))
+    await waitForFiles(COPY, numbered('best/', 22))
     remove('Photos/best/21')
-    await holds(COPY, numbered('best/', 21))
+    await waitForFiles(COPY, numbered('best/', 21))
   })
 
   it('hide the photos that wait for deletion from an album', async () => {
     const paths = ['good', ...numbered('oops/', 22)]
     const id = await album(paths)
     move('ana/downloads/Trip/ana/oops', 'oops')
-    await holds('ben/downloads/Trip/ana', paths, 'needs-confirmation')
+    await waitForFiles('ben/downloads/Trip/ana', paths, 'needs-confirmation')
     const listing = JSON.stringify(
       await ben.api.list({ place: `group-folder:${id}`, path: 'ana' }, { signal })
     )
@@ -143,30 +143,30 @@ describe('Safeguards', () => {
     await run(ben, 'get', await linkOf('Photos'))
     await run(ben, 'unshare', net.path(COPY))
     await write('Photos', ['b'])
-    await offered(ana)
+    await sharedPaths(ana)
     await run(ben, 'get', await linkOf('Photos'))
-    assert.deepEqual(await offered(ben), [])
+    assert.deepEqual(await sharedPaths(ben), [])
     await ben.follow({ target: await linkOf('Photos') })
-    await holds(COPY, ['a', 'b'])
+    await waitForFiles(COPY, ['a', 'b'])
     move(COPY, `${COPY} of Ana`)
     await write('Photos', ['c'])
-    await holds(`${COPY} of Ana`, ['a', 'b', 'c'])
-    assert.deepEqual(await offered(ben), [])
+    await waitForFiles(`${COPY} of Ana`, ['a', 'b', 'c'])
+    assert.deepEqual(await sharedPaths(ben), [])
   })
 
-  it('keep a download unshared when the folder around it is downloaded', async () => {
+  it('keep a download unshared when its parent folder is downloaded', async () => {
     await share('Music', ['Queen/Hits/a', 'Queen/Jazz/b'])
     await eventually(() => run(ben, 'get', '--parents', 'ana/Music/Queen/Hits'), WITHIN)
     await run(ben, 'unshare', net.path('ben/downloads/Queen/Hits'))
     await write('Music', ['Queen/Hits/new'])
-    await offered(ana)
+    await sharedPaths(ana)
     await run(ben, 'get', '--parents', 'ana/Music/Queen')
     assert.ok(existsSync(net.path('ben/downloads/Queen/Hits/new')))
-    assert.deepEqual(await offered(ben), ['Downloads/Queen/Jazz/b'])
+    assert.deepEqual(await sharedPaths(ben), ['Downloads/Queen/Jazz/b'])
   })
 
   for (const flags of [['--parents'], []])
-    it(`unshare or restrict any part of a download, for good, after get ${flags}`, async () => {
+    it(`unshare or restrict any part of a download permanently, after get ${flags}`, async () => {
       const paths = ['Hits/a', 'Jazz/b', 'Jazz/c', 'Live/d', 'live/e'].slice(
         0,
         process.platform === 'linux' ? 5 : 4
@@ -181,12 +181,12 @@ describe('Safeguards', () => {
       await run(ben, 'unshare', join(root, 'Jazz/b'))
       assert.match((await run(ben, 'share', '--to', 'ana', join(root, 'Live'))).err, /only ana/)
       assert.match((await ben.cli('unshare', join(root, 'Hits'))).err, /is not shared/)
-      const names = async () => (await offered(ben)).map(path => path.at(-1))
+      const names = async () => (await sharedPaths(ben)).map(path => path.at(-1))
       const kept = ['c', 'e'].slice(0, paths.length - 3)
       assert.deepEqual(await names(), kept)
 
       await write('Queen', ['Hits/f', 'Jazz/g'])
-      await offered(ana)
+      await sharedPaths(ana)
       await run(ben, 'get', '--update', ...flags, await linkOf('Queen'), '-o', net.path('ben/Music/'))
       assert.ok(existsSync(join(root, 'Hits/f')))
       await Promise.all([ana.kill(), ben.kill()])
@@ -212,7 +212,7 @@ describe('Safeguards', () => {
     await share('Taxes', ['2025/payslip'], '--to', 'ben')
     move('Taxes', 'Documents/Old')
     if (process.platform !== 'win32') symlinkSync('Old/2025/payslip', net.path('Documents/link'))
-    await offered(ana)
+    await sharedPaths(ana)
     const { out } = await run(ana, 'shares')
     assert.match(out, /Taxes: this folder is now inside another share/)
     assert.doesNotMatch(out, /--moved/)
@@ -223,7 +223,7 @@ describe('Safeguards', () => {
     await run(ana, 'unshare', 'Taxes')
     await ana.kill()
     ana = await net.start('ana')
-    assert.deepEqual(await offered(ana), ['Documents/flyer'])
+    assert.deepEqual(await sharedPaths(ana), ['Documents/flyer'])
     await write('Documents', ['Old/2025/new', 'later'])
     await eventually(() => ana.api.entries().some(({ name }) => name === 'later'), WITHIN)
     assert.ok(!ana.api.entries().some(({ name }) => name === 'new'))
@@ -239,7 +239,7 @@ describe('Safeguards', () => {
     remove('Renamed/a')
     await net.write('Renamed/b', 'edited')
     assert.equal((await run(ana, 'share', '--moved', 'Photos', net.path('Renamed'))).err, '')
-    await holds(COPY, ['b', 'c'])
+    await waitForFiles(COPY, ['b', 'c'])
     await write('Other', ['x'])
     await assert.rejects(ana.api.moveShare(net.path('Renamed'), net.path('Other'), true), {
       reason: 'unrelated-folder'
@@ -253,16 +253,16 @@ describe('Safeguards', () => {
     )
   })
 
-  it("continue in a follower's renamed copy", async () => {
+  it('continue a follow after its local copy is renamed', async () => {
     await follow(['a', 'sub/b'])
     const { ino } = statSync(net.path(`${COPY}/a`))
     mkdirSync(net.path('ben/downloads/Friends'))
     move(COPY, 'ben/downloads/Friends/Ana')
     await write('Photos', ['c'])
-    await holds('ben/downloads/Friends/Ana', ['a', 'sub/b', 'c'])
+    await waitForFiles('ben/downloads/Friends/Ana', ['a', 'sub/b', 'c'])
     assert.equal(statSync(net.path('ben/downloads/Friends/Ana/a')).ino, ino)
     assert.ok(!existsSync(net.path(COPY)))
-    await eventually(async () => assert.equal((await offered(ben)).length, 3), WITHIN)
+    await eventually(async () => assert.equal((await sharedPaths(ben)).length, 3), WITHIN)
     assert.deepEqual(
       ben.api.shares().map(({ path }) => path),
       [net.path('ben/downloads/Friends/Ana')]
@@ -275,23 +275,23 @@ describe('Safeguards', () => {
     await ana.api.groupFolders.leave('Trip')
     await wait(1_000)
     await ana.api.groupFolders.join('Trip')
-    await holds('ana/downloads/Trip/ana', ['a', 'b'])
+    await waitForFiles('ana/downloads/Trip/ana', ['a', 'b'])
     await ana.kill()
-    assert.equal((await offered(await net.start('ana', {}, []))).length, 2)
+    assert.equal((await sharedPaths(await net.start('ana', {}, []))).length, 2)
   })
 
-  it("share one's own file after a copy has arrived privately, but no copy of that", async () => {
+  it("share the user's own file although the same content was received privately, but withhold a copy of a received file", async () => {
     await net.write('Course/sheet', 'Work/sheet')
     await share('Work', ['sheet', 'answer'], '--to', 'ben')
     await run(ben, 'get', await linkOf('Work'))
     cpSync(net.path('ben/downloads/Work/answer'), net.path('Course/answer'), { preserveTimestamps: true })
     await run(ben, 'share', net.path('Course'))
-    assert.deepEqual(await offered(ben), ['Course/sheet'])
+    assert.deepEqual(await sharedPaths(ben), ['Course/sheet'])
     assert.match(ben.api.status().warnings.join(), /Course: answer is withheld/)
     assert.partialDeepStrictEqual(ben.api.status().warningDetails, [{ reason: 'files-withheld' }])
   })
 
-  it('ignore a new mode of the data folder, and confirm a copied one share by share', async () => {
+  it('ignore a chmod in the data folder, and confirm a copied data folder share by share', async () => {
     for (const root of ['ana/downloads/A', 'ana/downloads/B', 'Photos']) await share(root, ['old', 'x', 'y'])
     await ana.kill()
     // Longer than the tolerance for coarse timestamps.
@@ -299,7 +299,7 @@ describe('Safeguards', () => {
     chmodSync(join(ana.data, 'witnesses/original'), 0o600)
     await write('ana/downloads/A', ['after chmod'])
     ana = await net.start('ana')
-    assert.ok((await offered(ana)).includes('A/after chmod'))
+    assert.ok((await sharedPaths(ana)).includes('A/after chmod'))
 
     await ana.kill()
     move('ana/data', 'data')
@@ -308,13 +308,13 @@ describe('Safeguards', () => {
     move('Photos', 'Former')
     await write('Photos', ['old'])
     ana = await net.start('ana')
-    const news = async () => (await offered(ana)).filter(path => path.endsWith('/new'))
-    assert.deepEqual(await news(), [])
+    const newPaths = async () => (await sharedPaths(ana)).filter(path => path.endsWith('/new'))
+    assert.deepEqual(await newPaths(), [])
     assert.equal(ana.api.status().warnings.filter(text => /shares --confirm \w{8}$/.test(text)).length, 3)
     const confirm = async (...scope: string[]) =>
       JSON.parse((await run(ana, '--json', 'shares', '--confirm', ...scope)).out).confirmed
     assert.deepEqual(await confirm('A'), { published: [net.path('ana/downloads/A/new')], deleted: [] })
-    assert.deepEqual(await news(), ['A/new'])
+    assert.deepEqual(await newPaths(), ['A/new'])
     assert.deepEqual(await confirm(), { published: [net.path('ana/downloads/B/new')], deleted: [] })
     assert.deepEqual(await confirm('Photos'), {
       published: [],
@@ -345,7 +345,7 @@ describe('Safeguards', () => {
     assert.equal((await ben.api.groupFolders.list())[0]?.path, net.path('disk/Essays'))
     await eventually(() => ben.connect(ana.api.status().addresses[0]!), WITHIN)
     await write('Photos', ['b'])
-    await holds('disk/Photos', ['a', 'b'])
-    assert.deepEqual(await offered(ben), [])
+    await waitForFiles('disk/Photos', ['a', 'b'])
+    assert.deepEqual(await sharedPaths(ben), [])
   })
 })

@@ -14,7 +14,7 @@ describe('Saved settings', function () {
   })
   afterEach(() => rm(folder, { recursive: true, force: true, maxRetries: 5 }))
 
-  it('are set without a running node, and yield to a flag', async () => {
+  it('can be set without a running node, and are overridden by a flag', async () => {
     const config = (...words: string[]) => commandFor(join(folder, 'data'), 'config', ...words)
     assert.equal((await config('set', 'name', 'Ana', 'María')).out, 'name: Ana María\n')
     await config('set', 'upload-rate', '2MB')
@@ -25,7 +25,7 @@ describe('Saved settings', function () {
     assert.match((await config('set', 'upload-rate', '3MB')).err, /set by --upload-rate/)
   })
 
-  it('refuse wrong names and values, and keep what was saved', async () => {
+  it('reject invalid values, and keep the saved ones', async () => {
     await using ana = await startDaemon(folder)
     const before = ana.node.settings.list()
     const wrong = {
@@ -45,7 +45,7 @@ describe('Saved settings', function () {
     assert.deepEqual(ana.node.settings.list(), before)
   })
 
-  it('apply at once or with a restart, which keeps the address and withdrawn shares', async () => {
+  it('apply immediately or after a restart, which keeps the address and does not restore removed shares', async () => {
     const music = join(folder, 'music')
     await mkdir(music)
     await using ana = await startDaemon(join(folder, 'ana'), { share: [music] })
@@ -72,7 +72,7 @@ describe('Saved settings', function () {
     await using ana = await startDaemon(folder)
     await using other = createServer()
     const port = Number(/tcp\/(\d+)/.exec(ana.address)?.[1])
-    // Retries in every turn of the event loop, and so gets the port as soon as it is free.
+    // Retries on every event-loop tick, and so binds the port as soon as it is free.
     const take = () => void other.listen(port, '127.0.0.1')
     other.on('error', () => setImmediate(take))
     take()

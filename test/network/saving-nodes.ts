@@ -1,5 +1,5 @@
 /**
- * Nodes for tests of where downloads are saved: `ben` downloads from the others.
+ * Helpers for tests of where downloads are saved: `ben` downloads from the other nodes.
  */
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
@@ -12,10 +12,12 @@ import { type BackupNode, type BackupNodes, WITHIN } from './backup-nodes.ts'
 const { signal } = new AbortController()
 export const SLOW = { rates: { upload: 200_000, peerUpload: null, download: null } }
 
-/** Text by path. */
+/** File contents by path. */
 export type Files = Record<string, string>
 
-/** Two tracks in each album. They are equal for equal `rip` and last folder name. */
+/**
+ * Returns two tracks for each album. Their content depends only on `rip` and the album's folder name, without any " (…)" suffix.
+ */
 export function tracks(rip: string, ...albums: string[]): Files {
   return Object.fromEntries(
     albums.flatMap(album =>
@@ -49,7 +51,7 @@ export async function change(
   await owner.api.scan(undefined, { signal })
 }
 
-/** Returns as soon as the download is listed. */
+/** Starts a download, and returns as soon as it is listed. */
 export async function queue(node: BackupNode, request: GetRequest): Promise<Download> {
   for await (const event of node.api.get(request, { signal })) return event
   throw new Error('no event')
@@ -78,7 +80,7 @@ export async function finished(node: BackupNode, id: string): Promise<Download> 
   }, WITHIN)
 }
 
-/** The paths of the files that a node offers, without the names of their shares. */
+/** Returns the paths of the files that `node` shares with `to`, without the share names. */
 export async function offeredPaths(node: BackupNode, to: BackupNode): Promise<string[]> {
   const files = (await to.browse(node.peerId)).filter(({ mime }) => mime !== 'inode/directory')
   return files.map(({ path }) => path.slice(path.indexOf('/') + 1)).sort()

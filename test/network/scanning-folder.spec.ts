@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { eventually } from '../../src/testnet/index.ts'
 import { type BackupNode, BackupNodes } from './backup-nodes.ts'
 
-/** The owner lists two files of Trip, whose hashes it remembers, and waits to hash the third. */
+/** Starts an owner that lists two files of Trip, whose hashes are cached, and is paused before hashing the third. */
 async function startScan(nodes: BackupNodes): Promise<BackupNode> {
   const owner = await nodes.start('ana')
   const trip = nodes.path('Trip')
@@ -20,7 +20,7 @@ async function startScan(nodes: BackupNodes): Promise<BackupNode> {
 const names = async (node: BackupNode) => (await node.browse('ana')).map(({ name }) => name).sort()
 
 describe('A peer that is still scanning', () => {
-  it('says so in lists and errors, and gives no partial ZIP', async () => {
+  it('is reported as scanning in listings and errors, and serves no partial ZIP', async () => {
     await using nodes = await BackupNodes.create()
     await startScan(nodes)
     const other = await nodes.start('ben', { dial: true })
@@ -42,10 +42,10 @@ describe('get of a folder that its owner is still scanning', () => {
       const owner = await startScan(nodes)
       const other = await nodes.start('ben', { dial: true })
       await eventually(async () => assert.deepEqual(await names(other), ['a.txt', 'b.txt']))
-      const answers = async () => (await owner.stats()).search?.['list-answered'] ?? 0
-      const before = await answers()
+      const responseCount = async () => (await owner.stats()).search?.['list-answered'] ?? 0
+      const before = await responseCount()
       const done = other.get({ target })
-      await eventually(async () => (await answers()) > before)
+      await eventually(async () => (await responseCount()) > before)
       owner.api.resumeHashing()
       await done
       assert.equal(Object.keys(await nodes.read('ben/downloads')).length, 3)
@@ -86,7 +86,7 @@ describe('get of a folder that its owner is still scanning', () => {
     await eventually(() => state() === 'done')
   })
 
-  it('names the cause when the scan takes too long, and leaves no download behind', async () => {
+  it('reports the cause when the scan takes too long, and leaves no download behind', async () => {
     await using nodes = await BackupNodes.create()
     await startScan(nodes)
     let skippedMs = 0

@@ -1,5 +1,5 @@
 /**
- * Hosts that search and do nothing else.
+ * Minimal libp2p hosts that run only the search engine.
  */
 
 import { generateKeyPair } from '@libp2p/crypto/keys'
@@ -27,7 +27,7 @@ export interface SearchNode extends AsyncDisposable {
   links: Libp2pSearchLinks
   searches: Searches
   store: MemoryEntryStore
-  /** What the engine sent over the links. */
+  /** The messages that the search engine has sent over the links. */
   sent: SearchMessage[]
   share(file: number): void
   search(request: SearchRequest): Promise<SearchEvent[]>
@@ -123,7 +123,7 @@ export async function link(from: SearchNode, to: SearchNode): Promise<void> {
   await from.links.open(to.id, AbortSignal.timeout(30_000))
 }
 
-/** Nodes joined as `edges` say, disposed together. */
+/** Search nodes that are linked according to `edges` and disposed together. */
 export class SearchNet implements AsyncDisposable {
   readonly nodes: readonly SearchNode[]
 
@@ -143,7 +143,7 @@ export class SearchNet implements AsyncDisposable {
     return this.nodes[i] as SearchNode
   }
 
-  /** Messages of all nodes since the last call. */
+  /** Returns the messages that all nodes have sent since the last call. */
   takeSent(): SearchMessage[] {
     return this.nodes.flatMap(({ sent }) => sent.splice(0))
   }

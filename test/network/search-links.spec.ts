@@ -12,7 +12,7 @@ import {
 import { type Edge, line, ring } from '../unit/search/flood/virtual-network.ts'
 import { connect, link, SearchNet, startBareHost, startSearchNode } from './search-hosts.ts'
 
-const soon = () => AbortSignal.timeout(30_000)
+const timeoutSignal = () => AbortSignal.timeout(30_000)
 const hits = (events: SearchEvent[]) => events.flatMap(event => (event.type === 'hit' ? [event] : []))
 const done = (events: SearchEvent[]) => events.flatMap(event => (event.type === 'done' ? [event] : []))[0]
 
@@ -30,12 +30,12 @@ describe('searching over real links', () => {
     { name: 'a ring of 6', nodes: 6, edges: ring(6), ttl: 7, copies: 7, reached: 5 }
   ]
   for (const { name, nodes, edges, ttl, copies, reached } of floods) {
-    it(`counts a classic flood exactly on ${name}, time after time`, async () => {
+    it(`counts the messages of a classic flood exactly on ${name}, in repeated searches`, async () => {
       await using net = await SearchNet.start(nodes, edges)
       net.nodes.forEach((node, i) => {
         if (i > 0) node.share(i)
       })
-      for (let turn = 0; turn < 10; turn++) {
+      for (let round = 0; round < 10; round++) {
         const events = await net.node(0).search({ text: 'file', strategy: 'flood', ttl })
         assert.equal(hits(events).length, reached)
         const flood = done(events)?.stages.at(-1)
@@ -66,7 +66,7 @@ describe('searching over real links', () => {
     )
   })
 
-  it('goes round a node that is gone', async () => {
+  it('routes around a stopped node', async () => {
     await using net = await SearchNet.start(6, ring(6))
     net.node(3).share(3)
     await net.node(2).host.stop()
@@ -77,7 +77,7 @@ describe('searching over real links', () => {
 })
 
 describe('links to neighbours', () => {
-  it('measure their round trip at once and know the nickname of the other side', async () => {
+  it('measure their round-trip time immediately, and exchange nicknames', async () => {
     await using net = await SearchNet.start(2, line(2))
     const [ana, bob] = [net.node(0), net.node(1)]
     await eventually(() => ana.links.neighbours()[0]?.rttMs !== null)
@@ -86,8 +86,8 @@ describe('links to neighbours', () => {
     assert.equal(bob.links.nickname(ana.id), 'n0')
   })
 
-  it('become one when both sides open at once', async () => {
-    for (let turn = 0; turn < 10; turn++) {
+  it('merge into one link when both peers open one concurrently', async () => {
+    for (let round = 0; round < 10; round++) {
       await using ana = await startSearchNode('ana')
       await using bob = await startSearchNode('bob')
       const joins = { ana: 0, bob: 0 }
@@ -95,36 +95,39 @@ describe('links to neighbours', () => {
       bob.links.onJoin(() => joins.bob++)
       await connect(ana, bob)
       await eventually(() => bob.host.getPeers().length === 1)
-      const answers = await Promise.all([ana.links.open(bob.id, soon()), bob.links.open(ana.id, soon())])
-      assert.deepEqual(answers, ['neighbour', 'neighbour'])
+      const results = await Promise.all([
+        ana.links.open(bob.id, timeoutSignal()),
+        bob.links.open(ana.id, timeoutSignal())
+      ])
+      assert.deepEqual(results, ['neighbour', 'neighbour'])
       assert.deepEqual(joins, { ana: 1, bob: 1 })
       ana.share(1)
       assert.equal(hits(await bob.search({ text: 'file', strategy: 'flood' })).length, 1)
     }
   })
 
-  it('tell who has left, by name', async () => {
+  it('report the ID and nickname of a neighbour that leaves', async () => {
     await using ana = await startSearchNode('ana')
     await using bob = await startSearchNode('bob')
     await link(ana, bob)
     const name = ana.links.nickname(bob.id)
     const left: unknown[] = []
-    ana.links.onLeave((...who) => left.push(who))
+    ana.links.onLeave((...args) => left.push(args))
     await bob.host.stop()
     await eventually(() => left.length > 0)
     assert.deepEqual(left, [[bob.id, name]])
   })
 
-  it('give way to another address when one address holds them all', async () => {
-    let guest = ''
+  it('free a slot for a peer from another network when one network holds all slots', async () => {
+    let homePeer = ''
     await using hub = await startSearchNode('hub', {
       maxNeighbours: 2,
-      networkOf: peer => (peer === guest ? 'home' : 'school')
+      networkOf: peer => (peer === homePeer ? 'home' : 'school')
     })
     await using ana = await startSearchNode('ana')
     await using bob = await startSearchNode('bob')
     await using eve = await startSearchNode('eve')
-    guest = eve.id
+    homePeer = eve.id
     for (const node of [ana, bob, eve]) await link(node, hub)
     assert.deepEqual(
       hub.links.neighbours().map(({ peer }) => peer),
@@ -132,7 +135,7 @@ describe('links to neighbours', () => {
     )
   })
 
-  it('are refused when there is no room, with others to try', async () => {
+  it('are refused with referrals when all slots are taken', async () => {
     const other = '/ip4/192.0.2.1/tcp/4801/p2p/12D3KooWGC6TvWhfapngX6wvJHMYvKpDMXPb3ZnCZ6dMoaMtimQ5'
     await using full = await startSearchNode('full', {
       maxNeighbours: 1,
@@ -142,15 +145,15 @@ describe('links to neighbours', () => {
     await using bob = await startSearchNode('bob')
     await link(ana, full)
     await connect(bob, full)
-    const answer = await bob.links.open(full.id, soon())
-    assert.deepEqual(answer, { refused: 'full', addresses: [other, other, other], retryAfterS: 30 })
+    const result = await bob.links.open(full.id, timeoutSignal())
+    assert.deepEqual(result, { refused: 'full', addresses: [other, other, other], retryAfterS: 30 })
     assert.deepEqual(
       full.links.neighbours().map(({ peer }) => peer),
       [ana.id]
     )
   })
 
-  it('end on both sides when one closes, and can be opened again', async () => {
+  it('close on both sides when one peer closes, and can be reopened', async () => {
     await using net = await SearchNet.start(2, line(2))
     const [ana, bob] = [net.node(0), net.node(1)]
     ana.links.close(bob.id)
@@ -159,51 +162,51 @@ describe('links to neighbours', () => {
     assert.equal(ana.links.neighbours().length, 1)
   })
 
-  it('end when the other side is silent', async () => {
+  it('close when the peer is silent', async () => {
     await using ana = await startSearchNode('ana', { pingMs: 50, silenceMs: 200, tickMs: 20 })
-    await using mute = await hostile()
+    await using mute = await startHostilePeer()
     const frames = await mute.greet(ana.host)
     await eventually(() => ana.links.drops.get('link-silent') === 1)
     assert.deepEqual(ana.links.neighbours(), [])
     frames.abort('done')
   })
 
-  it('end with a strike for what is malformed, and after three the peer stays out', async () => {
+  it('close with a strike on a malformed frame, and block the peer for a while after three strikes', async () => {
     let now = 0
     await using ana = await startSearchNode('ana', { now: () => now })
-    await using liar = await hostile()
+    await using attacker = await startHostilePeer()
     for (let strike = 0; strike < 3; strike++) {
-      const frames = await liar.greet(ana.host)
-      assert.equal((await liar.next(frames)).type, 'welcome')
+      const frames = await attacker.greet(ana.host)
+      assert.equal((await attacker.next(frames)).type, 'welcome')
       await frames.write(Uint8Array.of(0xff, 0xff, 0xff))
       await eventually(() => ana.links.neighbours().length === 0)
     }
-    assert.deepEqual(await liar.next(await liar.greet(ana.host)), {
+    assert.deepEqual(await attacker.next(await attacker.greet(ana.host)), {
       type: 'refused',
       reason: 'blocked',
       addresses: []
     })
     now = 10 * 60_000
-    assert.equal((await liar.next(await liar.greet(ana.host))).type, 'welcome')
+    assert.equal((await attacker.next(await attacker.greet(ana.host))).type, 'welcome')
   })
 
-  it('end when a frame is over the limit', async () => {
+  it('close when a frame exceeds the size limit', async () => {
     await using ana = await startSearchNode('ana')
-    await using liar = await hostile()
-    const frames = await liar.greet(ana.host)
-    await liar.next(frames)
-    // The length alone, 1 MiB: nothing is read for it.
+    await using attacker = await startHostilePeer()
+    const frames = await attacker.greet(ana.host)
+    await attacker.next(frames)
+    // Sends only the length prefix of a 1 MiB frame: it must be rejected before any payload is read.
     await frames.writeRaw([Uint8Array.of(0x80, 0x80, 0x40)])
     await eventually(() => ana.links.drops.get('strike-malformed') === 1)
   })
 
-  it('do not queue without end for a neighbour that does not read', async () => {
+  it('limit the send queue for a neighbour that does not read', async () => {
     await using ana = await startSearchNode('ana')
-    await using stuck = await hostile()
+    await using stuck = await startHostilePeer()
     const frames = await stuck.greet(ana.host)
     await stuck.next(frames)
     frames.stream.pause()
-    const copy: SearchMessage = {
+    const query: SearchMessage = {
       type: 'query',
       id: '',
       nonce: new Uint8Array(16),
@@ -216,19 +219,21 @@ describe('links to neighbours', () => {
     }
     const [{ peer } = { peer: '' }] = ana.links.neighbours()
     let sent = 0
-    while (ana.links.send(peer, copy)) sent++
+    while (ana.links.send(peer, query)) sent++
     assert.ok(sent >= 256 && sent < 300, `${sent} queued at once`)
     assert.equal(ana.links.drops.get('queue-full'), 1)
-    assert.equal(ana.links.send(peer, { ...copy, hops: 0 }), true, 'own queries still have room')
+    assert.equal(ana.links.send(peer, { ...query, hops: 0 }), true, 'own queries still have room')
   })
 })
 
-/** A host of its own, which speaks as it likes. */
-async function hostile() {
+/** Starts a bare host that can send arbitrary frames. */
+async function startHostilePeer() {
   const host = await startBareHost()
   return {
     async greet(victim: Libp2p): Promise<FrameStream> {
-      const stream = await host.dialProtocol(victim.getMultiaddrs(), SEARCH_PROTOCOL, { signal: soon() })
+      const stream = await host.dialProtocol(victim.getMultiaddrs(), SEARCH_PROTOCOL, {
+        signal: timeoutSignal()
+      })
       const frames = new FrameStream(stream, { maxFrameBytes: 65_536 })
       await frames.write(encodeSearchMessage({ type: 'hello', nickname: 'eve' }))
       return frames

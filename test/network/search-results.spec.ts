@@ -8,7 +8,7 @@ import { taggedMp3 } from '../support/tagged-mp3.ts'
 import { type BackupNode, BackupNodes, WITHIN } from './backup-nodes.ts'
 
 /** The searcher's cache, and whether it is in the audience, decide how a provider is searched. */
-const WAYS: Record<string, { searcher?: Partial<NodeOptions>; isRestricted?: true; tags?: true }> = {
+const SEARCH_MODES: Record<string, { searcher?: Partial<NodeOptions>; isRestricted?: true; tags?: true }> = {
   cached: {},
   uncached: { searcher: { cachedEntries: 0 } },
   tagged: { tags: true },
@@ -19,7 +19,7 @@ const numbered = (count: number, name: (i: number) => string) =>
   Array.from({ length: count }, (_, i) => name(i + 1))
 const tracks = (count: number, folder: string) => numbered(count, i => `${folder}/${i} tune.txt`)
 
-/** Files with the same name have the same content, unless `contentOf` says otherwise. */
+/** Writes and shares `paths`. By default, files with the same name have the same content; `contentOf` overrides that. */
 async function share(
   net: BackupNodes,
   node: BackupNode,
@@ -35,15 +35,15 @@ async function share(
   await eventually(async () => (await node.shares()).every(({ state }) => state === 'ready'), WITHIN)
 }
 
-/** Waits until a complete search has so many places in all. */
-function knows(node: BackupNode, text: string, places: number) {
+/** Waits until a complete search returns `providerEntries` provider entries in total. */
+function waitForResults(node: BackupNode, text: string, providerEntries: number) {
   return eventually(async () => {
     const { hits, done } = await node.search({ text, all: true })
-    assert.deepEqual([hits.flatMap(({ providers }) => providers).length, done.gaps], [places, []])
+    assert.deepEqual([hits.flatMap(({ providers }) => providers).length, done.gaps], [providerEntries, []])
     // A wide search also finds providers that have not announced themselves yet.
     const known = (await node.search({ text: 'size:>1GB', strategy: 'index' })).done
     assert.equal(known.coverage.files, done.coverage.files)
-    // It also finds files that are newer than their provider's last announcement.
+    // A wide search also finds files that are newer than their provider's last announcement.
     const files = hits.filter(({ mime, restricted }) => mime !== 'inode/directory' && !restricted)
     assert.ok(known.coverage.files >= files.flatMap(({ providers }) => providers).length)
   }, WITHIN)
@@ -66,7 +66,7 @@ async function fetched(net: BackupNodes, node: BackupNode, { row }: FolderResult
 describe('Search results', function () {
   this.timeout(90_000)
 
-  for (const [way, { searcher, isRestricted, tags }] of Object.entries(WAYS))
+  for (const [way, { searcher, isRestricted, tags }] of Object.entries(SEARCH_MODES))
     describe(`of a ${way} provider`, () => {
       let net: BackupNodes
       let ana: BackupNode
@@ -101,12 +101,12 @@ describe('Search results', function () {
           'Mine',
           numbered(60, i => `song for my love ${i}.txt`)
         )
-        await knows(ben, 'love', 1_165)
+        await waitForResults(ben, 'love', 1_165)
       })
 
       after(() => net[Symbol.asyncDispose]())
 
-      it('begin with the best names, although newer matches fill many pages', async () => {
+      it('begin with the best-matching names, although newer matches fill many pages', async () => {
         for (const node of [ben, ana]) {
           const { hits } = await node.search('love song')
           assert.deepEqual(
@@ -121,7 +121,7 @@ describe('Search results', function () {
         }
       })
 
-      it('give a folder one place, with its real totals, and its row fetches just that', async () => {
+      it('count a folder as one result with its real totals, whose row downloads only that folder', async () => {
         const { hits, done } = await ben.search({ text: 'love song', group: true, limit: 3 })
         assert.deepEqual(done.folders?.map(described), [
           'Music/Cure 2 ana',
@@ -156,9 +156,9 @@ describe('Search results', function () {
           'davis tune zebra': 'davis tune',
           lovesong: 'love song'
         }
-        for (const [text, meant] of Object.entries(cases)) {
+        for (const [text, suggestion] of Object.entries(cases)) {
           const { hits, done } = await ben.search(text)
-          assert.deepEqual([hits, done.suggestions?.[0]], [[], meant])
+          assert.deepEqual([hits, done.suggestions?.[0]], [[], suggestion])
         }
         const { code, out, err } = await ben.cli('search', 'cuer')
         assert.deepEqual([code, out], [3, ''])
@@ -166,7 +166,7 @@ describe('Search results', function () {
       })
     })
 
-  it('offer the most complete copy of a folder that is online, under the path of its own peer', async () => {
+  it("select the most complete online version of a folder, under its provider's path", async () => {
     await using net = await BackupNodes.create()
     const [ana, ben, cleo] = [
       await net.start('ana'),
@@ -178,7 +178,7 @@ describe('Search results', function () {
       ...tracks(10, '1959/Meadow (Deluxe)'),
       ...numbered(20, i => `Mix/song ${i}.txt`)
     ])
-    await knows(ben, 'meadow', 17)
+    await waitForResults(ben, 'meadow', 17)
     assert.deepEqual((await foldersOf(ben, 'meadow')).map(described), [
       'Records/1959/Meadow (Deluxe) 10 cleo,ana'
     ])
@@ -191,15 +191,15 @@ describe('Search results', function () {
   })
 
   for (const way of ['cached', 'uncached']) {
-    it(`compare the whole content of ${way} folders, and not only their matches`, async () => {
+    it(`compare the complete content of ${way} folders, not only their matching files`, async () => {
       await using net = await BackupNodes.create()
-      const ben = await net.start('ben', WAYS[way]?.searcher)
+      const ben = await net.start('ben', SEARCH_MODES[way]?.searcher)
       const [ana, cleo, dan] = [await net.start('ana'), await net.start('cleo'), await net.start('dan')]
       const both = (folder: string) => [`${folder}/rain 1.txt`, `${folder}/rain 2.txt`]
       await share(net, ana, 'A', [...both('Album'), ...tracks(5, 'Album')])
       await share(net, cleo, 'C', [...both('Album'), ...tracks(7, 'Album')])
       await share(net, dan, 'D', [...both('Party'), ...numbered(8, i => `Party/dance ${i}.txt`)])
-      await knows(ben, 'rain', 6)
+      await waitForResults(ben, 'rain', 6)
       assert.deepEqual((await foldersOf(ben, 'rain')).map(described).sort(), [
         'C/Album 9 cleo,ana',
         'D/Party 10 dan'
@@ -210,11 +210,11 @@ describe('Search results', function () {
       await using net = await BackupNodes.create()
       const [ana, ben] = [
         await net.start('ana'),
-        await net.start('ben', { ...WAYS[way]?.searcher, reshare: false })
+        await net.start('ben', { ...SEARCH_MODES[way]?.searcher, reshare: false })
       ]
       await share(net, ana, 'one/Photos', ['Trip/beach 1.txt', 'Trip/beach 2.txt'])
       await share(net, ana, 'two/Photos', ['Trip/beach 3.txt', 'Trip/beach 4.txt', 'Trip/hill.txt'])
-      await knows(ben, 'photos', 7)
+      await waitForResults(ben, 'photos', 7)
       const folders = await foldersOf(ben, 'beach')
       assert.deepEqual(
         folders.map(({ files }) => files),
@@ -231,11 +231,11 @@ describe('Search results', function () {
     })
   }
 
-  it('show a pipe the real totals of a folder, and no ancestor that does not match', async () => {
+  it('show the real totals of a folder in piped output, and no ancestor that does not match', async () => {
     await using net = await BackupNodes.create()
     const [ana, ben] = [await net.start('ana'), await net.start('ben')]
     await share(net, ana, 'Music', [...tracks(3, 'Singer/Album'), 'Singer/Album/cover.txt', 'Band/other.txt'])
-    await knows(ben, 'tune', 3)
+    await waitForResults(ben, 'tune', 3)
     const lines = (await ben.cli('search', 'tune')).out.trimEnd().split('\n')
     assert.equal(lines.length, 4)
     assert.match(lines[3] ?? '', /^ {2}6 +folder +Album\/ +4 files, 39 B +ana~\w+ +Music\/Singer$/)
@@ -245,11 +245,11 @@ describe('Search results', function () {
     ])
   })
 
-  it('leave the ancestors that a pipe does not show out of a range, but not out of a list of numbers', async () => {
+  it('exclude ancestors that piped output hides from a row range, but not from a list of row numbers', async () => {
     await using net = await BackupNodes.create()
     const [ana, ben] = [await net.start('ana'), await net.start('ben')]
     await share(net, ana, 'Music', [...tracks(3, 'Singer/Album'), 'Band/other.txt'])
-    await knows(ben, 'tune', 3)
+    await waitForResults(ben, 'tune', 3)
     await ben.cli('search', 'tune')
     const folders = () =>
       ben.api
@@ -267,7 +267,7 @@ describe('Search results', function () {
     assert.deepEqual(folders(), ['Album', 'Singer'])
   })
 
-  it('reveal nothing of a restricted share by a suggestion or a count', async () => {
+  it('do not leak a restricted share through a suggestion or a count', async () => {
     await using net = await BackupNodes.create()
     const [ana, ben, cleo] = [
       await net.start('ana'),
@@ -276,8 +276,8 @@ describe('Search results', function () {
     ]
     await share(net, ana, 'public/Papers', tracks(2, 'Old'))
     await share(net, ana, 'secret/Papers', ['Old/divorce.txt', 'Old/9 tune.txt'], { to: [cleo.peerId] })
-    await knows(cleo, 'tune', 3)
-    await knows(ben, 'tune', 2)
+    await waitForResults(cleo, 'tune', 3)
+    await waitForResults(ben, 'tune', 2)
     const signal = AbortSignal.timeout(30_000)
     const suggested = async (node: BackupNode, publicOnly = false) =>
       (await collectSearch(node.api.search({ text: 'divorse' }, { signal, publicOnly }))).done.suggestions
@@ -289,12 +289,12 @@ describe('Search results', function () {
     assert.deepEqual((await foldersOf(ben, 'tune')).map(described), ['Papers/Old 2 ana'])
   })
 
-  it('have the album artist, the composer, the duration and the bitrate of a track', async () => {
+  it('include the album artist, composer, duration and bitrate of a track', async () => {
     await using net = await BackupNodes.create()
     const [ana, ben] = [await net.start('ana'), await net.start('ben')]
     const track = taggedMp3({ artist: 'Marisol', albumArtist: 'Simon & Garfunkel', composer: 'Ravel' }, 2_000)
     await share(net, ana, 'Music', ['01.mp3'], { tags: true, contentOf: () => track })
-    await knows(ben, 'simon and garfunkel', 1)
+    await waitForResults(ben, 'simon and garfunkel', 1)
     const [hit] = (await ben.search('ravel')).hits
     assert.deepEqual(
       [hit?.tags, hit?.duration, hit?.bitrate],
@@ -307,12 +307,12 @@ describe('Search results', function () {
     assert.deepEqual([items[0]?.duration, items[0]?.bitrate], [52, 128_000])
   })
 
-  it('leave out own files and media types before the page is cut', async () => {
+  it("exclude the node's own files and given media types before the limit is applied", async () => {
     await using net = await BackupNodes.create()
     const [ana, ben] = [await net.start('ana'), await net.start('ben')]
     await share(net, ana, 'A', ['night.txt', 'night.jpg', 'a long night.bin'])
     await share(net, ben, 'B', ['night.txt'])
-    await knows(ben, 'night', 4)
+    await waitForResults(ben, 'night', 4)
     const { hits } = await ben.search({ text: 'night', without: 'own,image', limit: 1 })
     assert.deepEqual(
       hits.map(({ name }) => name),

@@ -1,5 +1,5 @@
 /**
- * A send delivers what was named, and reports arrival only for what the receiver saved.
+ * A send delivers the paths that the user named, and is complete only when the receiver has saved them.
  */
 
 import assert from 'node:assert/strict'
@@ -23,7 +23,7 @@ const modeOf = async (...path: string[]): Promise<number> => (await stat(join(..
 describe('the delivery of a send', () => {
   let nodes: SendNodes
   let ann: RunningNode
-  /** A sender whose transfers last long enough to be disturbed. */
+  /** A rate-limited sender, whose transfers last long enough to be interrupted. */
   let slow: RunningNode
   let bob: RunningNode
   let skippedMs = 0
@@ -37,7 +37,7 @@ describe('the delivery of a send', () => {
 
   const get = ({ code }: Sent, more: Partial<GetRequest> = {}): Promise<Download> =>
     collectGet(bob.node.get({ target: code, ...more }, { signal }), undefined)
-  const underWay = (sent: Sent): Promise<unknown> => receiverOf(sent, ({ bytes }) => bytes >= MIB)
+  const waitForProgress = (sent: Sent): Promise<unknown> => receiverOf(sent, ({ bytes }) => bytes >= MIB)
   const film = (name: string): Promise<string> => nodes.write(name, randomBytes(7 * MIB))
   async function tree(name: string, files: readonly string[]): Promise<string> {
     for (const file of files) await nodes.write(`${name}/${file}`, `${name}/${file}`)
@@ -57,7 +57,7 @@ describe('the delivery of a send', () => {
     await empty.ended
   })
 
-  it('names everything that is left out together with the code', async function () {
+  it('lists every omitted path in the event that carries the code', async function () {
     requires(this, 'POSIX tools')
     requires(this, 'symbolic links')
     requires(this, 'distinct NFC and NFD names')
@@ -79,7 +79,7 @@ describe('the delivery of a send', () => {
     assert.deepEqual((await sent.ended).errors, sent.first.errors)
   })
 
-  it('includes secrets that are named or asked for', async () => {
+  it('includes secret files if they are named explicitly or `secrets` is set', async () => {
     const folder = await tree('app', ['.env', '.aws/credentials'])
     assert.equal((await get(await send(ann, [join(folder, '.env')]))).name, '.env')
     const { path } = await get(await send(ann, [folder], false, { secrets: true }))
@@ -110,14 +110,14 @@ describe('the delivery of a send', () => {
     const sent = await send(slow, [folder])
     const output = join(nodes.folder, 'modes')
     const getting = get(sent, { output })
-    await underWay(sent)
+    await waitForProgress(sent)
     const part = (await readdir(output)).find(name => name.startsWith('film')) as string
     assert.equal(await modeOf(output, part), 0o600)
     await getting
     for (const [name, mode] of Object.entries(modes)) assert.equal(await modeOf(output, name), mode, name)
   })
 
-  it('has not arrived after `only`, until the receiver fetches the rest', async () => {
+  it('is incomplete after a download with `only`, until the receiver fetches the rest', async () => {
     const folder = await tree('some', ['a.jpg'])
     await nodes.write('some/empty.txt', '')
     const sent = await send(ann, [folder])
@@ -127,7 +127,7 @@ describe('the delivery of a send', () => {
     assert.equal((await sent.ended).receivers[0]?.hasAll, true)
   })
 
-  it('has not arrived when a different file was skipped', async () => {
+  it('is incomplete if the receiver skipped a file because a different file has its name', async () => {
     const [ours, theirs] = [await tree('skip1', ['a']), await tree('skip2', ['a', 'skip1/a'])]
     const sends = [await send(ann, [ours]), await send(ann, [join(ours, 'a')])]
     for (const sent of sends) {
@@ -138,7 +138,7 @@ describe('the delivery of a send', () => {
     for (const { ended } of sends) await assert.rejects(ended, /not delivered completely/)
   })
 
-  it('has not arrived after a failed download, which can be repeated', async () => {
+  it('is incomplete after a failed download, which can be retried', async () => {
     const path = await nodes.write('retry', 'retry')
     const sent = await send(ann, [path])
     await assert.rejects(get(sent, { output: join(path, 'below-a-file') }), { reason: 'not-a-folder' })
@@ -156,19 +156,19 @@ describe('the delivery of a send', () => {
     'is edited after it was fetched': ['note', path => writeFile(path, 'new')]
   }
   for (const [what, [name, change]] of Object.entries(changes)) {
-    it(`names a file on both sides that ${what}`, async () => {
+    it(`fails on both sides, naming a file that ${what}`, async () => {
       const folder = await tree(what, ['note'])
       await film(`${what}/film`)
       const sent = await send(slow, [folder])
       const named = new RegExp(`${what}/${name} changed`)
       const failing = assert.rejects(get(sent), named)
-      await underWay(sent)
+      await waitForProgress(sent)
       await change(join(folder, name))
       await Promise.all([failing, assert.rejects(sent.ended, named)])
     })
   }
 
-  it('names a file on both sides that changes during hashing', async () => {
+  it('fails on both sides, naming a file that changes during hashing', async () => {
     const path = await nodes.write('draft', 'first')
     ann.node.pauseHashing()
     const sent = await send(ann, [path])
@@ -180,25 +180,25 @@ describe('the delivery of a send', () => {
     await Promise.all([failing, assert.rejects(sent.ended, /draft changed/)])
   })
 
-  it('names a file on both sides whose change kept its size and date', async () => {
+  it('fails on both sides, naming a file that changed but kept its size and date', async () => {
     const write = async (): Promise<string> => {
       const path = await nodes.write('volume', randomBytes(2 * MIB))
       await utimes(path, 1e9, 1e9)
       return path
     }
     const sent = await send(ann, [await write()])
-    const offered = await bob.node.openContent({ target: sent.code }, { signal })
-    offered.close()
+    const content = await bob.node.openContent({ target: sent.code }, { signal })
+    content.close()
     const path = await write()
     await assert.rejects(get(sent), /volume changed/)
     await assert.rejects(sent.ended, /volume changed/)
     assert.ok((await readFile((await get(await send(ann, [path]))).path)).equals(await readFile(path)))
   })
 
-  it('tells the receiver when the sender stops', async () => {
+  it('notifies the receiver when the sender stops', async () => {
     const sent = await send(slow, [await film('stopped')])
     const failing = assert.rejects(get(sent), /the sender has stopped/)
-    await underWay(sent)
+    await waitForProgress(sent)
     sent.stop()
     await failing
   })
@@ -208,7 +208,7 @@ describe('the delivery of a send', () => {
     // Blocks keep arriving while a node stops, and the download must still be unfinished afterwards.
     const sent = await send(slow, [await nodes.write('restart', randomBytes(32 * MIB))])
     const failing = assert.rejects(getSent(carl, sent.code))
-    await underWay(sent)
+    await waitForProgress(sent)
     await carl.stop()
     await failing
     const again = await nodes.start('carl', [slow])
@@ -216,7 +216,7 @@ describe('the delivery of a send', () => {
     assert.equal((await stat((await getSent(again, sent.code)).path)).size, 32 * MIB)
   })
 
-  it('has arrived at a reader only when that has read it all', async () => {
+  it('is complete only when a streaming receiver has read every byte', async () => {
     const bytes = randomBytes(2 * MIB + 1)
     const path = await nodes.write('read/stream', bytes)
     const sent = await send(ann, [path])

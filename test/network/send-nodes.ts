@@ -1,5 +1,5 @@
 /**
- * Nodes in this process that send and get with codes.
+ * Helpers for in-process nodes that send and receive files by code.
  */
 import assert from 'node:assert/strict'
 import { randomUUID } from 'node:crypto'
@@ -10,7 +10,7 @@ import { createNode, type NodeOptions, type RunningNode } from '../../src/daemon
 import type { GetEvent, SendEvent, SendProgress, SendRequest } from '../../src/node/api/api.ts'
 import { eventually } from '../../src/testnet/index.ts'
 
-const never = new AbortController().signal
+const neverAborted = new AbortController().signal
 
 /** Nodes in this process, on the memory transport. */
 export class SendNodes implements AsyncDisposable {
@@ -64,15 +64,15 @@ export class SendNodes implements AsyncDisposable {
 export interface Sent {
   code: string
   first: Extract<SendEvent, { type: 'code' }>
-  /** With `web`. */
+  /** The URL of the send; set only with the `web` option. */
   url: string | undefined
   ended: Promise<SendProgress>
-  /** As it was told last. */
+  /** Returns the latest event. */
   last(): SendEvent
   stop(): void
 }
 
-/** Begins to send; resolves with the code. */
+/** Starts a send, and resolves once its code is available. */
 export async function send(
   { node }: RunningNode,
   paths: string[],
@@ -105,10 +105,10 @@ export async function send(
   }
 }
 
-/** Follows a download to its end. */
+/** Downloads `target`, and returns the last event. */
 export async function getSent({ node }: RunningNode, target: string, timeoutMs = 30_000): Promise<GetEvent> {
   let last: GetEvent | undefined
-  for await (const event of node.get({ target, timeoutMs }, { signal: never })) last = event
+  for await (const event of node.get({ target, timeoutMs }, { signal: neverAborted })) last = event
   return last as GetEvent
 }
 

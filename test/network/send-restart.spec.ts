@@ -16,7 +16,7 @@ describe('A restart during a send', function () {
   let ana: RunningNode
   let ben: RunningNode
 
-  /** Stops the receiver after its download has finished, and before any receipt has left. */
+  /** Restarts the receiver after its download has finished, but before it has sent any receipt. */
   async function restartWhenSaved(target: string, only?: string[]): Promise<void> {
     using undo = new DisposableStack()
     const { report } = SenderLink.prototype
@@ -37,7 +37,7 @@ describe('A restart during a send', function () {
   })
   afterEach(() => nodes[Symbol.asyncDispose]())
 
-  it('delivers the receipt of a file that was saved just before, and then forgets the code', async () => {
+  it('delivers the receipt for a file that was saved just before the restart, and then forgets the code', async () => {
     const sent = await send(ana, [await nodes.write('note', 'note')])
     await restartWhenSaved(sent.code)
     await receiverOf(sent, ({ hasAll }) => hasAll)
@@ -69,18 +69,18 @@ describe('A restart during a send', function () {
     )
   })
 
-  for (const isAway of [false, true])
-    it(`of the sender fails the download of a receiver that is ${isAway ? 'offline' : 'online'}; a new code resumes it`, async () => {
+  for (const isOffline of [false, true])
+    it(`of the sender fails the download of a receiver that is ${isOffline ? 'offline' : 'online'}; a new code resumes it`, async () => {
       const path = await nodes.write('film', randomBytes(24 * 1024 * 1024))
       const sent = await send(ana, [path])
       const failing = assert.rejects(getSent(ben, sent.code))
       const id = await eventually(() => ben.node.downloads()[0]!.id)
-      if (isAway) await ben.stop()
+      if (isOffline) await ben.stop()
       await ana.stop()
       await failing
       await assert.rejects(sent.ended)
-      ana = await nodes.start('ana', isAway ? [] : [ben])
-      if (isAway) ben = await nodes.start('ben', [ana])
+      ana = await nodes.start('ana', isOffline ? [] : [ben])
+      if (isOffline) ben = await nodes.start('ben', [ana])
       await eventually(() =>
         assert.partialDeepStrictEqual(ben.node.downloads(), [{ state: 'failed', reason: 'sender-stopped' }])
       )

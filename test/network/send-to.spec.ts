@@ -24,12 +24,12 @@ async function family(net: SendNodes, options: Partial<NodeOptions> = {}) {
   return { ana, ben, member, file, offer, downloads: join(net.folder, 'ben', 'downloads') }
 }
 
-async function waiting({ node }: RunningNode, count = 1): Promise<Offer> {
+async function waitForOffers({ node }: RunningNode, count = 1): Promise<Offer> {
   await eventually(async () => assert.equal(node.offers.list().offers.length, count))
   return node.offers.list().offers[0] as Offer
 }
 
-function reaches(sent: Sent, state: string): Promise<void> {
+function waitForOfferState(sent: Sent, state: string): Promise<void> {
   return eventually(async () => assert.partialDeepStrictEqual(sent.last(), { offer: { state } }), {
     within: 30_000
   })
@@ -42,10 +42,10 @@ describe('a send to a device', () => {
     const film = randomBytes(5e6)
     await net.write('trip/film.mp4', film)
     const sent = await offer(dirname(await net.write('trip/notes.txt', 'hi')))
-    const { id, ...shown } = await waiting(ben)
+    const { id, ...shown } = await waitForOffers(ben)
     const from = { peerId: ana.node.status().peerId, nickname: 'ana' }
     assert.deepEqual(shown, { from, name: 'trip', size: 5e6 + 2, files: 2, names: ['film.mp4', 'notes.txt'] })
-    await reaches(sent, 'pending')
+    await waitForOfferState(sent, 'pending')
     assert.deepEqual([ben.node.downloads(), await readdir(downloads).catch(() => [])], [[], []])
     await mkdir(join(downloads, 'trip'), { recursive: true })
     await ben.node.offers.accept(id)
@@ -57,63 +57,63 @@ describe('a send to a device', () => {
     await using net = await SendNodes.create()
     const { ana, ben, offer, downloads } = await family(net)
     const declined = await offer()
-    await ben.node.offers.decline((await waiting(ben)).id)
+    await ben.node.offers.decline((await waitForOffers(ben)).id)
     await assert.rejects(declined.ended, { reason: 'offer-declined' })
 
     const stopped = await offer()
-    const { id } = await waiting(ben)
+    const { id } = await waitForOffers(ben)
     stopped.stop()
-    await waiting(ben, 0)
+    await waitForOffers(ben, 0)
     await assert.rejects(ben.node.offers.accept(id), { code: 'not-found' })
 
     await rm(downloads, { recursive: true, force: true })
     await writeFile(downloads, '')
     const unsaved = await offer()
-    await Promise.allSettled([ben.node.offers.accept((await waiting(ben)).id)])
+    await Promise.allSettled([ben.node.offers.accept((await waitForOffers(ben)).id)])
     await assert.rejects(unsaved.ended, { code: 'incomplete', reason: 'recipient-failed' })
 
-    const cut = await offer()
-    await waiting(ben)
+    const interrupted = await offer()
+    await waitForOffers(ben)
     await ana.node.restart()
-    await assert.rejects(cut.ended, { code: 'stopping' })
-    await waiting(ben, 0)
+    await assert.rejects(interrupted.ended, { code: 'stopping' })
+    await waitForOffers(ben, 0)
   })
 
-  it('waits for an offline device, and continues through its restart without a second question', async () => {
+  it('waits for an offline device, and resumes after its restart without a second prompt', async () => {
     await using net = await SendNodes.create()
     const { ana, ben, offer } = await family(net)
     await ben.stop()
     const sent = await offer(await net.write('film.mp4', randomBytes(5e6)))
-    await reaches(sent, 'offline')
+    await waitForOfferState(sent, 'offline')
     const slow = await net.start('ben', [ana], { rates: { download: 100_000 } })
-    await slow.node.offers.accept((await waiting(slow)).id)
+    await slow.node.offers.accept((await waitForOffers(slow)).id)
     await slow.stop()
     await net.start('ben', [ana])
     await sent.ended
   })
 
-  it('is always accepted, without overwriting, until that is ended or the sender is blocked', async () => {
+  it('is accepted automatically after `always`, without overwriting, until that is revoked or the sender is blocked', async () => {
     await using net = await SendNodes.create()
     const { ana, ben, offer, downloads } = await family(net)
     const acceptAlways = async ({ node }: RunningNode): Promise<void> => {
       const sent = await offer()
-      await reaches(sent, 'pending')
+      await waitForOfferState(sent, 'pending')
       await node.offers.accept(node.offers.list().offers[0]?.id ?? '', { always: true })
       await sent.ended
     }
     await acceptAlways(ben)
     await ben.stop()
-    const back = await net.start('ben', [ana])
+    const restarted = await net.start('ben', [ana])
     await (await offer(await net.write('other/ticket.pdf', 'seat 13'))).ended
     assert.equal(await readFile(join(downloads, 'ticket.pdf'), 'utf8'), 'seat 12')
     assert.equal(await readFile(join(downloads, 'ticket (2).pdf'), 'utf8'), 'seat 13')
-    await back.node.offers.askAgain('ana')
-    await acceptAlways(back)
-    await back.node.access.block(ana.node.status().peerId)
-    assert.deepEqual(back.node.offers.list().alwaysAccepted, [])
+    await restarted.node.offers.askAgain('ana')
+    await acceptAlways(restarted)
+    await restarted.node.access.block(ana.node.status().peerId)
+    assert.deepEqual(restarted.node.offers.list().alwaysAccepted, [])
   })
 
-  it('is cancelled when it is larger than was offered', async () => {
+  it('is cancelled if the content is larger than the offer stated', async () => {
     const file = content(3e6, 1)
     await using seed = await startSeed([served(file)])
     await using getter = await startGetter([seed])
@@ -130,7 +130,7 @@ describe('a send to a device', () => {
     )
   })
 
-  it('is for one current member, with a limit on waiting offers', async () => {
+  it('is addressed to exactly one current member, and pending offers are limited', async () => {
     await using net = await SendNodes.create()
     const { ana, ben, member, file, offer } = await family(net)
     const namesake = await member('carla', { name: 'Ben' })
@@ -138,13 +138,13 @@ describe('a send to a device', () => {
     await assert.rejects(offer(file, 'dan'), { reason: 'unknown-name' })
     await assert.rejects(send(ana, [file], false, { to: 'carla', web: true }), { field: 'web' })
     for (let i = 0; i < MAX_OFFERS_PER_DEVICE; i++) await offer(file, 'carla')
-    await waiting(namesake, MAX_OFFERS_PER_DEVICE)
+    await waitForOffers(namesake, MAX_OFFERS_PER_DEVICE)
     const extra = await offer(file, 'carla')
-    await reaches(extra, 'busy')
+    await waitForOfferState(extra, 'busy')
     await assert.rejects(getSent(ben, extra.code, 500), { code: 'no-source' })
 
     const reply = await send(namesake, [file], false, { to: 'ana' })
-    await ana.node.offers.accept((await waiting(ana)).id, { always: true })
+    await ana.node.offers.accept((await waitForOffers(ana)).id, { always: true })
     await reply.ended
     await ana.node.group.remove('carla')
     assert.deepEqual(ana.node.offers.list().alwaysAccepted, [])

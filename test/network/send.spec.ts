@@ -8,9 +8,9 @@ import { SkippingClock } from '../support/manual-clock.ts'
 import { getSent, SendNodes, send } from './send-nodes.ts'
 import { TWO_BLOCKS } from './transfer-outcomes.ts'
 
-const never = new AbortController().signal
+const neverAborted = new AbortController().signal
 
-describe('what is sent with a code', function () {
+describe('a send with a code', function () {
   this.timeout(60_000)
 
   const cases: Record<string, { paths: string[]; name: string; files: Record<string, string | Uint8Array> }> =
@@ -29,7 +29,7 @@ describe('what is sent with a code', function () {
       }
     }
   for (const [what, { paths, name, files }] of Object.entries(cases)) {
-    it(`arrives, and both sides know it: ${what}`, async () => {
+    it(`is delivered, and both sides report completion: ${what}`, async () => {
       await using nodes = await SendNodes.create()
       const ann = await nodes.start('ann')
       const bob = await nodes.start('bob', [ann])
@@ -54,7 +54,7 @@ describe('what is sent with a code', function () {
     })
   }
 
-  it('comes from the sender alone, though others offer the same file to all', async () => {
+  it('is downloaded only from the sender, even if another peer shares the same file publicly', async () => {
     await using nodes = await SendNodes.create()
     const ann = await nodes.start('ann')
     const eve = await nodes.start('eve', [ann])
@@ -72,16 +72,19 @@ describe('what is sent with a code', function () {
     assert.deepEqual(eve.node.uploads(), [])
   })
 
-  it('comes from others after all when it is asked for by its cid', async () => {
+  it('can be completed from other peers when it is requested by its cid', async () => {
     await using nodes = await SendNodes.create()
     const content = randomBytes(6 * 1024 * 1024)
     const ann = await nodes.start('ann')
     const bob = await nodes.start('bob', [ann])
     await bob.node.settings.set('download-rate', TWO_BLOCKS)
     const sent = await send(ann, [await nodes.write('film', content)])
-    const enough = new AbortController()
+    const controller = new AbortController()
     const begin = async (): Promise<string> => {
-      for await (const { bytesDone, cid } of bob.node.get({ target: sent.code }, { signal: enough.signal }))
+      for await (const { bytesDone, cid } of bob.node.get(
+        { target: sent.code },
+        { signal: controller.signal }
+      ))
         if (bytesDone > 0) return cid
       throw new Error('it ended')
     }
@@ -94,7 +97,7 @@ describe('what is sent with a code', function () {
     assert.ok(done.sources.some(({ peerId, bytes }) => peerId === eve.peerId && bytes > 0))
   })
 
-  it('is nobody else’s: neither by its cid, nor in a search or a catalogue', async () => {
+  it('is hidden from other peers: it cannot be browsed, searched for or fetched by its cid', async () => {
     await using nodes = await SendNodes.create()
     const ann = await nodes.start('ann')
     const bob = await nodes.start('bob', [ann])
@@ -102,11 +105,11 @@ describe('what is sent with a code', function () {
     const sent = await send(ann, [await nodes.write('secret plans.txt', 'at dawn')], true)
     const { cid } = await getSent(bob, sent.code)
     for (const { peerId } of [ann, bob]) {
-      const entries = await Array.fromAsync(eve.node.browse(peerId, { signal: never }))
+      const entries = await Array.fromAsync(eve.node.browse(peerId, { signal: neverAborted }))
       assert.deepEqual(entries, [])
     }
     for (const text of ['secret plans', `cid:${cid}`])
-      for await (const event of eve.node.search({ text }, { signal: never }))
+      for await (const event of eve.node.search({ text }, { signal: neverAborted }))
         assert.equal(event.type, 'done', JSON.stringify(event))
     const target = `p2p:${cid}?p=${ann.node.status().addresses[0]}&p=${bob.node.status().addresses[0]}`
     await eventually(() => assert.rejects(getSent(eve, target, 100), { reason: 'not-offered' }))
@@ -114,7 +117,7 @@ describe('what is sent with a code', function () {
     await assert.rejects(sent.ended, /enough/)
   })
 
-  it('is for the first who has the code, or with `keep` for all who have it', async () => {
+  it('serves several receivers with `keep`, until it is stopped', async () => {
     await using nodes = await SendNodes.create()
     const ann = await nodes.start('ann')
     const bob = await nodes.start('bob', [ann])
@@ -129,13 +132,13 @@ describe('what is sent with a code', function () {
     await eventually(async () => arrivals(), { what: 'both arrivals' })
     kept.stop()
     await assert.rejects(kept.ended, /enough/)
-    // Carl keeps his link, and with it the offer, until his receipt is settled in the background.
+    // Carl's connection, and with it the offer, stays open until his receipt is settled in the background.
     await eventually(() =>
       assert.rejects(getSent(carl, kept.code, 1_000), /nobody is sending with this code/)
     )
   })
 
-  it('goes to who sends it to itself, too', async () => {
+  it('can be received by the sending node itself', async () => {
     await using nodes = await SendNodes.create()
     const ann = await nodes.start('ann')
     const sent = await send(ann, [await nodes.write('letter.txt', 'dear me')])
@@ -144,7 +147,7 @@ describe('what is sent with a code', function () {
     assert.equal((await sent.ended).receivers[0]?.peerId, ann.peerId)
   })
 
-  it('is refused before there is a code when it cannot be sent', async () => {
+  it('is rejected before a code is issued if the paths cannot be sent', async () => {
     await using nodes = await SendNodes.create()
     const ann = await nodes.start('ann')
     await assert.rejects(send(ann, [join(nodes.folder, 'nothing')]), /nothing does not exist/)
@@ -160,7 +163,7 @@ describe('what is sent with a code', function () {
 describe('a code', function () {
   this.timeout(60_000)
 
-  it('ends after five wrong ones, and both sides are told why', async () => {
+  it('is revoked after five wrong guesses, and both sides report the reason', async () => {
     await using nodes = await SendNodes.create()
     const ann = await nodes.start('ann')
     const eve = await nodes.start('eve', [ann])
@@ -173,7 +176,7 @@ describe('a code', function () {
     await assert.rejects(getSent(eve, sent.code, 1_000), /nobody is sending with this code/)
   })
 
-  it('is used by who gets it, while others ask', async () => {
+  it('is refused to a second receiver while the first is downloading', async () => {
     await using nodes = await SendNodes.create()
     const ann = await nodes.start('ann')
     const [bob, carl] = [await nodes.start('bob', [ann]), await nodes.start('carl', [ann])]
@@ -190,12 +193,12 @@ describe('a code', function () {
     assert.equal((await getting).type, 'done')
   })
 
-  it('is found in the DHT by who has no neighbours', async () => {
-    const far = { dht: true, dial: true, smallNetwork: 0 }
+  it('is found in the DHT by a receiver without neighbours', async () => {
+    const dhtOptions = { dht: true, dial: true, smallNetwork: 0 }
     await using nodes = await SendNodes.create()
     const clock = new SkippingClock()
-    const ann = await nodes.start('ann', [], { ...far, clock })
-    const eve = await nodes.start('eve', [ann], far)
+    const ann = await nodes.start('ann', [], { ...dhtOptions, clock })
+    const eve = await nodes.start('eve', [ann], dhtOptions)
     const sent = await send(ann, [await nodes.write('letter.txt', 'dear bob')])
     const isProvided = async (): Promise<boolean> => {
       await clock.skip(1_000)
@@ -203,24 +206,24 @@ describe('a code', function () {
     }
     await eventually(isProvided, { what: 'a record of the address' })
     const bob = await nodes.start('bob', [], {
-      ...far,
+      ...dhtOptions,
       maxNeighbours: 0,
       bootstrap: [eve.node.status().addresses[0] as string]
     })
     assert.equal((await getSent(bob, sent.code, 30_000)).type, 'done')
   })
 
-  it('ends after a day, and is told to be over', async () => {
+  it('expires after a day, with the reason `code-expired`', async () => {
     await using nodes = await SendNodes.create()
-    let later = 0
-    const clock = { now: () => Date.now() + later }
+    let skippedMs = 0
+    const clock = { now: () => Date.now() + skippedMs }
     const ann = await nodes.start('ann', [], { clock })
     const sent = await send(ann, [await nodes.write('letter.txt', 'dear bob')])
-    later = 24 * 60 * 60_000
+    skippedMs = 24 * 60 * 60_000
     await assert.rejects(sent.ended, { reason: 'code-expired' })
   })
 
-  it('is found over a node that both know, from which its sender is reached', async () => {
+  it('is found through a node that both sides know', async () => {
     const tcp = { listen: ['/ip4/127.0.0.1/tcp/0'], dht: true, dial: true }
     await using nodes = await SendNodes.create()
     const eve = await nodes.start('eve', [], tcp)
@@ -230,10 +233,10 @@ describe('a code', function () {
     assert.equal((await getSent(bob, sent.code)).type, 'done')
   })
 
-  it('leads to the right one of two senders with one address', async () => {
+  it("leads to the right sender when two senders' codes have the same address", async () => {
     await using nodes = await SendNodes.create()
     const senders = await Promise.all(
-      ['ann', 'amy'].map((name, i) => nodes.start(name, [], { random: drawing([7, 7, i, i]) }))
+      ['ann', 'amy'].map((name, i) => nodes.start(name, [], { random: scriptedRandom([7, 7, i, i]) }))
     )
     const bob = await nodes.start('bob', senders)
     const sent = await Promise.all(
@@ -247,8 +250,8 @@ describe('a code', function () {
   })
 })
 
-/** Chance that draws these words and numbers for the first code; then its own. */
-function drawing(numbers: number[]): Random {
+/** Returns a random source that yields `numbers` for the words and numbers of the first code, and random values after that. */
+function scriptedRandom(numbers: number[]): Random {
   return {
     next: () => Math.random(),
     bytes: length => {

@@ -1,5 +1,5 @@
 /**
- * A real node under attack, with an honest neighbour that must not notice.
+ * A real node under attack, with an honest neighbour that must stay unaffected.
  */
 import assert from 'node:assert/strict'
 import { readFile, writeFile } from 'node:fs/promises'
@@ -16,7 +16,7 @@ export const TOPIC = '/p2pnode/announce/1'
 
 const BESIEGED = 'besieged.bin'
 const HONEST = 'honest.bin'
-/** What each side shares: more than one block, so that a transfer is a real one. */
+/** The file that each node shares. It is larger than one block, so that a download needs a real transfer. */
 const CONTENT: Readonly<Record<string, Uint8Array>> = {
   [BESIEGED]: garbage(1_200_000),
   [HONEST]: garbage(1_100_000)
@@ -30,7 +30,7 @@ export class Siege implements AsyncDisposable {
   readonly #faults: unknown[] = []
   readonly #onFault = (error: unknown): void => void this.#faults.push(error)
   #fetched = 0
-  #lifts = 0
+  #endedAttacks = 0
 
   private constructor(net: Testnet) {
     this.#net = net
@@ -38,7 +38,7 @@ export class Siege implements AsyncDisposable {
     process.on('uncaughtExceptionMonitor', this.#onFault)
   }
 
-  /** Two neighbours over TCP, each with a file of its own that the other knows of. */
+  /** Starts two neighbours over TCP. Each shares one file, which is in the other's catalog. */
   static async start(node: TestnetOptions['node'] = {}): Promise<Siege> {
     const tcp = { listen: ['/ip4/127.0.0.1/tcp/0'], reshare: false }
     const net = await Testnet.start({ nodes: 2, node: { ...tcp, ...node } }, async net => {
@@ -51,7 +51,7 @@ export class Siege implements AsyncDisposable {
     return new Siege(net)
   }
 
-  /** The node under attack. It dialled the honest one, so it has somebody to refer others to. */
+  /** The node under attack. It dialled the honest node, so it has an address to give as a referral. */
   get node(): TestNode {
     return this.#net.node(1)
   }
@@ -60,42 +60,42 @@ export class Siege implements AsyncDisposable {
     return this.#net.node(0)
   }
 
-  /** A hostile host of its own identity, connected to the node; gone after `lift`. */
+  /** Starts a hostile host with a new identity, and connects it to the node. `endAttack` stops it. */
   async attacker(options: HostileOptions = {}): Promise<HostileHost> {
     const host = await this.stranger(options)
     await host.connect(this.node.address)
     return host
   }
 
-  /** A hostile host that is not connected yet. */
+  /** Starts a hostile host without connecting it. */
   async stranger(options: HostileOptions = {}): Promise<HostileHost> {
     const host = await HostileHost.start(options)
     this.#attackers.push(host)
     return host
   }
 
-  /** A hostile host that the node takes for a neighbour. */
+  /** Starts a hostile host that the node accepts as a neighbour. */
   async neighbour(options: HostileOptions = {}): Promise<{ host: HostileHost; link: RawStream }> {
     const host = await this.attacker(options)
     return { host, link: await this.link(host) }
   }
 
-  /** Says hello and waits for welcome. */
+  /** Opens a search link: sends `hello` and waits for `welcome`. */
   async link(host: HostileHost): Promise<RawStream> {
     const link = await host.open(SEARCH)
     link.sendFrame(encodeSearchMessage({ type: 'hello', nickname: 'mallory' }))
-    const answer = await link.frame()
-    assert.ok(answer !== undefined, 'no answer to hello')
-    assert.equal(decodeSearchMessage(answer).type, 'welcome')
+    const response = await link.frame()
+    assert.ok(response !== undefined, 'no answer to hello')
+    assert.equal(decodeSearchMessage(response).type, 'welcome')
     return link
   }
 
-  /** Counters of one part of the node's `stats`. */
+  /** Returns the counters of one section of a node's `stats`. */
   async counts(part: string, of: TestNode = this.node): Promise<Counts> {
     return (await of.stats())[part] ?? {}
   }
 
-  /** Runs `attack` and waits until the counters of `part` have grown by just as much as `expected` says. */
+  /** Runs `attack`, and waits until the counters of `part` have grown by exactly the amounts in `expected`. */
   async counted(part: string, expected: Counts, attack: () => Promise<unknown>): Promise<void> {
     const before = await this.counts(part)
     await attack()
@@ -112,30 +112,37 @@ export class Siege implements AsyncDisposable {
     return (await this.node.peers()).some(({ peerId, neighbour }) => peerId === host.peerId && neighbour)
   }
 
-  /** Sees that everything is as it was, and sends the attackers home. Transfers take time: every fourth lift tries them. */
+  /** Asserts that both nodes still work, and stops the attackers. Transfers are slow, so only every fourth call tests them. */
   async lift(): Promise<void> {
-    if (this.#lifts++ % 4 === 0) await this.unharmed()
-    else await Promise.all([this.#finds(this.honest, BESIEGED), this.#finds(this.node, HONEST)])
+    if (this.#endedAttacks++ % 4 === 0) await this.unharmed()
+    else
+      await Promise.all([
+        this.#findAtNeighbour(this.honest, BESIEGED),
+        this.#findAtNeighbour(this.node, HONEST)
+      ])
     assert.deepEqual(this.#faults.splice(0), [])
     await Promise.all(this.#attackers.splice(0).map(host => host[Symbol.asyncDispose]()))
   }
 
-  /** The honest neighbour searches and fetches as ever, both ways, and nothing failed unseen. */
+  /** Asserts that both nodes can search and download from each other, and that no error went unhandled. */
   async unharmed(): Promise<void> {
-    await Promise.all([this.#fetches(this.honest, BESIEGED), this.#fetches(this.node, HONEST)])
+    await Promise.all([
+      this.#fetchFromNeighbour(this.honest, BESIEGED),
+      this.#fetchFromNeighbour(this.node, HONEST)
+    ])
     assert.deepEqual(this.#faults.splice(0), [])
   }
 
   /**
-   * What `asker` finds at its neighbours, in their own shares: what the catalogue remembers would prove nothing. It asks
-   * again when no answer came before a flood of one hop gives up, which on a busy machine is soon.
+   * Returns the cid of `name`, found by a flood to the neighbours of `requester`: a hit from the cached catalog would prove
+   * nothing. Retries, because on a busy machine a one-hop flood can time out before the response arrives.
    */
-  async #finds(asker: TestNode, name: string): Promise<string> {
+  async #findAtNeighbour(requester: TestNode, name: string): Promise<string> {
     const owner = name === HONEST ? this.honest : this.node
     return await eventually(
       async () => {
         const text = name.replace('.bin', '')
-        const { hits } = await asker.search({ text, strategy: 'flood', ttl: 1 })
+        const { hits } = await requester.search({ text, strategy: 'flood', ttl: 1 })
         const hit = hits.find(found => found.name === name)
         assert.ok(hit !== undefined, `${name} was not found`)
         assert.deepEqual(
@@ -148,14 +155,14 @@ export class Siege implements AsyncDisposable {
     )
   }
 
-  async #fetches(asker: TestNode, name: string): Promise<void> {
-    const target = await this.#finds(asker, name)
-    const output = join(asker.folder, 'fetched', `${this.#fetched++} ${name}`)
+  async #fetchFromNeighbour(requester: TestNode, name: string): Promise<void> {
+    const target = await this.#findAtNeighbour(requester, name)
+    const output = join(requester.folder, 'fetched', `${this.#fetched++} ${name}`)
     const states = new Set<string>()
     const onProgress = ({ sources }: Download): void => {
       for (const { state } of sources) states.add(state)
     }
-    const { path } = await asker.get({ target, output }, { onProgress })
+    const { path } = await requester.get({ target, output }, { onProgress })
     assert.ok((await readFile(path)).equals(CONTENT[name] as Uint8Array), `${name} came out wrong`)
     assert.ok(!states.has('busy'), `the honest neighbour had to queue for ${name}`)
   }

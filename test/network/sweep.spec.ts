@@ -6,7 +6,7 @@ const NODES = 12
 describe('A sweep among real nodes', function () {
   this.timeout(120_000)
 
-  it('finds a file with one copy for each feeder after two hops, and without reports', async () => {
+  it('finds a file with at most one query per feeder to each node beyond two hops, and without reports', async () => {
     await using net = await Testnet.start({
       nodes: NODES,
       // Nodes 2 and up are all linked. The first two hops end at node 2.
@@ -28,11 +28,11 @@ describe('A sweep among real nodes', function () {
           ['far away.txt']
         )
         assert.equal(sent('report').length, 0)
-        const copies = Map.groupBy(
+        const queriesByNode = Map.groupBy(
           sent('query').filter(({ to }) => to > 2),
           ({ to }) => to
         )
-        assert.ok(copies.size > 0 && copies.values().every(({ length }) => length <= 4))
+        assert.ok(queriesByNode.size > 0 && queriesByNode.values().every(({ length }) => length <= 4))
       },
       { within: 60_000 }
     )

@@ -6,8 +6,8 @@ import { type BackupNode, BackupNodes, WITHIN } from './backup-nodes.ts'
 
 const TAGS = { artist: 'Björk', album: 'Homogenic', title: 'Jóga' }
 
-/** Waits until a complete search gives exactly these paths and tags. */
-async function finds(
+/** Waits until a complete search returns exactly these paths and tags. */
+async function waitForHits(
   node: BackupNode,
   text: string,
   expected: Record<string, object | undefined>
@@ -19,10 +19,10 @@ async function finds(
   }, WITHIN)
 }
 
-describe('Tags of music', function () {
+describe('Music tag indexing', function () {
   this.timeout(90_000)
 
-  it('finds a track through a relay, only while its share has the option', async () => {
+  it('finds a track by its tags through an intermediate node, only while its share has `--tags`', async () => {
     await using net = await BackupNodes.create()
     const ana = await net.start('ana')
     const ben = await net.start('ben')
@@ -31,15 +31,15 @@ describe('Tags of music', function () {
     await net.write('Music/Track 03.mp3', taggedMp3(TAGS))
     for (const title of 'abcd') await net.write(`Music/${title}.mp3`, taggedMp3({ title }))
     assert.match((await ana.cli('share', '--wait', music)).out, /mostly music.*share --tags/)
-    await finds(cy, 'track', { 'Music/Track 03.mp3': undefined })
+    await waitForHits(cy, 'track', { 'Music/Track 03.mp3': undefined })
     assert.deepEqual((await ana.stats()).tags, {})
     await cy.addWant('joga')
 
     await ana.cli('share', '--tags', '--wait', music)
     assert.match((await ana.cli('search', 'joga')).out, /Track 03.mp3 .* Björk - Jóga \(Homogenic\)\n/)
     for (const text of ['track', 'bjork 03', 'album:homo*'])
-      for (const node of [ben, cy]) await finds(node, text, { 'Music/Track 03.mp3': TAGS })
-    await finds(cy, 'track -bjork', {})
+      for (const node of [ben, cy]) await waitForHits(node, text, { 'Music/Track 03.mp3': TAGS })
+    await waitForHits(cy, 'track -bjork', {})
     await eventually(
       async () =>
         assert.deepEqual(
@@ -52,11 +52,11 @@ describe('Tags of music', function () {
 
     await ana.cli('share', '--tags', '--wait', await net.write('other.mp3', taggedMp3({ title: 'Other' })))
     assert.doesNotMatch((await ana.cli('share', '--no-tags', music)).out, /note/)
-    await finds(ben, 'bjork', {})
-    await finds(ben, 'track', { 'Music/Track 03.mp3': undefined })
+    await waitForHits(ben, 'bjork', {})
+    await waitForHits(ben, 'track', { 'Music/Track 03.mp3': undefined })
   })
 
-  it('keeps the tags of a restricted share to its audience, although a public share has the same file', async () => {
+  it('shows the tags of a restricted share only to its audience, although a public share has the same file', async () => {
     await using net = await BackupNodes.create()
     const [ana, ben, cy] = [await net.start('ana'), await net.start('ben'), await net.start('cy')]
     await ben.addWant('homogenic')
@@ -70,14 +70,14 @@ describe('Tags of music', function () {
     )
     await ana.cli('share', '--wait', await net.write('public.mp3', taggedMp3(TAGS)))
     await ana.cli('share', '--wait', '--tags', await net.write('other.mp3', taggedMp3({ title: 'Other' })))
-    await finds(ben, 'artist:bjork', { 'private.mp3': TAGS })
+    await waitForHits(ben, 'artist:bjork', { 'private.mp3': TAGS })
     await eventually(async () => (await ben.wants())[0]?.count === 1, WITHIN)
-    await finds(cy, 'other', { 'other.mp3': { title: 'Other' } })
-    await finds(cy, 'bjork', {})
-    await finds(cy, 'public', { 'public.mp3': undefined })
+    await waitForHits(cy, 'other', { 'other.mp3': { title: 'Other' } })
+    await waitForHits(cy, 'bjork', {})
+    await waitForHits(cy, 'public', { 'public.mp3': undefined })
   })
 
-  it('parses a file once, and shares one with damaged or huge tags by name', async () => {
+  it('parses each file once, and shares a file with damaged or huge tags by name only', async () => {
     await using net = await BackupNodes.create()
     let ana = await net.start('ana')
     await net.write('Music/good.mp3', taggedMp3(TAGS))
@@ -85,7 +85,7 @@ describe('Tags of music', function () {
     await net.write('Music/cut.mp3', taggedMp3(TAGS).subarray(0, 30))
     await net.write('Music/huge.mp3', taggedMp3({ ...TAGS, title: 'x'.repeat(17_000_000) }))
     await ana.cli('share', '--tags', '--wait', net.path('Music'))
-    await finds(ana, 'mp3', {
+    await waitForHits(ana, 'mp3', {
       'Music/good.mp3': TAGS,
       'Music/long.mp3': { title: `[2J ${'é'.repeat(60)}…` },
       'Music/cut.mp3': undefined,
@@ -96,14 +96,14 @@ describe('Tags of music', function () {
     await ana.kill()
     await rename(net.path('Music/good.mp3'), net.path('Music/moved.mp3'))
     ana = await net.start('ana')
-    await finds(ana, 'bjork', { 'Music/moved.mp3': TAGS })
+    await waitForHits(ana, 'bjork', { 'Music/moved.mp3': TAGS })
     assert.deepEqual((await ana.stats()).tags, {})
 
     await ana.kill()
     await net.write('ana/data/files.db', 'damaged'.repeat(1_000))
     ana = await net.start('ana')
-    await finds(ana, 'bjork', { 'Music/moved.mp3': TAGS })
+    await waitForHits(ana, 'bjork', { 'Music/moved.mp3': TAGS })
     await net.write('Music/moved.mp3', taggedMp3({ artist: 'Cher' }))
-    await finds(ana, 'artist:bjork artist:cher', { 'Music/moved.mp3': { artist: 'Cher' } })
+    await waitForHits(ana, 'artist:bjork artist:cher', { 'Music/moved.mp3': { artist: 'Cher' } })
   })
 })

@@ -55,7 +55,7 @@ describe('the links of a Testnet', () => {
     assert.equal(sum(files), (await net.node(0).stats()).traffic?.['sent /p2pnode/file/1.0.0'])
   })
 
-  it('hold everything during a cut, and continue on the same connection after a short one', async () => {
+  it('buffer all traffic while they are cut, and resume on the same connection after a short cut', async () => {
     const net = test.use(await Testnet.start({ nodes: 3 }))
     const since = performance.now()
     net.cut(0, 1)
@@ -74,7 +74,7 @@ describe('the links of a Testnet', () => {
     assert.ok(!direct().some(({ type }) => type === 'hello'))
   })
 
-  it('do not carry the news of a crash across a cut', async () => {
+  it('do not reveal a crash to a peer whose link is cut', async () => {
     const net = test.use(await Testnet.start({ nodes: 3 }))
     const names = async (index: number) =>
       (await net.node(index).peers()).map(({ nickname }) => nickname).sort()

@@ -10,7 +10,7 @@ import { taggedMp3 } from '../support/tagged-mp3.ts'
 import { type BackupNode, BackupNodes, WITHIN } from './backup-nodes.ts'
 
 const options = { signal: new AbortController().signal }
-type Asker = Pick<BackupNode['api'], 'thumbnail'>
+type Requester = Pick<BackupNode['api'], 'thumbnail'>
 
 describe('thumbnails', () => {
   let net: BackupNodes
@@ -25,16 +25,16 @@ describe('thumbnails', () => {
   })
   after(() => net[Symbol.asyncDispose]())
 
-  /** @returns the target of each file directly in it */
+  /** @returns the target of each file directly in the shared folder, by name */
   async function share(name: string, files: Record<string, string | Buffer>, ...flags: string[]) {
     await ana.cli('share', '--wait', await writeFiles(net.path(name), files), ...flags)
     const { items } = await ana.api.list({ place: 'shares', path: name }, options)
     return Object.fromEntries(items.map(({ name, target }) => [name, target!]))
   }
-  const ask = (asker: Asker, query: Partial<ThumbnailQuery>) =>
-    asker.thumbnail({ place: ana.peerId, ...query }, options)
-  async function sizeOf(asker: Asker, query: Partial<ThumbnailQuery>) {
-    const { jpeg } = await ask(asker, query)
+  const requestThumbnail = (requester: Requester, query: Partial<ThumbnailQuery>) =>
+    requester.thumbnail({ place: ana.peerId, ...query }, options)
+  async function sizeOf(requester: Requester, query: Partial<ThumbnailQuery>) {
+    const { jpeg } = await requestThumbnail(requester, query)
     return jpeg && Object.values(jpegSize(jpeg)!).join('x')
   }
   const cached = () =>
@@ -47,14 +47,14 @@ describe('thumbnails', () => {
       'tiny.png': picture(2, 40, 30)
     })
     assert.deepEqual(cached(), [])
-    const { jpeg } = await ask(ben.api, { target: files['turned.jpg'] })
+    const { jpeg } = await requestThumbnail(ben.api, { target: files['turned.jpg'] })
     assert.deepEqual([jpegSize(jpeg!), readExif(jpeg!)], [{ width: 240, height: 320 }, undefined])
     assert.equal(await sizeOf(ben.api, { target: files['wide.png'], size: 'large' }), '1280x640')
     assert.equal(await sizeOf(ana.api, { place: 'shares', target: files['tiny.png'] }), '40x30')
     assert.deepEqual([cached().length, ben.api.downloads(), ana.api.uploads()], [3, [], []])
   })
 
-  it('show the cover of a folder, also an embedded one and that of a download', async () => {
+  it('show the cover of a folder, including an embedded cover and the cover of a download', async () => {
     await share('Music', {
       'Embedded/1.mp3': taggedMp3(
         { cover: Buffer.concat([picture(3, 300, 100), Buffer.alloc(2.5e6)]) },
@@ -67,7 +67,10 @@ describe('thumbnails', () => {
     })
     assert.equal(await sizeOf(ben.api, { path: 'Music/Embedded' }), '300x100')
     assert.equal(await sizeOf(ben.api, { path: 'Music/Discs/CD1' }), '200x100')
-    assert.deepEqual(await ask(ben.api, { path: 'Music/Bare' }), { jpeg: undefined, kind: 'audio' })
+    assert.deepEqual(await requestThumbnail(ben.api, { path: 'Music/Bare' }), {
+      jpeg: undefined,
+      kind: 'audio'
+    })
     const { id } = await ben.get({ target: 'ana/Music/Discs' })
     assert.equal(await sizeOf(ben.api, { place: `download:${id}` }), '200x100')
     await net.write('ben/downloads/Discs/Artwork/front.png', picture(5, 120, 60))
@@ -77,22 +80,22 @@ describe('thumbnails', () => {
     )
   })
 
-  it('are not made of damaged, mislabelled or oversized pictures', async () => {
-    const whole = jpeg(800, 600, landscape(2))
+  it('are not generated for damaged, mislabelled or oversized pictures', async () => {
+    const intact = jpeg(800, 600, landscape(2))
     const files = await share('Odd', {
-      'cut.jpg': whole.subarray(0, whole.length / 2),
+      'cut.jpg': intact.subarray(0, intact.length / 2),
       'empty.jpg': '',
       'text.jpg': 'text',
       'pixmap.png': Buffer.concat([Buffer.from('P5 8 8 255\n'), Buffer.alloc(64)]),
       'bomb.png': picture(6, 20_000, 20_000),
       'picture.txt': picture(7),
-      'whole.jpg': whole
+      'whole.jpg': intact
     })
     for (const [name, target] of Object.entries(files))
       assert.equal(await sizeOf(ben.api, { target }), name === 'whole.jpg' ? '320x240' : undefined, name)
   })
 
-  it('reach only those who may read the file, also from the cache and as a cover', async () => {
+  it('are served only to viewers who may read the file, also from the cache and as a cover', async () => {
     const { 'cover.png': target } = await share('Album', { 'cover.png': picture(8) })
     const viewers = {
       ben: ben.api,
@@ -103,7 +106,7 @@ describe('thumbnails', () => {
     const seenBy = async (...names: string[]) => {
       for (const [name, viewer] of Object.entries(viewers))
         for (const query of [{ target }, { path: 'Album' }]) {
-          const { jpeg, kind } = await ask(viewer, query)
+          const { jpeg, kind } = await requestThumbnail(viewer, query)
           assert.equal((jpeg ?? kind) !== undefined, names.includes(name), `${name}: ${Object.keys(query)}`)
         }
     }
@@ -118,8 +121,10 @@ describe('thumbnails', () => {
     assert.equal(await sizeOf(ben.api, { target: secret }), '320x240')
     assert.deepEqual(cached(), before)
     const { id } = await ben.get({ target: 'ana/Secret' })
-    await assert.rejects(ask(ben.api.asGuest('kim'), { place: `download:${id}` }))
-    await assert.rejects(ask(ben.api.asGuest('kim'), { place: 'shares', target: `download:${id}/a.png` }))
+    await assert.rejects(requestThumbnail(ben.api.asGuest('kim'), { place: `download:${id}` }))
+    await assert.rejects(
+      requestThumbnail(ben.api.asGuest('kim'), { place: 'shares', target: `download:${id}/a.png` })
+    )
 
     const { 'b.png': blocked } = await share('Blocked', { 'b.png': picture(10) })
     assert.equal(await sizeOf(cleo.api, { path: 'Blocked' }), '320x240')
@@ -128,14 +133,14 @@ describe('thumbnails', () => {
       assert.equal(await sizeOf(cleo.api, query), undefined)
   })
 
-  it('leave room for the listings of a peer that asks for many', async () => {
+  it('do not block the listings of a peer that requests many thumbnails', async () => {
     const files = await share(
       'Many',
       Object.fromEntries(Array.from({ length: 40 }, (_, i) => [`${i}.png`, picture(100 + i, 4_000, 3_000)]))
     )
     const ended = new AbortController()
     let made = 0
-    const asking = Promise.allSettled(
+    const requests = Promise.allSettled(
       Object.values(files).map(target =>
         ben.api.thumbnail({ place: ana.peerId, target }, ended).then(() => made++)
       )
@@ -147,6 +152,6 @@ describe('thumbnails', () => {
     assert.equal(await sizeOf(cleo.api, { path: 'Music/Discs' }), '200x100')
     assert.ok(made < 40 && (await busy()) === before)
     ended.abort()
-    await asking
+    await requests
   })
 })

@@ -1,6 +1,7 @@
 /**
- * Hosts on the memory transport that search in virtual time: real links carry real bytes, one message at a time, and each is
- * sent when the latency of its link is over. So no machine is too slow, and no copy overtakes another by chance.
+ * Hosts on the memory transport that search in virtual time. Real links carry real bytes, one message at a time, and each message
+ * is sent once its link's latency has elapsed. Results therefore do not depend on the machine's speed, and no forwarded query
+ * overtakes another by chance.
  */
 
 import { setImmediate as others } from 'node:timers/promises'
@@ -30,7 +31,10 @@ import { MemoryEntryStore } from '../support/memory-entry-store.ts'
 import { openProtocols } from '../support/open-protocols.ts'
 import type { Edge } from '../unit/search/flood/virtual-network.ts'
 
-/** From one query to the next, ms: all is forgotten that an earlier one left, as rates and verdicts about peers. */
+/**
+ * The time between queries, in ms. It is long enough for all state from earlier queries to expire, e.g. rate limits and verdicts
+ * about peers.
+ */
 const BETWEEN_QUERIES_MS = 2 * 60 * 60_000
 const LINK_MS = 60_000
 
@@ -40,31 +44,31 @@ export interface TimedNode {
   links: Libp2pSearchLinks
   searches: Searches
   store: MemoryEntryStore
-  /** Called when a message has come and was dealt with. */
+  /** Called after a message has arrived and been handled. */
   onArrival: () => void
-  /** Called when it has a new neighbour. */
+  /** Called when the node gains a neighbour. */
   onJoin: () => void
 }
 
 export interface TimedNetOptions {
   nodes: number
   edges: readonly Edge[]
-  /** One way, ms. */
+  /** Returns the one-way latency of a link, in ms. */
   latencyMs: (from: number, to: number) => number
   /** Whether a node has a cid. */
   has: (node: number, cid: string) => boolean
   censusOf: (node: number) => Census
-  /** Of a node, for one search of `asker`. */
-  randomOf: (node: number, asker: number) => Random
+  /** Returns the random source that `node` uses during one search by `requester`. */
+  randomOf: (node: number, requester: number) => Random
 }
 
-/** What all nodes did for one query. */
+/** The events and traffic of one query, across all nodes. */
 export interface Searched {
   events: SearchEvent[]
   sent: SearchMessage[]
-  /** Providers that were asked whether they have something. */
+  /** The number of requests to a provider to confirm that it has a cid. */
   confirmations: number
-  /** Requests of the library protocol. */
+  /** The number of `find` requests over the library protocol. */
   finds: number
 }
 
@@ -78,9 +82,9 @@ export class TimedNet implements AsyncDisposable {
   #sent: SearchMessage[] = []
   #confirmations = 0
   #finds = 0
-  #asker = 0
+  #requester = 0
   readonly #nonces = seededRandom(1)
-  /** By node, for the search that runs. */
+  /** The random source of each node for the current search. */
   readonly #randoms = new Map<number, Random>()
 
   private constructor(options: TimedNetOptions) {
@@ -94,7 +98,7 @@ export class TimedNet implements AsyncDisposable {
     for (const [index, { id }] of net.nodes.entries()) net.#numbers.set(id, index)
     const dial = ([a, b]: Edge) => net.node(a).host.dial(net.node(b).host.getMultiaddrs())
     await Promise.all(options.edges.map(dial))
-    // One after the other: each node has its neighbours in the order of the edges.
+    // Links are opened sequentially, so that each node's neighbours are in the order of the edges.
     for (const [a, b] of options.edges) {
       const isJoined = net.#joined(a, b)
       await net.node(a).links.open(net.node(b).id, AbortSignal.timeout(LINK_MS))
@@ -107,18 +111,18 @@ export class TimedNet implements AsyncDisposable {
     return this.nodes[index] as TimedNode
   }
 
-  /** Searches, and lets everything happen that comes of it. */
-  async search(asker: number, request: SearchRequest): Promise<Searched> {
+  /** Runs a search, and all simulated events that result from it. */
+  async search(requester: number, request: SearchRequest): Promise<Searched> {
     this.#now += BETWEEN_QUERIES_MS
-    this.#asker = asker
+    this.#requester = requester
     this.#randoms.clear()
     const events: SearchEvent[] = []
     const signal = new AbortController().signal
     const reading = (async () => {
-      for await (const event of this.node(asker).searches.search(request, { signal })) events.push(event)
+      for await (const event of this.node(requester).searches.search(request, { signal })) events.push(event)
     })()
     await others()
-    await this.#rest()
+    await this.#runUntilIdle()
     await reading
     const sent = this.#sent
     const [confirmations, finds] = [this.#confirmations, this.#finds]
@@ -138,12 +142,12 @@ export class TimedNet implements AsyncDisposable {
     )
   }
 
-  /** Until nothing is left to happen. */
-  async #rest(): Promise<void> {
+  /** Runs scheduled events until none is left. */
+  async #runUntilIdle(): Promise<void> {
     for (let next = this.#heap.pop(); next !== undefined; next = this.#heap.pop()) {
       this.#now = next.at
       await next.task()
-      // Whoever reads a search's events has its turn.
+      // Yields, so that the consumer of the search's events can run.
       await others()
     }
   }
@@ -186,7 +190,7 @@ export class TimedNet implements AsyncDisposable {
         neighbours: () => links.neighbours().map(({ peer }) => ({ peer, ...factsOf(peer) })),
         factsOf,
         send: (peer, message) => {
-          this.#carry(index, this.#numberOf(peer), message)
+          this.#deliver(index, this.#numberOf(peer), message)
           return true
         },
         strike: (peer, reason) => {
@@ -208,14 +212,14 @@ export class TimedNet implements AsyncDisposable {
       clock: tickingClock(
         () => this.#now,
         (ms, task, options) =>
-          // Only the ticks of a running search are simulated, not the upkeep.
+          // Only the ticks of a running search are simulated, not the maintenance timers.
           options?.keepAlive ? this.#every(ms, task) : systemClock.timers.every(ms, task)
       ),
       random: {
         next: () => this.#randomOf(index).next(),
         bytes: length => {
           this.#randomOf(index).bytes(length)
-          // Equal nonces would be equal queries, which everybody has seen.
+          // Nonces must differ between searches, or nodes would drop the query as a duplicate.
           return this.#nonces.bytes(length)
         }
       }
@@ -231,7 +235,7 @@ export class TimedNet implements AsyncDisposable {
     return node
   }
 
-  /** When both ends have the other as a neighbour. */
+  /** Resolves when both nodes have each other as a neighbour. */
   #joined(a: number, b: number): Promise<void[]> {
     const joins = (at: number): Promise<void> =>
       new Promise(resolve => {
@@ -240,11 +244,11 @@ export class TimedNet implements AsyncDisposable {
     return Promise.all([joins(a), joins(b)])
   }
 
-  #carry(from: number, to: number, message: SearchMessage): void {
+  #deliver(from: number, to: number, message: SearchMessage): void {
     this.#sent.push(message)
     this.#after(this.#options.latencyMs(from, to), async () => {
-      // The link would limit its pongs by real time.
-      if (message.type === 'ping') return this.#carry(to, from, { ...message, type: 'pong' })
+      // Pongs are simulated, because the link would rate-limit them in real time.
+      if (message.type === 'ping') return this.#deliver(to, from, { ...message, type: 'pong' })
       const receiver = this.node(to)
       const { promise, resolve } = Promise.withResolvers<void>()
       receiver.onArrival = resolve
@@ -265,27 +269,27 @@ export class TimedNet implements AsyncDisposable {
     await new Promise<void>(resolve =>
       this.#after(4 * this.#options.latencyMs(from, this.#numberOf(peer)), resolve)
     )
-    const answer = this.#servers.get(peer)?.(this.node(from).id, message)
-    if (answer?.type !== 'found') throw new Error(`${peer} answers with ${answer?.type}`)
-    return { kind: 'found', bytes: frame(encodeLibraryMessage(answer)).length, ...answer }
+    const response = this.#servers.get(peer)?.(this.node(from).id, message)
+    if (response?.type !== 'found') throw new Error(`${peer} answers with ${response?.type}`)
+    return { kind: 'found', bytes: frame(encodeLibraryMessage(response)).length, ...response }
   }
 
   #every(ms: number, task: () => void): () => void {
-    let isOver = false
-    const again = (): void =>
+    let isCancelled = false
+    const schedule = (): void =>
       this.#after(ms, () => {
-        if (isOver) return
+        if (isCancelled) return
         task()
-        again()
+        schedule()
       })
-    again()
+    schedule()
     return () => {
-      isOver = true
+      isCancelled = true
     }
   }
 
   #randomOf(node: number): Random {
-    const random = this.#randoms.get(node) ?? this.#options.randomOf(node, this.#asker)
+    const random = this.#randoms.get(node) ?? this.#options.randomOf(node, this.#requester)
     this.#randoms.set(node, random)
     return random
   }

@@ -1,5 +1,5 @@
 /**
- * Hosts with our TLS or that of the library, and certificates that are wrong.
+ * Hosts that use either our direct TLS or the stock libp2p TLS, and helpers that make invalid certificates.
  */
 import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'
@@ -40,7 +40,7 @@ export type Encrypter = (components: TLSComponents) => ConnectionEncrypter
 
 interface TlsHost extends AsyncDisposable {
   host: Libp2p
-  /** Sockets that the direct encrypter took. */
+  /** The sockets that the direct encrypter has taken over. */
   taken: Socket[]
   address: string
 }
@@ -50,14 +50,14 @@ interface HostOptions {
   privateKey?: PrivateKey
   inactivityMs?: number
   inMemory?: boolean
-  /** Its connections seem to hold bytes when they are to be secured. */
+  /** Whether connections appear to have buffered bytes when the handshake starts. */
   hasBytesInHand?: boolean
   certificate?: DirectTlsOptions['certificate']
-  /** Whom it turns away once it knows who calls. */
+  /** Whether to deny an inbound connection from `peer`, once it is authenticated. */
   isUnwanted?: (peer: PeerId) => boolean
 }
 
-/** A host that sends back what it is sent. */
+/** Starts a host that echoes the bytes it receives. */
 export async function start(kind: 'direct' | 'stock', options: HostOptions = {}): Promise<TlsHost> {
   const taken: Socket[] = []
   const { certificate, inactivityMs = 120_000, inMemory = false } = options
@@ -65,7 +65,7 @@ export async function start(kind: 'direct' | 'stock', options: HostOptions = {})
     onTaken: socket => taken.push(socket),
     ...(certificate === undefined ? {} : { certificate })
   })
-  const given = options.hasBytesInHand === true ? withBytesInHand(direct) : direct
+  const given = options.hasBytesInHand === true ? withBufferedBytes(direct) : direct
   const encrypters = options.encrypters ?? [kind === 'direct' ? given : tls()]
   const host = await createLibp2p({
     privateKey: options.privateKey ?? (await generateKeyPair('Ed25519')),
@@ -93,8 +93,8 @@ export async function start(kind: 'direct' | 'stock', options: HostOptions = {})
   }
 }
 
-/** Hands each connection over as one that holds a byte. */
-function withBytesInHand(make: Encrypter): Encrypter {
+/** Wraps an encrypter so that each connection appears to have one buffered byte. */
+function withBufferedBytes(make: Encrypter): Encrypter {
   const holding = <T>(connection: MessageStream, secure: () => T): T => {
     Object.defineProperty(connection, 'readBufferLength', { value: 1, configurable: true })
     try {
@@ -119,15 +119,15 @@ export async function dial(from: TlsHost, to: TlsHost): Promise<Connection> {
   return await from.host.dial(multiaddr(to.address))
 }
 
-/** Sends bytes and gets as many back. */
+/** Sends `bytes` on a new stream, and returns the echo. */
 export async function echo(connection: Connection, bytes: Uint8Array): Promise<Uint8Array> {
   const stream = await connection.newStream(PROTOCOL)
-  const back = collect(stream)
+  const echoed = collect(stream)
   for (let at = 0; at < bytes.length; at += MIB) {
     if (!stream.send(bytes.subarray(at, at + MIB))) await once(stream as never, 'drain')
   }
   await stream.close()
-  return await back
+  return await echoed
 }
 
 export async function collect(stream: Stream): Promise<Uint8Array> {
@@ -136,18 +136,18 @@ export async function collect(stream: Stream): Promise<Uint8Array> {
   return Buffer.concat(chunks)
 }
 
-/** A new socket on which both sides have agreed to speak TLS, in the words of multistream-select. */
+/** Opens a socket to the host, and negotiates TLS on it with multistream-select. */
 export async function agreeOnTls({ address }: TlsHost): Promise<Socket> {
   const socket = connect(Number(/tcp\/(\d+)/.exec(address)?.[1]), '127.0.0.1')
-  const said = '\x13/multistream/1.0.0\n\x0b/tls/1.0.0\n'
-  socket.write(said)
-  let heard = ''
-  while (heard.length < said.length) heard += String((await once(socket, 'data'))[0])
-  assert.equal(heard, said)
+  const proposal = '\x13/multistream/1.0.0\n\x0b/tls/1.0.0\n'
+  socket.write(proposal)
+  let received = ''
+  while (received.length < proposal.length) received += String((await once(socket, 'data'))[0])
+  assert.equal(received, proposal)
   return socket
 }
 
-/** Makes a certificate at another time, which may be before 1970. */
+/** Runs `make` with `Date.now()` fixed at `ms`, to create a certificate at another time, which may be before 1970. */
 export async function at<T>(ms: number, make: () => Promise<T>): Promise<T> {
   const { now } = Date
   Date.now = () => ms
@@ -158,7 +158,7 @@ export async function at<T>(ms: number, make: () => Promise<T>): Promise<T> {
   }
 }
 
-/** Runs `work` while every clock of this process stands at `ms`. */
+/** Runs `work` with `Date` mocked and fixed at `ms`. */
 export async function withClockAt<T>(ms: number, work: () => Promise<T>): Promise<T> {
   mock.timers.enable({ apis: ['Date'], now: ms })
   try {
@@ -168,7 +168,7 @@ export async function withClockAt<T>(ms: number, work: () => Promise<T>): Promis
   }
 }
 
-/** A key that shows its own name and has others sign. */
+/** Returns a key that has the identity of `key` but signs with `sign`. */
 export function signing(
   key: PrivateKey,
   sign: (data: Uint8Array) => Uint8Array | Promise<Uint8Array>
@@ -181,7 +181,7 @@ export function signing(
   } as unknown as PrivateKey
 }
 
-/** A certificate of nobody, as any web server might have it. */
+/** Creates a self-signed certificate without a libp2p identity, like that of an ordinary web server. */
 export async function plainCertificate(): Promise<{ cert: string; key: string }> {
   const folder = await mkdtemp(join(tmpdir(), 'p2pnode-tls-'))
   try {

@@ -1,5 +1,5 @@
 /**
- * A folder whose disk can fill up or become read-only: a small tmpfs, which takes root.
+ * A folder whose disk can fill up or become read-only: a small tmpfs, which requires root.
  */
 import { execFile } from 'node:child_process'
 import { mkdir, rm, writeFile } from 'node:fs/promises'
@@ -8,7 +8,7 @@ import { promisify } from 'node:util'
 
 const run = promisify(execFile)
 const MIB = 1024 * 1024
-/** A download leaves 16 MiB free, and will not begin without. */
+/** A download keeps 16 MiB free, and does not start without that margin. */
 const MARGIN_MIB = 16
 
 export async function whyNoDisks(): Promise<string | undefined> {
@@ -34,7 +34,7 @@ export class SmallDisk implements AsyncDisposable {
     this.#bytes = bytes
   }
 
-  /** @param bytes - what a download on it may take */
+  /** @param bytes - the space that a download on the disk may use */
   static async mount(folder: string, bytes: number): Promise<SmallDisk> {
     await mkdir(folder, { recursive: true })
     const size = MARGIN_MIB + Math.ceil(bytes / MIB) + 1
@@ -42,15 +42,15 @@ export class SmallDisk implements AsyncDisposable {
     return new SmallDisk(folder, bytes)
   }
 
-  /** Leaves no room, or too little for another file. */
+  /** Fills the disk, leaving too little free space for another file. */
   async fill(): Promise<void> {
     const size = (MARGIN_MIB + Math.ceil(this.#bytes / MIB) + 1) * MIB
-    // What does not fit is not written: then it is as full as can be.
+    // The write is expected to fail once the disk is full.
     await writeFile(join(this.#folder, 'ballast'), Buffer.alloc(size)).catch(() => undefined)
   }
 
   async readOnly(): Promise<void> {
-    // Refused while a file is open for writing, unless it is forced; then the disk is full instead.
+    // An unforced remount fails while a file is open for writing; the disk is then filled instead.
     await run('mount', ['-o', 'remount,ro', this.#folder]).catch(() => this.fill())
   }
 

@@ -1,5 +1,5 @@
 /**
- * The getter of a tortured transfer: in this process, or as a process of its own that can be killed.
+ * The downloader in a torture test. It runs in this process, or in a child process that can be killed.
  */
 
 import { spawn } from 'node:child_process'
@@ -17,15 +17,15 @@ export type Outcome = { type: 'done'; path: string } | { type: 'failed'; code: s
 export interface TortureJob {
   data: string
   cid: string
-  /** Multiaddrs with PeerId; more may be added while it runs. */
+  /** The sources' multiaddrs, with peer IDs. More may be added while the job runs. */
   addresses: string[]
-  /** How long it looks for a source before it fails, ms. */
+  /** How long the download searches for a source before it fails, in ms. */
   patienceMs: number
-  /** How long it may take in all, ms. */
+  /** The time limit for the whole attempt, in ms. */
   untilMs: number
 }
 
-/** Fetches until the file is there, it has failed, or the time is over. */
+/** Downloads in this process until the file is complete, the download fails or the time limit is reached. */
 export async function fetchHere(
   job: TortureJob,
   onProgress: (download: Download) => void = () => undefined
@@ -56,20 +56,20 @@ export async function fetchOn(
   }
 }
 
-/** Fetches in a process that is killed when it has so much of the file, or ends by itself. */
+/** Downloads in a child process, which is killed once it has `atBytes` bytes unless it exits first. */
 export async function fetchAndKill(job: TortureJob, atBytes: number): Promise<void> {
   const script = fileURLToPath(import.meta.url)
   const child = spawn(process.execPath, [...process.execArgv, script, JSON.stringify(job)], {
     stdio: ['ignore', 'pipe', 'inherit']
   })
   const ended = once(child, 'close')
-  const late = setTimeout(() => child.kill('SIGKILL'), job.untilMs + 10_000)
+  const killTimer = setTimeout(() => child.kill('SIGKILL'), job.untilMs + 10_000)
   for await (const line of child.stdout) {
-    const told = Math.max(...String(line).trim().split('\n').map(Number))
-    if (told >= atBytes) child.kill('SIGKILL')
+    const bytesDone = Math.max(...String(line).trim().split('\n').map(Number))
+    if (bytesDone >= atBytes) child.kill('SIGKILL')
   }
   await ended
-  clearTimeout(late)
+  clearTimeout(killTimer)
 }
 
 async function getterOf({ data, addresses }: TortureJob): Promise<Getter> {
@@ -94,7 +94,7 @@ async function getterOf({ data, addresses }: TortureJob): Promise<Getter> {
 const [, script, json] = process.argv
 if (script === fileURLToPath(import.meta.url) && json !== undefined) {
   const job = JSON.parse(json) as TortureJob
-  const tell = ({ bytesDone }: Download): void => void process.stdout.write(`${bytesDone}\n`)
-  const { getter } = await fetchHere(job, tell)
+  const printProgress = ({ bytesDone }: Download): void => void process.stdout.write(`${bytesDone}\n`)
+  const { getter } = await fetchHere(job, printProgress)
   await getter[Symbol.asyncDispose]()
 }

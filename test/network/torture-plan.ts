@@ -1,5 +1,5 @@
 /**
- * What is to go wrong with one transfer, drawn from a seed.
+ * The faults to inject into one transfer, generated from a seed.
  */
 import { seededRandom } from '../../src/base/random.ts'
 
@@ -24,18 +24,18 @@ export type DiskTrouble = 'none' | 'full-before' | 'full' | 'read-only'
 
 export interface TorturePlan {
   seed: number
-  /** Bytes of the file. */
+  /** The file size, in bytes. */
   size: number
   sources: SourceKind[]
   disk: DiskTrouble
-  /** Parts of the file after which the getter is killed by SIGKILL. */
+  /** The fractions of the file after which the downloader is killed with SIGKILL. */
   kills: number[]
-  /** When no connection stands for a while, ms after the start; and for how long. */
+  /** A period without connections: its start, in ms after the transfer starts, and its duration in ms. */
   partition: { at: number; ms: number } | undefined
 }
 
 const SIZES = [0, 300 * KIB, MIB, MIB + 1, 3 * MIB + 7, 5 * MIB, 6 * MIB, 7 * MIB + 1]
-/** All but `killed`, which takes a process. */
+/** All source kinds except `killed`, which needs a child process. */
 const KINDS: readonly SourceKind[] = [
   'honest',
   'slow',
@@ -50,7 +50,7 @@ const KINDS: readonly SourceKind[] = [
   'changed',
   'truncated'
 ]
-const TROUBLES: DiskTrouble[] = ['full-before', 'full', 'read-only']
+const DISK_FAULTS: DiskTrouble[] = ['full-before', 'full', 'read-only']
 
 export const KINDS_WITH_PROCESSES: readonly SourceKind[] = [...KINDS, 'killed', 'killed']
 
@@ -59,10 +59,10 @@ export function planOf(seed: number, kinds = KINDS): TorturePlan {
   const pick = <T>(from: readonly T[]): T => from[Math.floor(random.next() * from.length)] as T
   const chance = (probability: number): boolean => random.next() < probability
   const size = pick(SIZES)
-  // The first one in turn, so that as many runs as there are kinds meet all of them.
-  const turn = kinds[seed % kinds.length] as SourceKind
-  const sources = [turn, ...Array.from({ length: Math.floor(random.next() * 3) }, () => pick(kinds))]
-  const disk = chance(0.25) ? pick(TROUBLES) : 'none'
+  // The first source's kind cycles with the seed, so that `kinds.length` consecutive seeds cover every kind.
+  const firstKind = kinds[seed % kinds.length] as SourceKind
+  const sources = [firstKind, ...Array.from({ length: Math.floor(random.next() * 3) }, () => pick(kinds))]
+  const disk = chance(0.25) ? pick(DISK_FAULTS) : 'none'
   const kills = size > MIB && disk === 'none' && chance(0.3) ? [random.next() * 0.9] : []
   const partition = chance(0.3) ? { at: random.next() * 300, ms: 100 + random.next() * 500 } : undefined
   return { seed, size, sources, disk, kills, partition }

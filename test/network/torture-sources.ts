@@ -1,5 +1,5 @@
 /**
- * Sources for the torture of a transfer: each goes wrong in its own way.
+ * Sources for the transfer torture test, each with a different fault.
  */
 
 import { spawn } from 'node:child_process'
@@ -18,27 +18,27 @@ import type { SourceKind } from './torture-plan.ts'
 import { type Content, content, type Seed, served, startHost, startSeed } from './transfer-hosts.ts'
 
 const KIB = 1024
-/** So that things happen in the middle of a transfer, and not behind it. */
+/** The upload rate limit, so that faults occur during a transfer rather than after it. */
 const BYTES_PER_SECOND = 6 * 1024 * KIB
 const DIES_AFTER_MS = 250
-const CUT_EVERY_MS = 150
+const DISCONNECT_EVERY_MS = 150
 const SCRIPT = fileURLToPath(import.meta.url)
 const never = new Promise<never>(() => undefined)
 
 export interface Source extends AsyncDisposable {
   address: string
-  /** Ends its connections, unless they are those of another process. */
+  /** Aborts the source's connections. Does nothing if the source runs in another process. */
   cut(): void
 }
 
-/** @param seed - that `file` was made with */
+/** @param seed - the seed that `file` was generated from */
 export async function startSource(
   kind: SourceKind,
   file: Content,
   { folder, seed }: { folder: string; seed: number }
 ): Promise<Source> {
   if (kind === 'killed') return await startKilled(file.bytes.length, seed)
-  const source = await startHere(kind, file, folder)
+  const source = await startInProcess(kind, file, folder)
   return {
     address: `${source.host.getMultiaddrs()[0]}`,
     cut: () => {
@@ -48,16 +48,16 @@ export async function startSource(
   }
 }
 
-async function startHere(kind: SourceKind, file: Content, folder: string): Promise<Seed> {
+async function startInProcess(kind: SourceKind, file: Content, folder: string): Promise<Seed> {
   const limit = { bytesPerSecond: BYTES_PER_SECOND }
-  const spoilt = served(file)
+  const original = served(file)
   const seed = (overrides: Parameters<typeof served>[1] = {}, options: object = limit): Promise<Seed> =>
     startSeed([served(file, overrides)], options)
   switch (kind) {
     case 'slow':
       return await seed({}, { bytesPerSecond: 400 * KIB })
     case 'corrupt':
-      return await seed({ read: async block => flipped(await spoilt.read(block), block % 2 === 0) })
+      return await seed({ read: async block => flipped(await original.read(block), block % 2 === 0) })
     case 'silent':
       return await seed({ read: () => never })
     case 'boaster':
@@ -67,17 +67,20 @@ async function startHere(kind: SourceKind, file: Content, folder: string): Promi
         }
       })
     case 'short':
-      return await seed({ read: async block => (await spoilt.read(block)).subarray(1) })
+      return await seed({ read: async block => (await original.read(block)).subarray(1) })
     case 'forger':
       return await startSeed([
-        { ...spoilt, innerNodes: async () => (await spoilt.innerNodes()).map(node => flipped(node, true)) }
+        {
+          ...original,
+          innerNodes: async () => (await original.innerNodes()).map(node => flipped(node, true))
+        }
       ])
     case 'partial':
       return await seed({ has: block => block % 3 !== 1 })
     case 'dies':
       return repeating(await seed(), DIES_AFTER_MS, stop => void stop())
     case 'flaky':
-      return repeating(await seed(), CUT_EVERY_MS, (_, { host }) => {
+      return repeating(await seed(), DISCONNECT_EVERY_MS, (_, { host }) => {
         for (const connection of host.getConnections()) connection.abort(new Error('cut'))
       })
     case 'changed':
@@ -88,7 +91,7 @@ async function startHere(kind: SourceKind, file: Content, folder: string): Promi
   }
 }
 
-/** A process that ends as by `kill -9` when half of the file has been asked of it. */
+/** Starts a source in a child process that kills itself with SIGKILL once half of the file's blocks have been requested. */
 async function startKilled(size: number, seed: number): Promise<Source> {
   const child = spawn(process.execPath, [...process.execArgv, SCRIPT, `${size}`, `${seed}`], {
     stdio: ['ignore', 'pipe', 'inherit']
@@ -105,21 +108,24 @@ async function startKilled(size: number, seed: number): Promise<Source> {
   }
 }
 
-/** A file that is shared in place, and changed behind its owner's back while it is fetched. */
+/**
+ * Starts a source that serves a file from disk. The file is changed or truncated during the transfer, without the source being
+ * notified.
+ */
 async function fromDisk(how: 'changed' | 'truncated', file: Content, folder: string): Promise<Seed> {
   const path = join(await mkdtemp(join(folder, `${how}-`)), 'file.bin')
   await writeFile(path, file.bytes)
   const files = new DiskReader(() => file.manifest.digests)
-  const facts = await new Scanner().facts(path)
+  const metadata = await new Scanner().facts(path)
   const seed = await serving({
-    find: async cid => (cid === file.manifest.root ? await files.open({ cid, file: facts! }) : undefined)
+    find: async cid => (cid === file.manifest.root ? await files.open({ cid, file: metadata! }) : undefined)
   })
-  const spoil = async (): Promise<void> => {
+  const damage = async (): Promise<void> => {
     if (how === 'truncated') await truncate(path, Math.floor(file.bytes.length / 2))
     else await writeFile(path, flipped(file.bytes, true))
     await utimes(path, new Date(), new Date())
   }
-  const timer = setTimeout(() => void spoil().catch(() => undefined), DIES_AFTER_MS)
+  const timer = setTimeout(() => void damage().catch(() => undefined), DIES_AFTER_MS)
   return disposing(seed, async () => {
     clearTimeout(timer)
     await files.stop()
@@ -150,9 +156,9 @@ function disposing(seed: Seed, first: () => Promise<void>): Seed {
   }
 }
 
-function flipped(bytes: Uint8Array, really: boolean): Uint8Array {
+function flipped(bytes: Uint8Array, shouldFlip: boolean): Uint8Array {
   const copy = Uint8Array.from(bytes)
-  if (really && copy.length > 0) copy[copy.length >> 1] = (copy[copy.length >> 1] as number) ^ 1
+  if (shouldFlip && copy.length > 0) copy[copy.length >> 1] = (copy[copy.length >> 1] as number) ^ 1
   return copy
 }
 

@@ -1,6 +1,6 @@
 /**
- * Transfers to which everything happens that happens to transfers. Whatever goes wrong, the file is right or not there,
- * what failed says why and can be taken up again, and nothing lies around that no record knows of.
+ * Runs transfers under injected faults, and checks three invariants: the file is either correct or absent, a failed download
+ * reports its cause and can be resumed, and no temporary file exists without a download record.
  */
 import assert from 'node:assert/strict'
 import { mkdir, mkdtemp, readdir, readFile, rm } from 'node:fs/promises'
@@ -12,13 +12,13 @@ import { planOf, type SourceKind, type TorturePlan } from './torture-plan.ts'
 import { type Source, startSource } from './torture-sources.ts'
 import { type Content, content, type Getter, served, startSeed } from './transfer-hosts.ts'
 
-/** How long the first attempt may take; then everything is mended. */
-const TROUBLE_MS = 1_200
-const PATIENCE_MS = 600
-const MENDED_MS = 30_000
+/** The time limit for the first attempt, after which all faults are repaired. */
+const FAULTY_ATTEMPT_MS = 1_200
+const SOURCE_TIMEOUT_MS = 600
+const REPAIRED_ATTEMPT_MS = 30_000
 const CLEAR_FAILURES = new Set(['no-source', 'bad-content', 'disk'])
 
-/** Runs the plan of a seed; what fails names it. */
+/** Runs the plan for a seed. Any failure includes the seed in its message. */
 export async function torture(
   seed: number,
   canMount: boolean,
@@ -48,32 +48,42 @@ async function run(plan: TorturePlan, folder: string): Promise<void> {
   const { seed } = plan
   for (const kind of plan.sources) sources.push(stack.use(await startSource(kind, file, { folder, seed })))
   const addresses = sources.map(({ address }) => address)
-  const job = { data, cid: file.manifest.root, addresses, patienceMs: PATIENCE_MS, untilMs: TROUBLE_MS }
+  const job = {
+    data,
+    cid: file.manifest.root,
+    addresses,
+    patienceMs: SOURCE_TIMEOUT_MS,
+    untilMs: FAULTY_ATTEMPT_MS
+  }
 
   if (plan.disk === 'full-before') await disk?.fill()
-  const trouble = stack.use(troubles(plan, sources, disk))
+  const faults = stack.use(scheduleFaults(plan, sources, disk))
   for (const part of plan.kills) {
     await fetchAndKill(job, part * plan.size)
-    await check(data, file)
+    await assertInvariants(data, file)
   }
   const first = await fetchHere(job)
   const getter = stack.use(first.getter)
   if (first.outcome.type === 'failed')
     assert.ok(CLEAR_FAILURES.has(first.outcome.code), `it failed with ${first.outcome.code}`)
-  await check(data, file)
-  await trouble[Symbol.asyncDispose]()
+  await assertInvariants(data, file)
+  await faults[Symbol.asyncDispose]()
   await disk?.heal()
   const good = stack.use(await startSeed([served(file)]))
   addresses.push(...good.host.getMultiaddrs().slice(0, 1).map(String))
-  const { path } = await mended(first.outcome, getter, { ...job, untilMs: MENDED_MS, patienceMs: MENDED_MS })
+  const { path } = await finishAfterRepair(first.outcome, getter, {
+    ...job,
+    untilMs: REPAIRED_ATTEMPT_MS,
+    patienceMs: REPAIRED_ATTEMPT_MS
+  })
   assert.ok((await readFile(path)).equals(file.bytes), 'the file is another one')
-  await check(data, file)
+  await assertInvariants(data, file)
   const left = (await readdir(join(data, 'files'))).filter(name => name !== 'ballast')
   assert.deepEqual(left, [file.manifest.root])
 }
 
-/** Takes up what is not done. */
-async function mended(
+/** Resumes the download if it is not done, and asserts that it finishes. */
+async function finishAfterRepair(
   outcome: Outcome,
   getter: Getter,
   job: TortureJob
@@ -81,12 +91,12 @@ async function mended(
   if (outcome.type === 'done') return outcome
   const resume = async (): Promise<void> => {
     const [download] = getter.downloads.list()
-    // One that waits for its disk would try again by itself, but only after a minute.
+    // A download that was paused by a disk error would retry by itself, but only after a minute.
     if (download?.state === 'paused' && download.error !== null) await getter.downloads.resume(download.id)
   }
   await resume()
   let second = await fetchOn(getter, job)
-  // It may have looked at the disk just before that was mended, and paused after.
+  // The download may have checked the disk just before the repair, and paused just after it.
   if (second.type === 'failed' && second.code === 'disk') {
     await resume()
     second = await fetchOn(getter, job)
@@ -99,8 +109,8 @@ async function mended(
   return second as Extract<Outcome, { type: 'done' }>
 }
 
-/** Cuts and disk faults of a plan, at their times, until it is disposed of. */
-function troubles(
+/** Schedules the disconnections and disk faults of a plan. Disposing cancels the remaining ones. */
+function scheduleFaults(
   plan: TorturePlan,
   sources: readonly Source[],
   disk: SmallDisk | undefined
@@ -110,11 +120,11 @@ function troubles(
   const at = (ms: number, act: () => Promise<void> | void): void => {
     timers.push(setTimeout(() => void running.push(Promise.resolve(act()).catch(() => undefined)), ms))
   }
-  const cut = (): void => {
+  const disconnect = (): void => {
     for (const source of sources) source.cut()
   }
   const { partition } = plan
-  if (partition !== undefined) for (let ms = 0; ms < partition.ms; ms += 20) at(partition.at + ms, cut)
+  if (partition !== undefined) for (let ms = 0; ms < partition.ms; ms += 20) at(partition.at + ms, disconnect)
   if (plan.disk === 'full') at(150, () => disk?.fill())
   if (plan.disk === 'read-only') at(150, () => disk?.readOnly())
   return {
@@ -125,8 +135,8 @@ function troubles(
   }
 }
 
-/** No name that is final holds anything but the file; no part file is without its record. */
-async function check(data: string, file: Content): Promise<void> {
+/** Asserts that every file with a final name has the correct content, and that every temporary file has a download record. */
+async function assertInvariants(data: string, file: Content): Promise<void> {
   const names = (await readdir(join(data, 'files'))).filter(name => name !== 'ballast')
   const records = await readdir(join(data, 'downloads')).catch(() => [] as string[])
   const ids = records.filter(name => name.endsWith('.json')).map(name => name.slice(0, -'.json'.length))

@@ -15,32 +15,32 @@ function get({ downloads }: Getter, target: string, timeoutMs = 300): Promise<un
   )
 }
 
-describe('a download whose source is away', () => {
+describe('a download whose source is offline', () => {
   const file = content(12 * MIB)
 
-  it('comes by itself when the source is back, also when `get` has given up', async () => {
+  it('resumes automatically when the source returns, even after `get` has timed out', async () => {
     await using getter = await startGetter([])
     {
       await using seed = await startSeed([new BlockGate(1).guard(served(file))])
       getter.sources.push(seed)
-      const given = assert.rejects(get(getter, file.manifest.root), /no source of/)
+      const timedOut = assert.rejects(get(getter, file.manifest.root), /no source of/)
       await received(getter)
       getter.sources.length = 0
       await seed.host.stop()
-      await given
+      await timedOut
     }
     const isFinding = () => getter.downloads.list()[0]?.state === 'finding'
     await eventually(isFinding, { what: 'it looks for sources' })
-    await using back = await startSeed([served(file)])
-    getter.sources.push(back)
+    await using returnedSeed = await startSeed([served(file)])
+    getter.sources.push(returnedSeed)
     const done = () => getter.downloads.list().find(({ state }) => state === 'done') ?? false
     const { path } = (await eventually(done, { what: 'it is done' })) as Download
     assert.ok((await readFile(path)).equals(file.bytes))
   })
 
-  it('keeps no other from running', async () => {
-    let later = 0
-    const clock = completeClock({ now: () => Date.now() + later })
+  it('does not block other downloads', async () => {
+    let skippedMs = 0
+    const clock = completeClock({ now: () => Date.now() + skippedMs })
     await using seed = await startSeed([served(file)])
     const finder = {
       known: async () => [],
@@ -55,7 +55,7 @@ describe('a download whose source is away', () => {
     const states = () => getter.downloads.list().map(({ state }) => state)
     await eventually(() => getter.downloads.list().filter(({ waitReason }) => waitReason).length === 8)
     const got = get(getter, file.manifest.root, 60_000)
-    later = 15_000
+    skippedMs = 15_000
     await got
     assert.equal(states().at(-1), 'done')
     for (const { id } of getter.downloads.list()) await getter.downloads.cancel(id)

@@ -10,10 +10,10 @@ const FILE = content(3 * MIB)
 const PHOTOS = numbered(4, 100_000)
 const FOLDER = folderOf(PHOTOS)
 
-describe('A downloader in a crowd', () => {
+describe('A downloader in a swarm', () => {
   const test = perTest()
 
-  it('asks other downloaders for sources while the original source delivers nothing', async () => {
+  it('requests sources from other downloaders while the original source delivers nothing', async () => {
     const { root } = FILE.manifest
     const gate = new BlockGate(0)
     const stalled = test.use(await startSeed([gate.guard(served(FILE))]))
@@ -42,7 +42,7 @@ describe('A downloader in a crowd', () => {
     ['file', FILE.manifest.root, FILE],
     ['folder', FOLDER.cid, PHOTOS['1.bin']!]
   ] as const)
-    it(`serves a finished ${kind} until its reshare does`, async () => {
+    it(`serves a finished ${kind} until its reshare takes over`, async () => {
       const files = [FILE, ...Object.values(PHOTOS)].map(each => served(each))
       const seed = test.use(await startSeed([servedFolder(FOLDER), ...files]))
       const find = (cid: string) => getter.downloads.find(cid, seed.peer)
