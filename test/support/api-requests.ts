@@ -1,5 +1,5 @@
 /**
- * Requests for an API made from its own description: right ones, wrong ones, and such that nobody thinks of.
+ * Generates valid, invalid and unexpected API requests from the API's OpenAPI description.
  */
 
 import fc from 'fast-check'
@@ -19,17 +19,17 @@ interface Schema {
   maximum?: number
 }
 
-interface Described {
+interface OperationSpec {
   parameters?: { name: string; in: string; schema: Schema; required?: boolean }[]
   requestBody?: { content: Record<string, { schema?: Schema }> }
 }
 
 export interface OpenApi {
-  paths: Record<string, Record<string, Described>>
+  paths: Record<string, Record<string, OperationSpec>>
   components?: { schemas?: Record<string, Schema> }
 }
 
-/** For fields whose values do something to the machine or the network: they are always there. */
+/** Generators, by field name, for fields whose values affect the machine or the network. These fields are never omitted. */
 export type Fixed = Readonly<Record<string, fc.Arbitrary<unknown>>>
 
 export interface Operation {
@@ -52,22 +52,24 @@ export function operationsOf({ paths, components = {} }: OpenApi, fixed: Fixed):
       ...(schema.enum ?? []),
       ...('const' in schema ? [schema.const] : [])
     ]
-    const right = known.length > 0 ? [fc.constantFrom(...known)] : []
-    if (schema.anyOf) return fc.oneof(...right, ...schema.anyOf.map(typed))
+    const validValues = known.length > 0 ? [fc.constantFrom(...known)] : []
+    if (schema.anyOf) return fc.oneof(...validValues, ...schema.anyOf.map(typed))
     if (schema.type === 'object') return objectOf(schema)
     if (schema.type === 'array')
-      return fc.oneof(...right, fc.array(typed(schema.items ?? {}), { maxLength: 3 }))
+      return fc.oneof(...validValues, fc.array(typed(schema.items ?? {}), { maxLength: 3 }))
     if (schema.type === 'boolean') return fc.boolean()
     const { minimum: min = 0, maximum: max = 2 ** 31 } = schema
     if (/^(integer|number)$/.test(schema.type ?? ''))
-      return fc.oneof(...right, fc.constantFrom(min, max, min - 1, max + 1, 0.5))
-    return fc.oneof(...right, word)
+      return fc.oneof(...validValues, fc.constantFrom(min, max, min - 1, max + 1, 0.5))
+    return fc.oneof(...validValues, word)
   }
-  /** Mostly all that is required; sometimes a field is missing, or has another type. */
+  /**
+   * Generates objects that have every required field. Optional fields may be missing, and a field sometimes has the wrong type.
+   */
   const objectOf = ({ properties = {}, required = [] }: Schema): fc.Arbitrary<unknown> => {
     const fields = Object.entries(properties).map(([name, schema]) => {
-      const odd = name in fixed ? [] : [{ weight: 1, arbitrary: fc.jsonValue({ maxDepth: 1 }) }]
-      const value = fc.oneof({ weight: 8, arbitrary: fieldOf(name, schema) }, ...odd)
+      const wrongType = name in fixed ? [] : [{ weight: 1, arbitrary: fc.jsonValue({ maxDepth: 1 }) }]
+      const value = fc.oneof({ weight: 8, arbitrary: fieldOf(name, schema) }, ...wrongType)
       return [
         name,
         required.includes(name) || name in fixed ? value : fc.option(value, { nil: undefined })
@@ -91,9 +93,9 @@ export function operationsOf({ paths, components = {} }: OpenApi, fixed: Fixed):
       const request = fc.record({ given, body }).map(({ given, body }): InjectOptions => {
         const query = new URLSearchParams()
         let url = path
-        for (const { name, in: place } of parameters) {
+        for (const { name, in: location } of parameters) {
           const value = (given as Record<string, unknown>)[name]
-          if (place === 'path')
+          if (location === 'path')
             url = url.replace(`{${name}}`, () => encodeURIComponent(String(value).toWellFormed()))
           else if (value !== undefined) query.set(name, String(value))
         }

@@ -48,7 +48,7 @@ export function aHit(given: Partial<Hit> = {}): Hit {
   }
 }
 
-/** Three: all who are said to have it deny, nobody was asked with success, and one that a provider confirmed. */
+/** Returns three hits: one denied by its only provider, one unconfirmed, and one confirmed by a provider. */
 export function hitsToOrder(): Hit[] {
   const [provider] = aHit().providers as [Provider]
   const unsure: Provider = { ...provider, confirmed: false }

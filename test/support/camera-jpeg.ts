@@ -3,22 +3,22 @@
  */
 import { randomBytes } from 'node:crypto'
 
-/** Y, Cb and Cr at a position; `x` and `y` go from 0 to 1. */
+/** Returns Y, Cb and Cr at a position. `x` and `y` range from 0 to 1. */
 export type Paint = (x: number, y: number) => readonly [number, number, number]
 
 export interface CameraOptions {
-  /** As `2024:07:31 18:05:00`. */
+  /** The capture time, e.g. `2024:07:31 18:05:00`. */
   taken?: string
   zone?: string
   orientation?: number
-  /** Null for none. */
+  /** The embedded thumbnail, or null to omit it. */
   thumbnail?: Buffer | null
-  /** The file is filled up to about this size with comments that cannot be compressed. */
+  /** The approximate file size, reached by padding with incompressible comment segments. */
   bytes?: number
   isLittleEndian?: boolean
 }
 
-/** Sky above and ground below, in colours that differ for each seed. */
+/** Paints sky above ground, in colours that differ for each seed. */
 export function landscape(seed: number): Paint {
   return (x, y) =>
     y < 0.55 + 0.1 * Math.sin(6 * x + seed)

@@ -1,5 +1,5 @@
 /**
- * Certificates of libp2p peers with more extensions than the library writes.
+ * Creates libp2p peer certificates with additional X.509 extensions.
  */
 import { execFile } from 'node:child_process'
 import { generateKeyPairSync } from 'node:crypto'
@@ -13,11 +13,11 @@ import type { PrivateKey } from '@libp2p/interface'
 export interface Extension {
   id: string
   critical: boolean
-  /** In hexadecimal digits. */
+  /** The DER-encoded value, in hex. */
   der: string
 }
 
-/** @param others - extensions before and after that of libp2p */
+/** @param others - extensions to put before and after the libp2p extension */
 export async function certificateWith(
   peer: PrivateKey,
   others: { before?: Extension[]; after?: Extension[] }
@@ -73,7 +73,7 @@ function octets(content: Uint8Array): Buffer {
   return value(0x04, content)
 }
 
-/** In DER. Content of up to 255 bytes. */
+/** Encodes a DER value with up to 255 bytes of content. */
 function value(tag: number, content: Uint8Array): Buffer {
   const length = content.length < 0x80 ? [content.length] : [0x81, content.length]
   return Buffer.concat([Buffer.of(tag, ...length), content])

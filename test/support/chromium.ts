@@ -1,5 +1,5 @@
 /**
- * The system's Chromium, without a window.
+ * Runs the system's Chromium in headless mode.
  */
 import { access, constants, readFile } from 'node:fs/promises'
 import { delimiter, join } from 'node:path'
@@ -8,23 +8,23 @@ import type { ProcessNode } from '../../src/testnet/index.ts'
 
 const NAMES = ['chromium', 'chromium-browser', 'google-chrome']
 
-/** Path of the first that is installed. */
+/** Returns the path of the first Chromium executable on PATH, or undefined if there is none. */
 export async function findChromium(): Promise<string | undefined> {
   for (const folder of (process.env.PATH ?? '').split(delimiter)) {
     for (const name of NAMES) {
       const path = join(folder, name)
-      const isThere = await access(path, constants.X_OK).then(
+      const isExecutable = await access(path, constants.X_OK).then(
         () => true,
         () => false
       )
-      if (isThere) return path
+      if (isExecutable) return path
     }
   }
   return undefined
 }
 
 export async function launchChromium(executablePath: string): Promise<Browser> {
-  // Chromium refuses to build its sandbox for root, and finds too little shared memory in containers.
+  // Chromium's sandbox does not work as root, and containers have too little shared memory.
   const args = ['--no-sandbox', '--disable-dev-shm-usage', '--mute-audio']
   return await chromium.launch({ executablePath, args })
 }

@@ -1,5 +1,6 @@
 /**
- * Several nodes in one process, for test/long/class.spec.ts. Starts them, then runs one step for each message from its parent.
+ * Child process of test/long/class.spec.ts. Starts several nodes, then runs one step on all of them for each message from the
+ * parent.
  */
 import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -18,12 +19,12 @@ for (let i = 0; i < nodes; i++) {
   const at = join(folder, `${process.pid}-${i}`)
   await mkdir(join(at, 'shared'), { recursive: true })
   await writeFile(join(at, 'shared/essay.txt'), at)
-  const place = {
+  const folders = {
     data: join(at, 'data'),
     downloads: join(at, 'got'),
     shares: shares ? [join(at, 'shared')] : []
   }
-  all.push((await createNode({ ...place, bootstrap, lan: false, listen: '0.0.0.0:0' })).node)
+  all.push((await createNode({ ...folders, bootstrap, lan: false, listen: '0.0.0.0:0' })).node)
 }
 
 const STEPS: Record<string, (node: NodeApi, signal: AbortSignal) => Promise<unknown>> = {

@@ -1,5 +1,5 @@
 /**
- * Commands as they are typed, and a node that answers them.
+ * Runs CLI command lines against a fake node.
  */
 
 import { mkdtemp, rm } from 'node:fs/promises'
@@ -16,7 +16,7 @@ export interface Answered {
   code: number
   out: string
   err: string
-  /** What was printed with `--json`, and as errors. */
+  /** Parses the `--json` output on stdout. `errors` does the same for stderr. */
   objects(): ReturnType<typeof JSON.parse>[]
   errors(): ReturnType<typeof JSON.parse>[]
 }
@@ -24,7 +24,7 @@ export interface Answered {
 export interface CliNode extends AsyncDisposable {
   node: FakeNode
   server: ApiServer
-  /** Its data folder. */
+  /** The node's data folder. */
   data: string
   command(
     line: string | string[],
@@ -43,10 +43,13 @@ export async function startCliNode(node = new FakeNode()): Promise<CliNode> {
     server,
     data,
     async command(line, given, screen = {}) {
-      const world = aWorld(given)
-      Object.assign(world.stdout, screen)
-      const code = await run(['--data', data, ...(typeof line === 'string' ? line.split(' ') : line)], world)
-      const { out, err } = world.printed
+      const context = aWorld(given)
+      Object.assign(context.stdout, screen)
+      const code = await run(
+        ['--data', data, ...(typeof line === 'string' ? line.split(' ') : line)],
+        context
+      )
+      const { out, err } = context.printed
       return { code, out, err, objects: () => objectsIn(out), errors: () => objectsIn(err) }
     },
     async [Symbol.asyncDispose]() {

@@ -1,21 +1,21 @@
 /**
- * A world for commands: no process, and everything they print is kept.
+ * A fake process context for CLI commands, which captures their output.
  */
 import { resolve } from 'node:path'
 import { Readable } from 'node:stream'
 import type { ProcessContext } from '../../src/cli/process-context.ts'
 
 export interface KeptWorld extends ProcessContext {
-  /** What was printed so far. */
+  /** The output captured so far. */
   printed: { out: string; err: string }
 }
 
-/** Writes suggested commands as the sources do, without the path of the program and its data folder. */
+/** Strips the program's path and `--data` option from suggested commands, so that they read as in the source code. */
 export function plainHints(text: string): string {
   return text.replace(/[^\s`(]*p2pnode --data (?:'[^']*'|\S+)|(?<=^help: )\S+/gm, 'p2pnode')
 }
 
-/** @param keepsHints - leaves out `plainHints` */
+/** @param keepsHints - whether to capture the output without applying `plainHints` */
 export function aWorld(given: Partial<ProcessContext> = {}, keepsHints = false): KeptWorld {
   const printed = { out: '', err: '' }
   const screen = (of: 'out' | 'err') => ({

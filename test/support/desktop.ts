@@ -1,5 +1,5 @@
 /**
- * A user's Linux desktop, with a stand-in for the browser that records what it is asked to open.
+ * A user's Linux desktop, with a fake browser that records the URLs and files it is given.
  */
 import { execFile } from 'node:child_process'
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
@@ -38,7 +38,7 @@ export async function aDesktop(path = process.env.PATH, variables: Record<string
           done({ code: error === null ? 0 : Number(error.code ?? -1), out, err })
         )
       }),
-    /** The next file or address that the browser was given. */
+    /** Waits for the next file or URL that is opened in the browser, and returns it. */
     async nextTab(): Promise<string> {
       const index = seen++
       const lines = async () => (await readFile(opened, 'utf8')).split('\n')
@@ -47,12 +47,12 @@ export async function aDesktop(path = process.env.PATH, variables: Record<string
     },
     async [Symbol.asyncDispose]() {
       const api = await readFile(join(this.data, 'api.json'), 'utf8').catch(() => undefined)
-      // It may have stopped already.
+      // The node may have stopped already.
       if (api !== undefined) await this.run('/bin/sh', '-c', `kill -9 ${JSON.parse(api).pid}`)
       await rm(home, { recursive: true, force: true, maxRetries: 5 })
     }
   }
 }
 
-/** For a node that meets no other. */
+/** Environment variables for a node that discovers no peers. */
 export const ALONE = { P2PNODE_LAN: 'off', P2PNODE_DHT: 'off', P2PNODE_LISTEN: '127.0.0.1:0' }

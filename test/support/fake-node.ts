@@ -1,5 +1,5 @@
 /**
- * A small node in memory, for tests of what talks to a node. It finds, gets and connects without a network.
+ * An in-memory fake of `NodeApi`, for testing its callers. It searches, downloads and connects without a network.
  */
 
 import { basename } from 'node:path'
@@ -46,7 +46,7 @@ import { FakeReplicas } from './fake-replicas.ts'
 
 const aDhtPeer = { peerId: PEER, id: '90', sharedBits: 3 }
 
-/** Lists are open to the test; a stream that has told everything waits for its signal when `endless`. */
+/** Tests may modify the public lists. If `endless` is set, streams stay open until their signal aborts. */
 export class FakeNode implements NodeApi {
   readonly dht: DhtApi = {
     table: () => ({ id: '80', mode: 'server', peers: [aDhtPeer] }),
@@ -66,12 +66,12 @@ export class FakeNode implements NodeApi {
     share: async () => ({ paths: [], files: 0, leftOut: [], alreadyPublic: [] }),
     sharedBy: async () => this.uploaded
   }
-  /** What every account has uploaded. */
+  /** The uploads that `drops.sharedBy` returns for every account. */
   uploaded: string[] = []
   hits: Hit[] = [aHit()]
-  /** What the end of a search says besides. */
+  /** Overrides for fields of a search's `done` event. */
   said: Partial<Extract<SearchEvent, { type: 'done' }>> = {}
-  /** Stages of a search after the catalogue. */
+  /** The search stages that are reported after the catalog stage. */
   asking: StageReport[] = []
   own: Entry[] = [anEntry()]
   contacts: Peer[] = [aPeer()]
@@ -80,12 +80,12 @@ export class FakeNode implements NodeApi {
   wanted: Want[] = []
   held: NamedValue[] = []
   happened: NodeEvent[] = []
-  /** What was asked, in order: method and first argument. */
+  /** The recorded calls in order, as method name and argument. */
   readonly asked: [string, unknown][] = []
-  /** Streams that ended because their signal aborted. */
+  /** The number of streams that ended because their signal aborted. */
   aborted = 0
   endless = false
-  /** What can be read, and how much of it comes. */
+  /** The content that `openContent` returns. Reads stall after `readableBytes` bytes. */
   readable = {
     cid: CID,
     name: 'a.txt',
@@ -93,7 +93,7 @@ export class FakeNode implements NodeApi {
     bytes: Buffer.from('bytes, and more of them') as Uint8Array
   }
   readableBytes = Number.POSITIVE_INFINITY
-  /** Contents that were closed. */
+  /** The number of `close` calls on opened content. */
   closed = 0
 
   readonly settings: SettingsApi = {
@@ -179,7 +179,7 @@ export class FakeNode implements NodeApi {
 
   async share(path: string, options?: object) {
     this.asked.push(['share', options ?? path])
-    if (path.includes('missing')) throw notThere(path)
+    if (path.includes('missing')) throw missingPathError(path)
     const share: Share = {
       id: `s${this.offered.length + 1}`,
       path,
@@ -247,7 +247,7 @@ export class FakeNode implements NodeApi {
 
   async *previewShare(path: string): AsyncGenerator<SharePreview> {
     this.asked.push(['previewShare', path])
-    if (path.includes('missing')) throw notThere(path)
+    if (path.includes('missing')) throw missingPathError(path)
     yield { type: 'file', path: 'a.txt', size: 12 }
     yield { type: 'ignored', path: '.git', reason: 'hidden' }
     yield { type: 'refused', path: 'pipe', message: 'neither a file nor a folder' }
@@ -401,12 +401,17 @@ export class FakeNode implements NodeApi {
     const code = '4821-apricot-fox-violin'
     yield { type: 'code', code, command: `p2pnode get ${code}` }
     const name = basename(paths[0] as string)
-    const nobody = { code, name, size: 12, hashing: null, receivers: [], wrongCodes: 0, errors: [] }
-    yield { type: 'progress', ...nobody, state: 'waiting' }
+    const baseProgress = { code, name, size: 12, hashing: null, receivers: [], wrongCodes: 0, errors: [] }
+    yield { type: 'progress', ...baseProgress, state: 'waiting' }
     const bob = { peerId: PEER, nickname: 'bob', bytes: 6, rate: 3, hasAll: false, isThere: true }
-    yield { type: 'progress', ...nobody, state: 'sending', receivers: [bob], wrongCodes: 1 }
+    yield { type: 'progress', ...baseProgress, state: 'sending', receivers: [bob], wrongCodes: 1 }
     if (this.endless) return await this.#untilAborted(signal)
-    yield { type: 'done', ...nobody, state: 'waiting', receivers: [{ ...bob, bytes: 12, hasAll: true }] }
+    yield {
+      type: 'done',
+      ...baseProgress,
+      state: 'waiting',
+      receivers: [{ ...bob, bytes: 12, hasAll: true }]
+    }
   }
 
   downloads() {
@@ -414,11 +419,11 @@ export class FakeNode implements NodeApi {
   }
 
   async pause(id: string) {
-    return this.#changed(id, 'paused')
+    return this.#setState(id, 'paused')
   }
 
   async resume(id: string) {
-    return this.#changed(id, 'downloading')
+    return this.#setState(id, 'downloading')
   }
 
   async clearDownloads() {
@@ -426,7 +431,7 @@ export class FakeNode implements NodeApi {
   }
 
   async cancel(id: string) {
-    return this.#changed(id, 'failed')
+    return this.#setState(id, 'failed')
   }
 
   uploads(): Upload[] {
@@ -437,7 +442,7 @@ export class FakeNode implements NodeApi {
   async openContent({ target }: ContentRequest, { signal }: { signal: AbortSignal }): Promise<Content> {
     this.asked.push(['openContent', target])
     if (target.endsWith('nobody')) throw new NodeError({ code: 'no-source', message: 'nobody has it' })
-    const { bytes, ...facts } = this.readable
+    const { bytes, ...metadata } = this.readable
     const read = async function* (this: FakeNode, { start = 0, end = bytes.length } = {}) {
       for (let at = start; at < end; at += 5) {
         if (at >= this.readableBytes) await this.#untilAborted(signal)
@@ -445,7 +450,7 @@ export class FakeNode implements NodeApi {
         yield bytes.subarray(at, Math.min(end, at + 5))
       }
     }
-    return { ...facts, size: bytes.length, read: read.bind(this), close: () => void this.closed++ }
+    return { ...metadata, size: bytes.length, read: read.bind(this), close: () => void this.closed++ }
   }
 
   values(name?: string) {
@@ -464,11 +469,11 @@ export class FakeNode implements NodeApi {
 
   async removeValues(name: string | undefined, values: readonly string[] | 'all') {
     this.asked.push(['removeValues', values])
-    const isGone = (held: NamedValue) =>
+    const shouldRemove = (held: NamedValue) =>
       held.name === (name ?? 'value') && (values === 'all' || values.includes(held.value))
-    const gone = this.held.filter(isGone)
-    this.held = this.held.filter(held => !isGone(held))
-    return gone
+    const removed = this.held.filter(shouldRemove)
+    this.held = this.held.filter(held => !shouldRemove(held))
+    return removed
   }
 
   async aggregate(request: AggregateRequest) {
@@ -520,7 +525,7 @@ export class FakeNode implements NodeApi {
     this.asked.push(['leave', undefined])
   }
 
-  #changed(id: string, state: Download['state']): Download {
+  #setState(id: string, state: Download['state']): Download {
     const download = this.running.find(download => download.id === id)
     if (download == null) throw new NodeError({ code: 'not-found', message: `there is no download ${id}` })
     download.state = state
@@ -533,6 +538,6 @@ export class FakeNode implements NodeApi {
   }
 }
 
-function notThere(path: string): NodeError {
+function missingPathError(path: string): NodeError {
   return new NodeError({ code: 'bad-input', field: 'path', message: `${path} does not exist` })
 }

@@ -1,5 +1,5 @@
 /**
- * The part of a fake node that has others keep files.
+ * The replicas API of the fake node.
  */
 import { basename } from 'node:path'
 import type {
@@ -35,7 +35,7 @@ export function aReplica(given: Partial<Replica> = {}): Replica {
 
 export class FakeReplicas implements ReplicasApi {
   kept: Replica[] = []
-  /** Copies that others have room for. */
+  /** The number of replicas that other nodes have capacity for. */
   room = 3
 
   async *put({ path, replicas: wanted = 3 }: PutRequest): AsyncGenerator<PutEvent> {

@@ -1,10 +1,14 @@
 /**
- * Folders as plain objects: content by path.
+ * Reads and writes folder trees as plain objects that map paths to content.
  */
 import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises'
 import { dirname, join, relative, sep } from 'node:path'
 
-/** A path that ends with a slash is an empty folder. @returns `root` */
+/**
+ * Writes `tree` under `root`. A path that ends with a slash creates an empty folder.
+ *
+ * @returns `root`
+ */
 export async function writeTree(root: string, tree: Record<string, string | Uint8Array>): Promise<string> {
   for (const [path, content] of Object.entries(tree)) {
     await mkdir(dirname(join(root, `${path}x`)), { recursive: true })
@@ -13,7 +17,7 @@ export async function writeTree(root: string, tree: Record<string, string | Uint
   return root
 }
 
-/** Files only. */
+/** Returns the content of every file under `root`, by path. Empty folders are omitted. */
 export async function readTree(root: string): Promise<Record<string, string>> {
   const tree: Record<string, string> = {}
   for (const entry of await readdir(root, { recursive: true, withFileTypes: true })) {

@@ -1,5 +1,5 @@
 /**
- * A film for players in tests, with pictures that a browser has encoded.
+ * A WebM video for player tests, built from frames that a browser has encoded.
  */
 import { readFile } from 'node:fs/promises'
 import type { Page } from 'playwright-core'
@@ -10,7 +10,7 @@ const PICTURES = 12
 const FRAME_MS = 100
 export const LENGTH_MS = 60_000
 
-/** About 30 MiB, of which no two blocks are alike. */
+/** Returns a video of about 30 MiB in which no two blocks are identical. */
 export async function makeFilm(page: Page): Promise<Buffer> {
   await page.evaluate(`${await readFile(new URL('player-page.js', import.meta.url), 'utf8')};0`)
   const urls = await page.evaluate<string[]>(

@@ -4,21 +4,21 @@
 import { once } from 'node:events'
 import { createServer } from 'node:net'
 
-/** Below the ports that systems give to outgoing connections, which would take one at any moment. */
+/** The range is below the ephemeral ports, which an outgoing connection could take at any moment. */
 const FIRST = 20_000
 const LAST = 32_000
 
-/** A TCP port of loopback that nobody has; given to one caller of this process only. */
+/** Returns an unused loopback TCP port. The same port is never returned twice in one process. */
 export async function freePort(): Promise<number> {
   for (;;) {
     const port = FIRST + Math.floor(Math.random() * (LAST - FIRST))
-    if (given.has(port) || !(await isFree(port))) continue
-    given.add(port)
+    if (allocated.has(port) || !(await isFree(port))) continue
+    allocated.add(port)
     return port
   }
 }
 
-const given = new Set<number>()
+const allocated = new Set<number>()
 
 async function isFree(port: number): Promise<boolean> {
   const server = createServer().listen(port, '127.0.0.1')
@@ -26,7 +26,7 @@ async function isFree(port: number): Promise<boolean> {
     await once(server, 'listening')
     return true
   } catch {
-    // Taken, or not ours to take.
+    // The port is in use, or binding it is not permitted.
     return false
   } finally {
     server.close()

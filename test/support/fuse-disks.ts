@@ -19,7 +19,7 @@ async function mountPoint(stack: AsyncDisposableStack): Promise<string> {
   return join(folder, 'mount')
 }
 
-/** A mergerfs pool, whose inode numbers use all 64 bits. It lasts as long as `stack`. */
+/** Mounts a mergerfs pool, whose inode numbers use all 64 bits. Disposing of `stack` unmounts it. */
 export async function mountPool(stack: AsyncDisposableStack, ...options: string[]): Promise<string> {
   const path = await mountPoint(stack)
   await mkdir(`${path}.branch`)
@@ -28,7 +28,9 @@ export async function mountPool(stack: AsyncDisposableStack, ...options: string[
   return path
 }
 
-/** An exFAT disk of 256 MiB, whose driver numbers files in the order of their first use. It lasts as long as `stack`. */
+/**
+ * Mounts an exFAT disk of 256 MiB, whose driver assigns inode numbers in order of first access. Disposing of `stack` unmounts it.
+ */
 export async function mountExfat(stack: AsyncDisposableStack) {
   const path = await mountPoint(stack)
   const image = `${path}.img`
@@ -43,7 +45,11 @@ export async function mountExfat(stack: AsyncDisposableStack) {
   stack.defer(async () => void (await run('umount', '-l', path)))
   return {
     path,
-    /** Unplugs the disk and plugs it in again. @param first - files that get the lowest numbers, in this order */
+    /**
+     * Unmounts the disk and mounts it again.
+     *
+     * @param first - files that get the lowest inode numbers, in this order
+     */
     async replug(first: readonly string[]): Promise<void> {
       await eventually(() => run('umount', path).then(() => true))
       await eventually(async () => (await run('losetup', '-j', image)) === '')
@@ -53,7 +59,7 @@ export async function mountExfat(stack: AsyncDisposableStack) {
   }
 }
 
-/** By all threads of this process, from files and sockets. */
+/** Returns the number of bytes that all threads of this process have read from files and sockets. */
 export async function bytesRead(): Promise<number> {
   return Number(/rchar: (\d+)/.exec(await readFile('/proc/self/io', 'utf8'))?.[1])
 }

@@ -1,5 +1,5 @@
 /**
- * Two real nodes that do not know each other, and their pages in Chromium.
+ * Real nodes (two by default) that are not yet connected, and their web pages in Chromium.
  */
 import assert from 'node:assert/strict'
 import { readFile } from 'node:fs/promises'
@@ -80,7 +80,10 @@ export async function enter(field: Locator, text: string): Promise<void> {
   await field.press('Enter')
 }
 
-/** Checks a view with axe, narrow and wide. `P2PNODE_SCREENSHOTS` names a folder for pictures. Open the page with `bypassCSP`. */
+/**
+ * Checks a view's accessibility with axe, in a narrow and a wide viewport. Saves screenshots in the folder `P2PNODE_SCREENSHOTS`,
+ * if set. The page must be opened with `bypassCSP`.
+ */
 export async function inspect(page: Page, view: string): Promise<void> {
   if (await page.evaluate('!window.axe')) await page.evaluate(axe)
   for (const [colorScheme, width] of [

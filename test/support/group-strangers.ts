@@ -1,6 +1,6 @@
 /**
- * Strangers that reach a member through a relay and through WebRTC. Both need a public address, so this program runs in a
- * network namespace. Arguments: the scenario, and the namespace's IP. It prints one line of JSON.
+ * Connects non-members to a group member through a relay or WebRTC. Both need a public address, so this program runs in a network
+ * namespace. Takes the scenario and the namespace's IP as arguments, and prints one line of JSON.
  */
 import assert from 'node:assert/strict'
 import { circuitRelayServer, circuitRelayTransport } from '@libp2p/circuit-relay-v2'
@@ -40,7 +40,7 @@ async function ticketOf(key: PrivateKey, label: string): Promise<GroupAdmission>
   return new GroupAdmission(await membershipOf(key, (await member.group.invite(label)).link))
 }
 
-// A member whose relay, unlike p2pnode's, also forwards strangers: they reach it over plain Noise.
+// A group member whose relay, unlike p2pnode's, also serves non-members, which connect to it over plain Noise.
 const relayKey = await newKey()
 const relay = await createLibp2p({
   privateKey: relayKey,
@@ -83,7 +83,10 @@ async function streamsOn(connecting: Promise<Connection>): Promise<number> {
   return opened.filter(({ status }) => status === 'fulfilled').length
 }
 
-/** `isReached`: the Noise handshake inside the circuit has proved the member's PeerId. */
+/**
+ * Dials the member through the relay. `isReached` in the result means that the Noise handshake inside the circuit authenticated
+ * the member's PeerId.
+ */
 async function overRelay(key: PrivateKey, ticket?: GroupAdmission): Promise<object> {
   let isReached = false
   const watched: Encrypter = components => {
@@ -103,22 +106,25 @@ async function overRelay(key: PrivateKey, ticket?: GroupAdmission): Promise<obje
   return { isReached, streams }
 }
 
-/** Only a member can signal, so the guest is removed between the answer and the handshake. */
+/**
+ * Dials the member over WebRTC. Only members can signal, so with `isRemoved` the guest is removed between the signalling response
+ * and the handshake.
+ */
 async function overWebRtc(isRemoved: boolean): Promise<object> {
   const key = await newKey()
   const host = await stockHost(key, (await ticketOf(key, 'guest')).wrap(noise()))
-  // An unanswered notice of removal keeps a connection open for as long as the member allows.
+  // Never responding to the removal notice keeps the connection open for as long as the member allows.
   await host.handle('/p2pnode/group/1.0.0', () => {}, { runOnLimitedConnection: true })
   const protocols = new Protocols({ host, admits: () => true })
   let removal: Promise<unknown> | undefined
   const request = protocols.request.bind(protocols)
-  protocols.request = async (...asked) => {
-    const answer = await request(...asked)
-    if (!isRemoved) return answer
+  protocols.request = async (...args) => {
+    const response = await request(...args)
+    if (!isRemoved) return response
     // Not awaited: `remove` waits for a confirmation that the stock relay never sends, and the handshake would time out.
     removal = member.group.remove('guest')
     await eventually(async () => (await member.group.members()).some(({ isRemoved }) => isRemoved))
-    return answer
+    return response
   }
   let isReached = false
   // An open data channel proves that ICE, DTLS and SCTP are complete. The member may close it before the guest sees it open.

@@ -1,5 +1,5 @@
 /**
- * Statements of a hostile provider: heads, pages and announcements that are right but for what a test spoils.
+ * A hostile catalog provider. Its heads, pages and announcements are valid except for the fields that a test corrupts.
  */
 import { createHash } from 'node:crypto'
 import type { PrivateKey } from '@libp2p/interface'
@@ -17,33 +17,33 @@ export interface Statement {
   head: pb.Head
   envelope: Bytes
   pages: Bytes[]
-  /** sha2-256 of each page, one after the other. */
+  /** The concatenated sha2-256 hashes of the pages. */
   hashes: Bytes
 }
 
 export interface Spoiled extends Partial<pb.Head> {
-  /** Signs instead of the host's own. */
+  /** The key to sign with instead of the host's own. */
   key?: PrivateKey
   domain?: string
-  /** Told instead of the hashes of the pages. */
+  /** The hashes to send instead of the real page hashes. */
   hashes?: Bytes
 }
 
-/** What a peer answers to a request. What it throws resets the stream. */
+/** Responds to a catalog request. If it throws, the stream is reset. */
 export type Answer = (stream: RawStream, statement: Statement) => Promise<void> | void
 
 export const utf8 = (value: string): Bytes => new TextEncoder().encode(value)
 export const sha256 = (bytes: Uint8Array): Bytes =>
   Uint8Array.from(createHash('sha256').update(bytes).digest())
 
-/** An entry whose cid follows from its path. */
+/** Creates an entry whose cid is derived from its path. */
 export function rawEntry(path: string | Bytes, given: Partial<pb.Entry> = {}): pb.Entry {
   const bytes = typeof path === 'string' ? utf8(path) : path
   const cid = Uint8Array.from([0x01, 0x55, 0x12, 0x20, ...sha256(bytes)])
   return { cid, path: bytes, size: 1_000, mime: utf8(''), modified: 1_700_000_000_000, ...given }
 }
 
-/** A page, its entries in the right order. */
+/** Encodes a page, with its entries sorted by key. */
 export function pageOf(entries: pb.Entry[]): Bytes {
   const keyed = entries.map(entry => ({
     entry,
@@ -55,7 +55,7 @@ export function pageOf(entries: pb.Entry[]): Bytes {
 
 export class HostileProvider {
   readonly host: HostileHost
-  /** What it says by default, and answers for. */
+  /** The most recently signed statement, from which requests are served. */
   statement: Statement | undefined
   onList: Answer = (stream, { envelope, hashes }) =>
     void stream.sendFrame(pb.CatalogMessage.encode({ pageList: { envelope, hashes } }))
@@ -63,7 +63,7 @@ export class HostileProvider {
     for (const encoded of pages) stream.sendFrame(pb.CatalogMessage.encode({ page: { encoded } }))
     stream.sendFrame(encodeCatalogMessage({ type: 'end' }))
   }
-  /** Requests that came. */
+  /** The number of requests received, not counting pushed heads. */
   asked = 0
   #seq = 0
 
@@ -73,11 +73,11 @@ export class HostileProvider {
 
   static async on(host: HostileHost): Promise<HostileProvider> {
     const provider = new HostileProvider(host)
-    await host.serve(CATALOG, stream => provider.#answer(stream))
+    await host.serve(CATALOG, stream => provider.#respond(stream))
     return provider
   }
 
-  /** A head over pages, newer than the one before. */
+  /** Signs a head for `pages` with a higher sequence number, and makes it the current statement. */
   async state(pages: Bytes[], spoiled: Spoiled = {}): Promise<Statement> {
     const {
       key,
@@ -105,14 +105,14 @@ export class HostileProvider {
     return this.statement
   }
 
-  /** Says a statement on the topic. */
+  /** Publishes a statement's head on the announcement topic. */
   async announce(statement: Statement, delta: Partial<pb.Announcement> = {}): Promise<void> {
     const { envelope: head } = statement
     const announcement = { head, baseSeq: 0, added: [], removed: [], ...delta }
     await this.host.publish(TOPIC, pb.Announcement.encode(announcement))
   }
 
-  /** Pushes heads to the node; resolves when it has taken or refused them. */
+  /** Pushes heads to the node. Resolves when the node has accepted or refused them. */
   async push(envelopes: Uint8Array[], hops = 0): Promise<void> {
     const stream = await this.host.open(CATALOG)
     const heads = envelopes.map(envelope => ({
@@ -126,7 +126,7 @@ export class HostileProvider {
     await stream.ended
   }
 
-  /** Takes back whatever it said. */
+  /** Withdraws all entries by pushing and announcing an empty catalog. */
   async withdraw(): Promise<void> {
     const goodbye = await this.state([])
     await this.push([goodbye.envelope])
@@ -137,7 +137,7 @@ export class HostileProvider {
     return Uint8Array.from(peerIdFromPrivateKey(this.host.privateKey).toMultihash().bytes)
   }
 
-  async #answer(stream: RawStream): Promise<void> {
+  async #respond(stream: RawStream): Promise<void> {
     const frame = await stream.frame()
     if (frame === undefined) return
     const { type } = decodeCatalogMessage(frame)
@@ -153,7 +153,7 @@ function fieldsOf({ key: _key, domain: _domain, hashes: _hashes, ...fields }: Sp
   return fields
 }
 
-/** A spoiled page counts as one entry. */
+/** Counts the entries of a page. An empty or undecodable page counts as one entry. */
 function entriesIn(page: Bytes): number {
   try {
     return Math.max(1, pb.Page.decode(page).entries.length)

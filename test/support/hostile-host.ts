@@ -12,16 +12,16 @@ import { multiaddr } from '@multiformats/multiaddr'
 import { createLibp2p } from 'libp2p'
 import { eventually } from '../../src/testnet/eventually.ts'
 
-/** What a test that waits for the other side gives it. Far above what it takes, for busy machines. */
-const PATIENCE_MS = 30_000
+/** The timeout for waiting on the remote peer. It is generous, to allow for busy machines. */
+const TIMEOUT_MS = 30_000
 
 export interface HostileOptions {
-  /** What it calls its program. */
+  /** The user agent that the host reports. */
   agent?: string
   privateKey?: PrivateKey
 }
 
-/** How the other side ended a stream. */
+/** How the remote peer ended a stream. */
 export type StreamEnd = 'reset' | 'closed'
 
 export class HostileHost implements AsyncDisposable {
@@ -66,13 +66,13 @@ export class HostileHost implements AsyncDisposable {
     return `${this.host.getMultiaddrs()[0]}`
   }
 
-  /** Connects to a node; from then on `open` means that one. */
+  /** Connects to a node, which becomes the default target of `open`. */
   async connect(address: string): Promise<Connection> {
     this.#address = address
     return await this.host.dial(multiaddr(address))
   }
 
-  /** Another connection beside those that are there. */
+  /** Opens an additional connection to the same node. */
   async connectAgain(): Promise<Connection> {
     return await this.host.dial(multiaddr(this.#address), { force: true })
   }
@@ -82,7 +82,7 @@ export class HostileHost implements AsyncDisposable {
   }
 
   async open(protocol: string, connection?: Connection): Promise<RawStream> {
-    const options = { signal: AbortSignal.timeout(PATIENCE_MS), maxOutboundStreams: 10_000 }
+    const options = { signal: AbortSignal.timeout(TIMEOUT_MS), maxOutboundStreams: 10_000 }
     const stream =
       connection === undefined
         ? await this.host.dialProtocol(multiaddr(this.#address), protocol, options)
@@ -90,7 +90,7 @@ export class HostileHost implements AsyncDisposable {
     return new RawStream(stream)
   }
 
-  /** Serves a protocol as badly as `behave` does; what it throws resets the stream. */
+  /** Handles a protocol with `behave`. If `behave` throws, the stream is reset. */
   async serve(protocol: string, behave: (stream: RawStream, from: string) => Promise<void>): Promise<void> {
     await this.host.handle(
       protocol,
@@ -102,18 +102,18 @@ export class HostileHost implements AsyncDisposable {
     )
   }
 
-  /** Publishes as soon as somebody is known to listen to the topic. */
+  /** Waits until the topic has a subscriber, then publishes. */
   async publish(topic: string, data: Uint8Array): Promise<void> {
     const { pubsub } = this.host.services
-    // What is published before the stream to a subscriber is open is lost.
+    // A message is lost if it is published before the stream to a subscriber is open.
     const { streamsOutbound } = pubsub as unknown as { streamsOutbound: ReadonlyMap<string, unknown> }
-    const isHeard = (): boolean =>
+    const hasSubscriber = (): boolean =>
       pubsub.getSubscribers(topic).some(peer => streamsOutbound.has(peer.toString()))
-    await eventually(isHeard, { what: `a subscriber of ${topic}` })
+    await eventually(hasSubscriber, { what: `a subscriber of ${topic}` })
     await pubsub.publish(topic, data)
   }
 
-  /** An envelope around `payload` (libp2p RFC 0002) with this host's signature, or somebody else's. */
+  /** Wraps `payload` in an envelope (libp2p RFC 0002), signed with `key` or else this host's key. */
   async seal(
     payload: Uint8Array,
     { domain, type, key = this.privateKey }: { domain: string; type: string; key?: PrivateKey }
@@ -130,14 +130,14 @@ export class HostileHost implements AsyncDisposable {
   }
 }
 
-/** A stream as it comes: bytes out, bytes in, and how it ended. */
+/** Byte-level access to a libp2p stream, which also reports how the stream ended. */
 export class RawStream {
   readonly stream: Stream
-  /** Resolves when the other side has ended its part, or everything. */
+  /** Resolves when the remote peer closes its write side, or the stream is closed or reset. */
   readonly ended: Promise<StreamEnd>
   readonly #end = Promise.withResolvers<StreamEnd>()
   #buffer = Buffer.alloc(0)
-  #isOver = false
+  #hasEnded = false
   #wake: (() => void) | undefined
 
   constructor(stream: Stream) {
@@ -151,13 +151,13 @@ export class RawStream {
     stream.addEventListener('close', ({ error }: StreamCloseEvent) =>
       this.#onEnd(error == null ? 'closed' : 'reset')
     )
-    // It may have ended while it was being opened.
+    // The stream may have ended while it was being opened.
     if (stream.status === 'reset' || stream.status === 'aborted') this.#onEnd('reset')
-    // The library hands over the bytes that came before the end in a microtask.
+    // libp2p delivers the bytes that arrived before the close in a microtask.
     else if (stream.remoteWriteStatus !== 'writable') queueMicrotask(() => this.#onEnd('closed'))
   }
 
-  /** True when there is room for more. A stream that is gone takes nothing and does not complain. */
+  /** Sends bytes and returns whether the stream can accept more. Returns false without throwing if it is no longer writable. */
   send(bytes: Uint8Array): boolean {
     return this.stream.writeStatus === 'writable' && this.stream.send(bytes)
   }
@@ -167,7 +167,7 @@ export class RawStream {
     return this.send(frameOf(payload))
   }
 
-  /** Ends this side. A stream that is gone needs no end. */
+  /** Closes the write side. Ignores errors, because the stream may have ended already. */
   async close(): Promise<void> {
     await this.stream.close().catch(() => undefined)
   }
@@ -176,12 +176,12 @@ export class RawStream {
     this.stream.abort(new Error('hostile'))
   }
 
-  /** Takes no more from now on, so that the sender's window closes. */
+  /** Stops reading, so that the sender's flow-control window fills up. */
   stopReading(): void {
     this.stream.pause()
   }
 
-  /** Payload of the next frame; undefined when the stream ends before one is whole. */
+  /** Reads the next frame's payload. Returns undefined if the stream ends before the frame is complete. */
   async frame(): Promise<Uint8Array | undefined> {
     let length = 0
     for (let shift = 0; ; shift += 7) {
@@ -192,10 +192,10 @@ export class RawStream {
     }
   }
 
-  /** The next `count` bytes; undefined when the stream ends before. */
+  /** Reads the next `count` bytes. Returns undefined if the stream ends first. */
   async bytes(count: number): Promise<Uint8Array | undefined> {
-    return await inTime(async signal => {
-      while (this.#buffer.length < count && !this.#isOver) {
+    return await withTimeout(async signal => {
+      while (this.#buffer.length < count && !this.#hasEnded) {
         const { promise, resolve, reject } = Promise.withResolvers<void>()
         this.#wake = resolve
         signal.addEventListener('abort', () => reject(signal.reason))
@@ -209,13 +209,13 @@ export class RawStream {
   }
 
   #onEnd(end: StreamEnd): void {
-    this.#isOver = true
+    this.#hasEnded = true
     this.#end.resolve(end)
     this.#wake?.()
   }
 }
 
-/** `payload` behind its length as a varint; `length` may say something else. */
+/** Prefixes `payload` with its length as a varint. Pass `length` to declare a wrong length. */
 export function frameOf(payload: Uint8Array, length = payload.length): Uint8Array {
   return Buffer.concat([varint(length), payload])
 }
@@ -227,18 +227,18 @@ export function varint(value: number): Uint8Array {
   return Uint8Array.from([...bytes, rest])
 }
 
-/** Noise that is the same in every run, and another for each seed. */
+/** Returns deterministic garbage bytes, which vary with the seed. */
 export function garbage(length: number, seed = 0): Uint8Array {
   const bytes = new Uint8Array(length)
   for (let i = 0; i < length; i++) bytes[i] = (i * 167 + (i >> 3) * 89 + 13) ^ seed
   return bytes
 }
 
-async function inTime<T>(work: (signal: AbortSignal) => Promise<T>): Promise<T> {
-  const late = new AbortController()
-  const timer = setTimeout(() => late.abort(new Error(`nothing came in ${PATIENCE_MS} ms`)), PATIENCE_MS)
+async function withTimeout<T>(work: (signal: AbortSignal) => Promise<T>): Promise<T> {
+  const timeout = new AbortController()
+  const timer = setTimeout(() => timeout.abort(new Error(`nothing came in ${TIMEOUT_MS} ms`)), TIMEOUT_MS)
   try {
-    return await work(late.signal)
+    return await work(timeout.signal)
   } finally {
     clearTimeout(timer)
   }

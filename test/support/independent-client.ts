@@ -1,6 +1,6 @@
 /**
- * A client that searches, browses, announces and adds up, and knows nothing of our code: written from SPEC.md, sections 1, 3, 4
- * and 6, and the `.proto` files alone. Files come and go by `IndependentPeer`.
+ * A client that searches, browses, announces and aggregates without using any p2pnode code. It is written only from SPEC.md
+ * (sections 1, 3, 4 and 6) and the `.proto` files. `IndependentPeer` transfers its files.
  */
 import { createHash, randomBytes } from 'node:crypto'
 import { type GossipSub, gossipsub, StrictNoSign } from '@chainsafe/libp2p-gossipsub'
@@ -35,7 +35,7 @@ const HEAD_TYPE = Buffer.from('/p2pnode/head/1')
 const MAX_CATALOG_FRAME_BYTES = 262_144
 const MAX_PAGE_ENTRIES = 256
 
-/** Members of `SearchMessage`. */
+/** Field numbers of the `SearchMessage` variants. */
 const HELLO = 1
 const WELCOME = 2
 const QUERY = 4
@@ -44,11 +44,11 @@ const REPORT = 6
 const PING = 8
 const PONG = 9
 
-/** Members of `AggregateMessage`. */
+/** Field numbers of the `AggregateMessage` variants. */
 const QUESTION = 1
 const ANSWER = 2
 
-/** Members of `CatalogMessage`. */
+/** Field numbers of the `CatalogMessage` variants. */
 const HEADS = 1
 const GET_PAGE_LIST = 2
 const PAGE_LIST = 3
@@ -74,13 +74,13 @@ export interface IndependentHit {
 
 export interface IndependentFigure {
   values: number
-  /** In decimal digits. */
+  /** The sum of the values, as a decimal string. */
   sum: string
 }
 
 export interface IndependentAnswer {
   hits: IndependentHit[]
-  /** Nodes that answered, as the report says. */
+  /** The number of nodes that responded, according to the report. */
   nodes: number
 }
 
@@ -97,7 +97,7 @@ export class IndependentClient implements AsyncDisposable {
     this.#key = key
   }
 
-  /** @param key - of `encrypter`'s host */
+  /** @param key - the private key of the libp2p host */
   static async start(
     encrypter: Parameters<typeof IndependentPeer.start>[0],
     key: PrivateKey
@@ -110,7 +110,7 @@ export class IndependentClient implements AsyncDisposable {
     const files = await IndependentPeer.start(encrypter, { identify: identify(), pubsub }, key)
     const client = new IndependentClient(files, key)
     await files.host.handle(CATALOG, stream =>
-      client.#answerCatalog(stream).catch(error => stream.abort(error as Error))
+      client.#serveCatalog(stream).catch(error => stream.abort(error as Error))
     )
     client.#topic.subscribe(TOPIC)
     return client
@@ -128,12 +128,12 @@ export class IndependentClient implements AsyncDisposable {
     await this.files[Symbol.asyncDispose]()
   }
 
-  /** Section 4: becomes a neighbour, asks, and leaves when the report has come. */
+  /** Becomes a neighbour, sends a query, and closes the link when the report arrives (SPEC.md, section 4). */
   async search(address: string, words: string): Promise<IndependentAnswer> {
     const { stream, bytes } = await this.#link(address)
     const nonce = randomBytes(16)
     const id = sha256(Buffer.concat([nonce, Buffer.from(words)])).subarray(0, 16)
-    // `ttl`, `budget`, `report`.
+    // Fields 3, 5 and 7 are `ttl`, `budget` and `report`.
     const query = [raw(1, nonce), raw(2, Buffer.from(words)), uint(3, 4), uint(5, 512), uint(7, 1)]
     await sendFrame(bytes, message(QUERY, query))
     const hits: IndependentHit[] = []
@@ -151,52 +151,55 @@ export class IndependentClient implements AsyncDisposable {
     }
   }
 
-  /** Section 6: what each node holds under a name, by PeerId, its signature checked. */
+  /** Returns each node's value summary for `name`, by PeerId, after verifying its signature (SPEC.md, section 6). */
   async figures(address: string, name: string): Promise<Map<string, IndependentFigure>> {
-    // Only neighbours may ask.
+    // Only neighbours may send aggregate requests.
     const { stream: link } = await this.#link(address)
     const stream = await this.files.host.dialProtocol(multiaddr(address), AGGREGATE)
     const bytes = byteStream(stream)
     const nonce = randomBytes(16)
     const id = sha256(Buffer.concat([nonce, Buffer.of(name.length), Buffer.from(name)])).subarray(0, 16)
-    // `names`, `time_left_ms`.
+    // Fields 2 and 4 are `names` and `time_left_ms`.
     await sendFrame(bytes, message(QUESTION, [raw(1, nonce), raw(2, Buffer.from(name)), uint(4, 10_000)]))
     const { member, fields } = parse((await readFrame(bytes)) ?? new Uint8Array())
     if (member !== ANSWER || !id.equals(bytesOf(fields, 1))) throw new Error(`answered by member ${member}`)
-    const figures = new Map<string, IndependentFigure>()
+    const summaries = new Map<string, IndependentFigure>()
     for (const contribution of listOf(fields, 2).map(fieldsOf)) {
       const peer = peerIdFromMultihash(Digest.decode(bytesOf(contribution, 1)))
       const statement = bytesOf(contribution, 2)
       const signed = Buffer.concat([Buffer.from(`${AGGREGATE}\n`), id, statement])
       if ((await peer.publicKey?.verify(signed, bytesOf(contribution, 3))) !== true)
         throw new Error(`${peer} did not sign that`)
-      const figure = fieldsOf(bytesOf(fieldsOf(statement), 1))
-      figures.set(String(peer), { values: number(figure, 1), sum: String(bytesOf(figure, 2)) })
+      const summary = fieldsOf(bytesOf(fieldsOf(statement), 1))
+      summaries.set(String(peer), { values: number(summary, 1), sum: String(bytesOf(summary, 2)) })
     }
     await stream.close()
     await link.close()
-    return figures
+    return summaries
   }
 
-  /** Section 3: everything that a peer offers, checked against its signed head. */
+  /** Returns all entries that a peer shares, verified against its signed head (SPEC.md, section 3). */
   async browse(address: string): Promise<IndependentEntry[]> {
     const peer = multiaddr(address).getComponents().at(-1)?.value ?? ''
     const provider = raw(1, binaryPeer(peer))
-    const [list] = await this.#askCatalog(address, message(GET_PAGE_LIST, [provider]))
+    const [list] = await this.#requestCatalog(address, message(GET_PAGE_LIST, [provider]))
     if (list?.member === UNKNOWN) return []
     if (list?.member !== PAGE_LIST) throw new Error(`the page list was answered by member ${list?.member}`)
     const hashes = bytesOf(list.fields, 2)
     const head = await openHead(bytesOf(list.fields, 1), peer)
     if (!sha256(hashes).equals(bytesOf(head, 9)) || hashes.length !== 32 * number(head, 8))
       throw new Error('pages of another head')
-    const answers = await this.#askCatalog(address, message(GET_PAGES, [provider, raw(2, hashes)]))
-    if (answers.pop()?.member !== END) throw new Error('pages without an end')
-    const pages = answers.map(({ fields }) => bytesOf(fields, 1))
+    const responses = await this.#requestCatalog(address, message(GET_PAGES, [provider, raw(2, hashes)]))
+    if (responses.pop()?.member !== END) throw new Error('pages without an end')
+    const pages = responses.map(({ fields }) => bytesOf(fields, 1))
     if (!Buffer.concat(pages.map(sha256)).equals(hashes)) throw new Error('other pages')
     return pages.flatMap(page => listOf(fieldsOf(page), 1).map(readEntry))
   }
 
-  /** Section 3: offers files under these paths, and signs a head about them. Say it by `tell` or `publish`. */
+  /**
+   * Shares files under the given paths and signs a head for them (SPEC.md, section 3). Send the head with `pushHead` or
+   * `publish`.
+   */
   async offer(files: Readonly<Record<string, Dag>>, modified: number): Promise<void> {
     const entries = Object.entries(files).map(([path, file]) => {
       this.files.offer(file)
@@ -227,26 +230,26 @@ export class IndependentClient implements AsyncDisposable {
     this.#envelope = (await RecordEnvelope.seal(record, this.#key)).marshal()
   }
 
-  /** Tells a peer the head. */
+  /** Sends the head directly to a peer. */
   async tell(address: string): Promise<void> {
     const notice = raw(1, raw(1, this.#envelope ?? new Uint8Array()))
-    await this.#askCatalog(address, message(HEADS, [notice]))
+    await this.#requestCatalog(address, message(HEADS, [notice]))
   }
 
-  /** Says the head on the topic, once somebody is there to hear it. */
+  /** Waits until the topic has a subscriber, then publishes the head. */
   async publish(): Promise<void> {
     const { promise, resolve } = Promise.withResolvers<void>()
-    const look = (): void => {
+    const checkSubscribers = (): void => {
       if (this.#topic.getSubscribers(TOPIC).length > 0) resolve()
     }
-    this.#topic.addEventListener('subscription-change', look)
-    look()
+    this.#topic.addEventListener('subscription-change', checkSubscribers)
+    checkSubscribers()
     await promise
-    this.#topic.removeEventListener('subscription-change', look)
+    this.#topic.removeEventListener('subscription-change', checkSubscribers)
     await this.#topic.publish(TOPIC, raw(1, this.#envelope ?? new Uint8Array()))
   }
 
-  /** Section 4, Link. */
+  /** Opens a neighbour link (SPEC.md, section 4, Link). */
   async #link(address: string): Promise<{ stream: Stream; bytes: ByteStream<Stream> }> {
     const stream = await this.files.host.dialProtocol(multiaddr(address), SEARCH)
     const bytes = byteStream(stream)
@@ -260,24 +263,27 @@ export class IndependentClient implements AsyncDisposable {
     return Buffer.concat(this.#pages.map(sha256))
   }
 
-  async #askCatalog(address: string, frame: Uint8Array): Promise<Array<{ member: number; fields: Fields }>> {
+  async #requestCatalog(
+    address: string,
+    frame: Uint8Array
+  ): Promise<Array<{ member: number; fields: Fields }>> {
     const stream = await this.files.host.dialProtocol(multiaddr(address), CATALOG)
     const bytes = byteStream(stream)
     await sendFrame(bytes, frame)
     await stream.close()
-    const answers: Array<{ member: number; fields: Fields }> = []
+    const responses: Array<{ member: number; fields: Fields }> = []
     for (;;) {
-      const answer = await readFrame(bytes, MAX_CATALOG_FRAME_BYTES)
-      if (answer === undefined) return answers
-      answers.push(parse(answer))
+      const response = await readFrame(bytes, MAX_CATALOG_FRAME_BYTES)
+      if (response === undefined) return responses
+      responses.push(parse(response))
     }
   }
 
-  async #answerCatalog(stream: Stream): Promise<void> {
+  async #serveCatalog(stream: Stream): Promise<void> {
     const bytes = byteStream(stream)
     const { member, fields } = parse((await readFrame(bytes, MAX_CATALOG_FRAME_BYTES)) ?? new Uint8Array())
     const isOurs = Buffer.from(this.#self).equals(bytesOf(fields, 1))
-    if (member === GET_PAGE_LIST) await this.#answerPageList(bytes, isOurs)
+    if (member === GET_PAGE_LIST) await this.#servePageList(bytes, isOurs)
     if (member === GET_PAGES) {
       const wanted = bytesOf(fields, 2)
       for (let at = 0; at < wanted.length && isOurs; at += 32) {
@@ -289,13 +295,13 @@ export class IndependentClient implements AsyncDisposable {
     await stream.close()
   }
 
-  async #answerPageList(bytes: ByteStream<Stream>, isOurs: boolean): Promise<void> {
+  async #servePageList(bytes: ByteStream<Stream>, isOurs: boolean): Promise<void> {
     if (this.#envelope === undefined || !isOurs) return await sendFrame(bytes, message(UNKNOWN, []))
     await sendFrame(bytes, message(PAGE_LIST, [raw(1, this.#envelope), raw(2, this.#hashes)]))
   }
 }
 
-/** A set of more than 256 entries is split by the next bit of their keys. */
+/** Encodes entries as pages. A set of more than 256 entries is split by the next bit of their keys. */
 function pagesOf(entries: readonly IndependentEntry[]): Uint8Array[] {
   const keyed = entries.map(entry => ({ entry, key: keyOf(entry) }))
   keyed.sort((a, b) => Buffer.compare(a.key, b.key))
@@ -342,7 +348,7 @@ function readHit(bytes: Uint8Array): IndependentHit {
   return { entry: readEntry(bytesOf(fields, 1)), providers }
 }
 
-/** @throws when `peer` did not sign it */
+/** @throws if the head is not signed by `peer` */
 async function openHead(envelope: Uint8Array, peer: string): Promise<Fields> {
   const { publicKey, payloadType, payload } = await RecordEnvelope.openAndCertify(envelope, HEAD_DOMAIN)
   const signer: PeerId = peerIdFromPublicKey(publicKey)

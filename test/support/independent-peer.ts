@@ -1,6 +1,6 @@
 /**
- * A peer that speaks `/p2pnode/file/1.0.0` and knows nothing of our code: written from SPEC.md and file.proto alone, on
- * bare js-libp2p. What it understands, anybody's client can.
+ * A peer that implements `/p2pnode/file/1.0.0` on plain js-libp2p, without any p2pnode code. It is written only from SPEC.md and
+ * file.proto, to show that third-party clients can interoperate.
  */
 import type { Libp2p, PrivateKey, Stream } from '@libp2p/interface'
 import type { noise } from '@libp2p/noise'
@@ -30,10 +30,10 @@ const PROTOCOL = '/p2pnode/file/1.0.0'
 const BLOCK_BYTES = 1_048_576
 const MAX_LINKS = 1_024
 const MAX_NODE_BYTES = 131_072
-/** Blocks asked for at once: 2,097,152 bytes. */
+/** The maximum number of block requests in flight (2,097,152 bytes). */
 const WINDOW = 2
 
-/** Members of `FileMessage`. */
+/** Field numbers of the `FileMessage` variants. */
 const GET_MANIFEST = 1
 const GET_HAVE = 2
 const GET_BLOCKS = 3
@@ -65,14 +65,14 @@ export interface Dag {
 export class IndependentPeer implements AsyncDisposable {
   readonly host: Libp2p
   readonly #files = new Map<string, Dag>()
-  /** Blocks that were sent. */
+  /** The number of blocks sent. */
   sent = 0
 
   private constructor(host: Libp2p) {
     this.host = host
   }
 
-  /** @param services - of libp2p. None are needed for files */
+  /** @param services - additional libp2p services; file transfer needs none */
   static async start(
     encrypter: Encrypter,
     services: ServiceFactoryMap = {},
@@ -105,7 +105,10 @@ export class IndependentPeer implements AsyncDisposable {
     return Buffer.concat((await this.fetchBlocks(address, cid)).blocks)
   }
 
-  /** Fetches some of its blocks, all by default. `size`: as its root says; undefined when it is its only block. */
+  /**
+   * Fetches the selected blocks of a file, by default all. `size` in the result is the file size from the root node, or undefined
+   * for a single-block file.
+   */
   async fetchBlocks(
     address: string,
     cid: string,
@@ -114,27 +117,27 @@ export class IndependentPeer implements AsyncDisposable {
     const stream = await this.host.dialProtocol(multiaddr(address), PROTOCOL)
     const bytes = byteStream(stream)
     let id = 1
-    const { leaves, size } = await askManifest(bytes, id++, cid)
-    const have = await askHave(bytes, id++, cid, leaves.length)
+    const { leaves, size } = await requestManifest(bytes, id++, cid)
+    const have = await requestHave(bytes, id++, cid, leaves.length)
     if (have !== undefined && size !== undefined && have !== size) throw new Error('another size')
     const wanted = [...leaves.keys()].filter(isWanted)
-    const asked: number[] = []
+    const inFlight: number[] = []
     const blocks: Uint8Array[] = []
     for (let next = 0; blocks.length < wanted.length; ) {
-      while (asked.length < WINDOW && next < wanted.length) {
+      while (inFlight.length < WINDOW && next < wanted.length) {
         const block = wanted[next++] as number
         await sendFrame(bytes, message(GET_BLOCKS, [uint(1, id), raw(2, binary(cid)), always(3, block)]))
-        asked.push(block)
+        inFlight.push(block)
         id++
       }
-      const block = asked.shift() as number
+      const block = inFlight.shift() as number
       blocks.push(await readBlock(bytes, block, leaves[block] as Uint8Array))
     }
     await stream.close()
     return { blocks, count: leaves.length, size }
   }
 
-  /** Names and cids in a folder: in its node, or in its shards, which come breadth first. */
+  /** Lists a folder's cids by name, read from its node or from its shards, which arrive breadth first. */
   async list(address: string, cid: string): Promise<Map<string, string>> {
     const stream = await this.host.dialProtocol(multiaddr(address), PROTOCOL)
     const bytes = byteStream(stream)
@@ -162,18 +165,18 @@ export class IndependentPeer implements AsyncDisposable {
     return found
   }
 
-  /** Fetches files of one block with one request; undefined for what is refused. */
+  /** Fetches single-block files in one request. A refused file is undefined in the result. */
   async fetchSmall(address: string, cids: readonly string[]): Promise<Array<Uint8Array | undefined>> {
     const stream = await this.host.dialProtocol(multiaddr(address), PROTOCOL)
     const bytes = byteStream(stream)
     await sendFrame(bytes, message(GET_LEAVES, [uint(1, 1), ...cids.map(cid => raw(2, binary(cid)))]))
     const files: Array<Uint8Array | undefined> = []
-    for (const [place, cid] of cids.entries()) files.push(await readLeaf(bytes, place, binary(cid)))
+    for (const [index, cid] of cids.entries()) files.push(await readLeaf(bytes, index, binary(cid)))
     await stream.close()
     return files
   }
 
-  /** The cids that are not refused. */
+  /** Requests each cid and returns the cids that the peer serves. */
   async probe(address: string, cids: readonly string[]): Promise<string[]> {
     const stream = await this.host.dialProtocol(multiaddr(address), PROTOCOL)
     const bytes = byteStream(stream)
@@ -204,37 +207,37 @@ export class IndependentPeer implements AsyncDisposable {
       if (frame === undefined) break
       const { member, fields } = parse(frame)
       const id = number(fields, 1)
-      // All is answered at once, so there is nothing to cancel.
+      // Every request is served immediately, so there is nothing to cancel.
       if (member === CANCEL) continue
       if (member === GET_SOURCES) {
         await sendFrame(bytes, message(SOURCES, [uint(1, id)]))
         continue
       }
       if (member === GET_LEAVES) {
-        await this.#answerSmall(bytes, id, (fields.get(2) ?? []) as Uint8Array[])
+        await this.#serveLeaves(bytes, id, (fields.get(2) ?? []) as Uint8Array[])
         continue
       }
       const file = this.#files.get(text((fields.get(2)?.[0] as Uint8Array) ?? new Uint8Array()))
       if (file === undefined) await sendFrame(bytes, message(REFUSED, [uint(1, id), uint(2, NOT_FOUND)]))
-      else await this.#answer(bytes, member, id, fields, file)
+      else await this.#respond(bytes, member, id, fields, file)
     }
     await stream.close()
   }
 
-  async #answerSmall(bytes: ByteStream<Stream>, id: number, roots: readonly Uint8Array[]): Promise<void> {
-    for (const [place, root] of roots.entries()) {
+  async #serveLeaves(bytes: ByteStream<Stream>, id: number, roots: readonly Uint8Array[]): Promise<void> {
+    for (const [index, root] of roots.entries()) {
       const [leaf, ...others] = this.#files.get(text(root))?.leaves ?? []
       if (leaf === undefined || others.length > 0) {
-        await sendFrame(bytes, message(REFUSED, [uint(1, id), uint(2, NOT_FOUND), always(3, place)]))
+        await sendFrame(bytes, message(REFUSED, [uint(1, id), uint(2, NOT_FOUND), always(3, index)]))
       } else {
-        await sendFrame(bytes, message(BLOCK, [uint(1, id), uint(2, place), uint(3, leaf.length)]))
+        await sendFrame(bytes, message(BLOCK, [uint(1, id), uint(2, index), uint(3, leaf.length)]))
         await bytes.write(leaf)
         this.sent++
       }
     }
   }
 
-  async #answer(
+  async #respond(
     bytes: ByteStream<Stream>,
     member: number,
     id: number,
@@ -268,7 +271,7 @@ export class IndependentPeer implements AsyncDisposable {
   }
 }
 
-/** A file as a UnixFS DAG of SPEC.md, section 2. */
+/** Builds a file's UnixFS DAG (SPEC.md, section 2). */
 export function dagOf(content: Uint8Array): Dag {
   const leaves: Uint8Array[] = []
   for (let at = 0; at === 0 || at < content.length; at += BLOCK_BYTES)
@@ -276,7 +279,7 @@ export function dagOf(content: Uint8Array): Dag {
   return dagOfLeaves(leaves)
 }
 
-/** The same from its blocks. One that is there many times is hashed once. */
+/** Builds a file's DAG from its blocks. A buffer that occurs repeatedly is hashed only once. */
 export function dagOfLeaves(leaves: Uint8Array[]): Dag {
   const cids = new Map([...new Set(leaves)].map(leaf => [leaf, cidOf(0x55, leaf)]))
   let level = leaves.map(leaf => ({
@@ -301,7 +304,7 @@ export function dagOfLeaves(leaves: Uint8Array[]): Dag {
   return { cid: text(level[0]?.cid as Uint8Array), nodes: levels.flat(), leaves }
 }
 
-/** A folder of files of one block each. Names are sorted by their bytes. */
+/** Builds the DAG of a folder of single-block files. The caller must pass the names in byte order. */
 export function folderOf(files: Readonly<Record<string, Dag>>): Dag {
   const links = Object.entries(files).map(([name, { cid, leaves }]) => {
     const size = (leaves[0] as Uint8Array).length
@@ -326,7 +329,7 @@ function innerNode(links: readonly Link[]): Uint8Array {
   return Buffer.concat([...encoded, raw(1, unixFs)])
 }
 
-async function askManifest(
+async function requestManifest(
   bytes: ByteStream<Stream>,
   id: number,
   cid: string
@@ -353,8 +356,8 @@ async function askManifest(
   }
 }
 
-/** The size of the file; undefined when the peer does not have all of it. */
-async function askHave(
+/** Returns the file's size, or undefined if the peer does not have every block. */
+async function requestHave(
   bytes: ByteStream<Stream>,
   id: number,
   cid: string,
@@ -374,18 +377,18 @@ async function readBlock(bytes: ByteStream<Stream>, block: number, cid: Uint8Arr
   return leaf
 }
 
-/** The leaf that an answer calls `place`; undefined when it is refused. */
+/** Reads and verifies the leaf at `index` of a response. Returns undefined if the peer refuses it. */
 async function readLeaf(
   bytes: ByteStream<Stream>,
-  place: number,
+  index: number,
   cid: Uint8Array
 ): Promise<Uint8Array | undefined> {
   const { member, fields } = parse((await readFrame(bytes)) ?? new Uint8Array())
-  if (member === REFUSED && fields.get(3)?.[0] === place) return undefined
-  if (member !== BLOCK || number(fields, 2) !== place)
-    throw new Error(`block ${place} was answered by ${member}`)
+  if (member === REFUSED && fields.get(3)?.[0] === index) return undefined
+  if (member !== BLOCK || number(fields, 2) !== index)
+    throw new Error(`block ${index} was answered by ${member}`)
   const length = number(fields, 3)
   const leaf = length === 0 ? new Uint8Array() : (await bytes.read({ bytes: length })).subarray()
-  if (!cidOf(0x55, leaf).equals(cid)) throw new Error(`block ${place} is another one`)
+  if (!cidOf(0x55, leaf).equals(cid)) throw new Error(`block ${index} is another one`)
   return leaf
 }

@@ -1,5 +1,5 @@
 /**
- * Frames, protobuf and cids for those who know SPEC.md alone: as much of each as there is in its messages.
+ * Minimal framing, protobuf and cid codecs, written only from SPEC.md. They cover just the features that its messages use.
  */
 import { createHash } from 'node:crypto'
 import type { Stream } from '@libp2p/interface'
@@ -9,7 +9,7 @@ export async function sendFrame(bytes: ByteStream<Stream>, payload: Uint8Array):
   await bytes.write(Buffer.concat([varint(payload.length), payload]))
 }
 
-/** Undefined at the end of the stream. */
+/** Reads a length-prefixed frame. Returns undefined at the end of the stream. */
 export async function readFrame(
   bytes: ByteStream<Stream>,
   maxBytes = 65_536
@@ -38,7 +38,7 @@ export function varint(value: number): Uint8Array {
   return Uint8Array.from([...out, rest])
 }
 
-/** Zero is left out, but not of a list. */
+/** Encodes a varint field, omitting it if it is zero. Use `uintAlways` for repeated fields. */
 export function uint(field: number, value: number): Uint8Array {
   return value === 0 ? new Uint8Array() : always(field, value)
 }
@@ -82,7 +82,7 @@ export function number(fields: Fields, field: number): number {
   return (fields.get(field)?.[0] as number | undefined) ?? 0
 }
 
-/** Version 1, codec, sha2-256, 32 bytes. */
+/** Returns the binary CIDv1 of `node`: version, codec, sha2-256 code, digest length and digest. */
 export function cidOf(codec: number, node: Uint8Array): Buffer {
   return Buffer.concat([Buffer.of(1, codec, 0x12, 32), createHash('sha256').update(node).digest()])
 }

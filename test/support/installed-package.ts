@@ -1,5 +1,5 @@
 /**
- * p2pnode where somebody has installed it as a package, with a Node that is too old for it.
+ * p2pnode installed as an npm package, and run with a Node.js version that is too old for it.
  */
 import assert from 'node:assert/strict'
 import { type ChildProcess, execFile, spawn } from 'node:child_process'
@@ -14,7 +14,7 @@ import { picture } from './page-samples.ts'
 const run = promisify(execFile)
 
 export class InstalledPackage implements AsyncDisposable {
-  /** An npm project; `node_modules/p2pnode` is for the test to install. */
+  /** An npm project folder, in which the test must install `node_modules/p2pnode`. */
   readonly folder: string
   readonly #nodes: ChildProcess[] = []
 
@@ -25,13 +25,13 @@ export class InstalledPackage implements AsyncDisposable {
   static async create(): Promise<InstalledPackage> {
     const folder = await mkdtemp(join(tmpdir(), 'p2pnode-package-'))
     await writeFile(join(folder, 'package.json'), '{"type":"module"}')
-    // The machine may have no old Node: this one says that it is one.
+    // An old Node.js may not be installed, so this preload script fakes the version.
     const old = `Object.defineProperty(process, 'versions', { value: { ...process.versions, node: '20.11.0' } })`
     await writeFile(join(folder, 'old.cjs'), old)
     return new InstalledPackage(folder)
   }
 
-  /** Two nodes of it start; one shares a poem, the other finds and fetches it. */
+  /** Starts two nodes from the package, and asserts that one finds and downloads a file that the other shares. */
   async works(): Promise<void> {
     await mkdir(join(this.folder, 'shared'))
     await writeFile(join(this.folder, 'shared/poem.txt'), 'roses are red')
@@ -89,13 +89,13 @@ export class InstalledPackage implements AsyncDisposable {
       .map(line => JSON.parse(line))
   }
 
-  /** Starts a node; gives its address. */
+  /** Starts a node and returns its address. */
   async #start(name: string, ...flags: string[]): Promise<string> {
-    const alone = ['--listen', '/ip4/127.0.0.1/tcp/0', '--api', '127.0.0.1:0', '--no-lan', '--name', name]
+    const isolated = ['--listen', '/ip4/127.0.0.1/tcp/0', '--api', '127.0.0.1:0', '--no-lan', '--name', name]
     const args = this.#program(
       name,
       'start',
-      ...alone,
+      ...isolated,
       '--downloads',
       join(this.folder, `${name}-got`),
       ...flags

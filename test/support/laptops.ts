@@ -30,7 +30,7 @@ export async function laptops(chromium: string, resources: AsyncDisposableStack)
       await startDaemon(home, { downloads: join(home, 'downloads'), ...(name && { name }) })
     )
   }
-  /** Its folder picker starts in `root`. */
+  /** Opens a node's page, with the folder picker starting in `root`. */
   const open = async ({ ready, client }: Daemon): Promise<Page> => {
     const page = await browser.newPage({ locale, reducedMotion: 'reduce', bypassCSP: true })
     page.setDefaultTimeout(SOON.within)
@@ -41,7 +41,7 @@ export async function laptops(chromium: string, resources: AsyncDisposableStack)
     await page.goto(`${ready.api}/#${(await client.ask('POST /login/codes')).code}`)
     return page
   }
-  /** Ben has founded a group, and Ana has joined its album. */
+  /** Starts two nodes: Ben creates a group with an album, and Ana joins both. */
   const family = async () => {
     const [ana, ben] = await Promise.all([start('ana', 'Ana'), start('ben', 'Ben')])
     await ben.node.group.create('García')
@@ -66,7 +66,7 @@ export function shows(page: Page, ...names: string[]): Promise<void> {
   )
 }
 
-/** Only when screenshots are wanted, because it is slow. */
+/** Runs `inspect` only if screenshots are requested, because it is slow. */
 export async function look(page: Page, view: string): Promise<void> {
   if (process.env.P2PNODE_SCREENSHOTS) await inspect(page, `${view}-${locale}`)
 }

@@ -1,5 +1,5 @@
 /**
- * A clock that moves only when a test says so.
+ * Clocks that tests advance manually.
  */
 import { setImmediate as turn } from 'node:timers/promises'
 import type { Clock, PartialClock, Timers } from '../../src/base/ports.ts'
@@ -13,7 +13,7 @@ interface Timer {
 
 export class ManualClock implements Clock {
   readonly exclusive = true
-  /** In the order in which they were set. */
+  /** The pending timers, in creation order. */
   readonly #pending = new Set<Timer>()
   #startedAt: number
   #uptime = 0
@@ -36,7 +36,9 @@ export class ManualClock implements Clock {
     return Math.floor(performance.timeOrigin + this.#uptime)
   }
 
-  /** Lets `ms` pass, and fires the timers that fall due, in order. Promises settle before and after each; I/O may not. */
+  /**
+   * Advances time by `ms` and fires due timers in order. Promises settle before and after each timer, but I/O may not complete.
+   */
   async advance(ms: number): Promise<void> {
     const end = this.#uptime + ms
     for (;;) {
@@ -59,7 +61,7 @@ export class ManualClock implements Clock {
     }
   }
 
-  /** Moves only `now`, as when the time is set or the machine has slept. No timer notices. */
+  /** Changes only `now`, as when the system time is set or the machine has slept. Timers are unaffected. */
   jump(ms: number): void {
     this.#startedAt += ms
   }
@@ -70,7 +72,10 @@ export class ManualClock implements Clock {
   }
 }
 
-/** For whole nodes: runs in real time, but `skip` moves the date and fires each interval that fits once. It fires no timeouts. */
+/**
+ * A clock for complete nodes. It runs in real time, but `skip` advances the date and fires, once, each interval no longer than
+ * the skipped time. `skip` fires no timeouts.
+ */
 export class SkippingClock implements PartialClock {
   readonly exclusive = true
   readonly #intervals = new Set<{ ms: number; task: () => void }>()
@@ -107,7 +112,7 @@ export class SkippingClock implements PartialClock {
     return Date.now() + this.#skippedMs
   }
 
-  /** Fires the pending timeouts of exactly this length. Others keep running, because they guard real work. */
+  /** Fires the pending timeouts whose duration is exactly `ms`. Other timeouts keep running, because they guard real work. */
   async expire(ms: number): Promise<void> {
     await turn()
     for (const timeout of [...this.#timeouts])
@@ -115,7 +120,7 @@ export class SkippingClock implements PartialClock {
     await turn()
   }
 
-  /** @param asleepMs - more time, which passes first and fires nothing */
+  /** @param asleepMs - additional time spent asleep, which advances the date but fires no intervals */
   async skip(ms: number, asleepMs = 0): Promise<void> {
     await turn()
     this.#skippedMs += asleepMs + ms
@@ -125,7 +130,7 @@ export class SkippingClock implements PartialClock {
   }
 }
 
-/** For simulations that keep their own time and drive the intervals. Timeouts run in real time. */
+/** Creates a clock for simulations that supply the time and drive the intervals. Timeouts run in real time. */
 export function tickingClock(now: () => number, every: Timers['every']): Clock & PartialClock {
   return { exclusive: true, now, steadyNow: now, timers: { ...systemClock.timers, every } }
 }

@@ -1,8 +1,8 @@
 /**
- * Entries in memory, with an index from words to the entries that have them.
+ * An in-memory entry store with an inverted index from words to entries.
  *
- * An entry gets a number that grows, so a word's list of numbers is sorted by construction and can be searched by
- * halving. Numbers of removed entries stay in the lists until they are half of one; then it is swept.
+ * Entry ids increase, so each posting list is sorted by construction and supports binary search. Ids of removed entries stay in a
+ * list until they make up half of it, and then the list is compacted.
  */
 
 import { randomBytes } from 'node:crypto'
@@ -25,9 +25,12 @@ import { pageKey } from '../../src/wire/page.ts'
 /** Candidates examined in one step of a search, as in the SQLite store. */
 const MAX_CANDIDATES = 2_000
 
-interface Shelf {
+interface ProviderPages {
   pages: Map<string, readonly Entry[]>
-  /** Entries by identity: one that moves to another page, or stays when its page changes, is not indexed again. */
+  /**
+   * The id and page of each entry, by object identity. An entry is not reindexed when it moves to another page or its page is
+   * replaced.
+   */
   held: Map<Entry, { id: number; page: string }>
 }
 
@@ -37,41 +40,41 @@ interface Posting {
 }
 
 export class MemoryEntryStore implements EntryStore {
-  readonly #shelves = new Map<PeerKey, Shelf>()
-  readonly #offers = new Map<number, ProviderEntry>()
+  readonly #providers = new Map<PeerKey, ProviderPages>()
+  readonly #entries = new Map<number, ProviderEntry>()
   readonly #words = new Map<string, Posting>()
   readonly #cids = new Map<string, Posting>()
   readonly #all: Posting = { ids: [], dead: 0 }
-  /** Prefix of cursors. */
+  /** A random prefix that ties cursors to this instance. */
   readonly #run = randomBytes(6).toString('hex')
   #nextId = 0
 
   putPage(provider: PeerKey, hash: string, entries: readonly Entry[]): void {
-    const shelf: Shelf = this.#shelves.get(provider) ?? { pages: new Map(), held: new Map() }
-    const before = shelf.pages.get(hash)
-    this.#shelves.set(provider, shelf)
-    shelf.pages.set(hash, entries)
+    const stored: ProviderPages = this.#providers.get(provider) ?? { pages: new Map(), held: new Map() }
+    const before = stored.pages.get(hash)
+    this.#providers.set(provider, stored)
+    stored.pages.set(hash, entries)
     const staying = new Set(entries)
     for (const entry of staying) {
-      const held = shelf.held.get(entry)
-      if (held == null) shelf.held.set(entry, { id: this.#add({ provider, entry }), page: hash })
+      const held = stored.held.get(entry)
+      if (held == null) stored.held.set(entry, { id: this.#add({ provider, entry }), page: hash })
       else held.page = hash
     }
     if (before != null)
       this.#release(
-        shelf,
+        stored,
         hash,
         before.filter(entry => !staying.has(entry))
       )
   }
 
   dropPage(provider: PeerKey, hash: string): void {
-    const shelf = this.#shelves.get(provider)
-    const entries = shelf?.pages.get(hash)
-    if (shelf == null || entries == null) return
-    shelf.pages.delete(hash)
-    this.#release(shelf, hash, entries)
-    if (shelf.pages.size === 0) this.#shelves.delete(provider)
+    const stored = this.#providers.get(provider)
+    const entries = stored?.pages.get(hash)
+    if (stored == null || entries == null) return
+    stored.pages.delete(hash)
+    this.#release(stored, hash, entries)
+    if (stored.pages.size === 0) this.#providers.delete(provider)
   }
 
   dropProvider(provider: PeerKey): void {
@@ -79,15 +82,15 @@ export class MemoryEntryStore implements EntryStore {
   }
 
   pagesOf(provider: PeerKey): string[] {
-    return [...(this.#shelves.get(provider)?.pages.keys() ?? [])]
+    return [...(this.#providers.get(provider)?.pages.keys() ?? [])]
   }
 
   hasPage(provider: PeerKey, hash: string): boolean {
-    return this.#shelves.get(provider)?.pages.has(hash) === true
+    return this.#providers.get(provider)?.pages.has(hash) === true
   }
 
   facts(provider: PeerKey): PageFacts[] {
-    return Array.from(this.#shelves.get(provider)?.pages ?? [], ([hash, entries]) => ({
+    return Array.from(this.#providers.get(provider)?.pages ?? [], ([hash, entries]) => ({
       hash,
       count: entries.length,
       bytes: entries.reduce((sum, { size }) => sum + size, 0),
@@ -96,7 +99,7 @@ export class MemoryEntryStore implements EntryStore {
   }
 
   page(provider: PeerKey, hash: string): readonly Entry[] | undefined {
-    return this.#shelves.get(provider)?.pages.get(hash)
+    return this.#providers.get(provider)?.pages.get(hash)
   }
 
   batch<Result>(run: () => Result): Result {
@@ -104,18 +107,18 @@ export class MemoryEntryStore implements EntryStore {
   }
 
   search(query: ParsedQuery, { limit, provider, cursor }: SearchRange): FoundEntries {
-    if (provider != null && !this.#shelves.has(provider)) return { offers: [] }
+    if (provider != null && !this.#providers.has(provider)) return { offers: [] }
     const offers: ProviderEntry[] = []
     const next = stepSearch({ run: this.#run, nextId: this.#nextId }, cursor, ({ floor, below }) => {
       let examined = 0
       for (const id of this.#candidates(query, below)) {
         if (id < floor) break
-        const offer = this.#offers.get(id)
-        if (offer == null || (provider != null && offer.provider !== provider)) continue
+        const providerEntry = this.#entries.get(id)
+        if (providerEntry == null || (provider != null && providerEntry.provider !== provider)) continue
         if (examined++ === MAX_CANDIDATES) return id + 1
-        if (!matches(query, offer.entry)) continue
+        if (!matches(query, providerEntry.entry)) continue
         if (offers.length === limit) return id + 1
-        offers.push(offer)
+        offers.push(providerEntry)
       }
       return undefined
     })
@@ -124,22 +127,22 @@ export class MemoryEntryStore implements EntryStore {
 
   byCid(cid: string): ProviderEntry[] {
     const ids = this.#cids.get(cid)?.ids ?? []
-    return ids.map(id => this.#offers.get(id)).filter(offer => offer != null)
+    return ids.map(id => this.#entries.get(id)).filter(providerEntry => providerEntry != null)
   }
 
   count(provider?: PeerKey): number {
-    return provider == null ? this.#offers.size : (this.#shelves.get(provider)?.held.size ?? 0)
+    return provider == null ? this.#entries.size : (this.#providers.get(provider)?.held.size ?? 0)
   }
 
-  /** Numbers below `below` of entries that have all words of the query, the highest first. */
+  /** Yields the ids less than `below` of entries that contain all query words, highest first. */
   #candidates(query: ParsedQuery, below: number): Generator<number> {
     const ofCids = [...new Set(query.cids)].flatMap(cid => this.#cids.get(cid)?.ids ?? [])
     const start = query.cids.length > 0 ? { ids: ofCids.sort((a, b) => a - b), dead: 0 } : this.#all
-    return common([start, ...this.#postings(query)], below)
+    return intersect([start, ...this.#postings(query)], below)
   }
 
   #postings(query: ParsedQuery): Array<Posting | undefined> {
-    // The ending of a name is also a word, or words, of it: so `ext:iso` alone need not look at everything.
+    // An extension is also indexed as words of the name, so a query of only `ext:iso` avoids a full scan.
     const ext = query.exts.length === 1 ? queryWordsOf(query.exts[0] as string) : []
     return [
       ...query.words.map(word => this.#posting(word, query.alike.get(word) ?? [])),
@@ -148,13 +151,13 @@ export class MemoryEntryStore implements EntryStore {
     ]
   }
 
-  /** Of all words that a word of a query stands for. */
+  /** Returns the merged posting list of all indexed words that a query word expands to. */
   #posting(word: string, alike: string[]): Posting | undefined {
-    const beginning = prefixOf(word)
+    const prefix = prefixOf(word)
     return this.#anyOf(
-      beginning === undefined
+      prefix === undefined
         ? [word, ...piecesOf(word).slice(0, 1), ...alike]
-        : [...this.#words.keys().filter(other => other.startsWith(beginning))]
+        : [...this.#words.keys().filter(other => other.startsWith(prefix))]
     )
   }
 
@@ -165,8 +168,8 @@ export class MemoryEntryStore implements EntryStore {
     return { ids: [...ids].sort((a, b) => a - b), dead: 0 }
   }
 
-  /** Forgets those of `entries` that were put with this page last. */
-  #release({ held }: Shelf, hash: string, entries: readonly Entry[]): void {
+  /** Removes each of `entries` that still belongs to the page `hash`. */
+  #release({ held }: ProviderPages, hash: string, entries: readonly Entry[]): void {
     for (const entry of entries) {
       const holding = held.get(entry)
       if (holding?.page !== hash) continue
@@ -175,18 +178,18 @@ export class MemoryEntryStore implements EntryStore {
     }
   }
 
-  #add(offer: ProviderEntry): number {
+  #add(providerEntry: ProviderEntry): number {
     const id = this.#nextId++
-    this.#offers.set(id, offer)
+    this.#entries.set(id, providerEntry)
     this.#all.ids.push(id)
-    append(this.#cids, offer.entry.cid, id)
-    for (const word of termsOf(offer.entry)) append(this.#words, word, id)
+    append(this.#cids, providerEntry.entry.cid, id)
+    for (const word of termsOf(providerEntry.entry)) append(this.#words, word, id)
     return id
   }
 
   #remove(id: number, entry: Entry): void {
-    this.#offers.delete(id)
-    this.#sweep(this.#all)
+    this.#entries.delete(id)
+    this.#countRemoval(this.#all)
     this.#forget(this.#cids, entry.cid)
     for (const word of termsOf(entry)) this.#forget(this.#words, word)
   }
@@ -194,14 +197,14 @@ export class MemoryEntryStore implements EntryStore {
   #forget(index: Map<string, Posting>, key: string): void {
     const posting = index.get(key)
     if (posting == null) return
-    this.#sweep(posting)
+    this.#countRemoval(posting)
     if (posting.ids.length === 0) index.delete(key)
   }
 
-  #sweep(posting: Posting): void {
+  #countRemoval(posting: Posting): void {
     posting.dead++
     if (posting.dead * 2 < posting.ids.length) return
-    posting.ids = posting.ids.filter(id => this.#offers.has(id))
+    posting.ids = posting.ids.filter(id => this.#entries.has(id))
     posting.dead = 0
   }
 }
@@ -216,8 +219,8 @@ function append(index: Map<string, Posting>, key: string, id: number): void {
   else posting.ids.push(id)
 }
 
-/** Numbers below `below` that are in every list, the highest first. */
-function* common(postings: Array<Posting | undefined>, below: number): Generator<number> {
+/** Yields the ids less than `below` that are in every posting list, highest first. */
+function* intersect(postings: Array<Posting | undefined>, below: number): Generator<number> {
   const lists = postings.map(posting => posting?.ids ?? []).sort((a, b) => a.length - b.length)
   const [shortest = [], ...others] = lists
   for (let i = shortest.length - 1; i >= 0; i--) {

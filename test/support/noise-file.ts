@@ -1,5 +1,5 @@
 /**
- * Large files of noise, no two blocks alike, that take little time to make and to compare.
+ * Large pseudo-random files in which no two blocks are identical. They are fast to generate and compare.
  */
 import { createCipheriv, createHash } from 'node:crypto'
 import { createReadStream } from 'node:fs'
@@ -8,7 +8,7 @@ import { pipeline } from 'node:stream/promises'
 
 const CHUNK_BYTES = 4 * 1024 * 1024
 
-/** Writes `bytes` of noise, the same for the same seed: AES in counter mode over zeros. Gives its sha256. */
+/** Writes `bytes` pseudo-random bytes, determined by `seed` (AES-CTR over zeros). Returns the file's SHA-256 in hex. */
 export async function writeNoise(path: string, bytes: number, seed = 1): Promise<string> {
   const key = createHash('sha256').update(`noise ${seed}`).digest().subarray(0, 16)
   const cipher = createCipheriv('aes-128-ctr', key, Buffer.alloc(16))

@@ -1,22 +1,29 @@
 /**
- * What a data folder offers and withholds, read through the API that every release has.
+ * Reads which files a node shares and withholds, using only API routes that every release has.
  */
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Share } from '../../src/node/api/api.ts'
 import { ProgramRun } from '../../src/testnet/index.ts'
 
-/** By name: a share's audience, its cid and its numbers of offered and withheld files. By path: the cid of each public file. */
+/**
+ * `shares` maps each share's name to its audience, cid and counts of shared and withheld files. `files` maps each public file's
+ * path to its cid.
+ */
 export interface Offered {
   shares: Record<string, string>
   files: Record<string, string>
 }
 
-/** Starts a node that is alone on loopback. @param program - of another release */
+/**
+ * Starts an isolated node on loopback.
+ *
+ * @param program - the executable of another release
+ */
 export function startAlone(data: string, downloads: string, program?: string): ProgramRun {
   const own = ['--data', data, '--downloads', downloads, '--listen', '/ip4/127.0.0.1/tcp/0']
-  const alone = ['--api', '127.0.0.1:0', '--no-lan', '--no-dht', '--no-dial']
-  return new ProgramRun(['start', '--json', ...own, ...alone], { program })
+  const isolated = ['--api', '127.0.0.1:0', '--no-lan', '--no-dht', '--no-dial']
+  return new ProgramRun(['start', '--json', ...own, ...isolated], { program })
 }
 
 /** @throws while a share is being scanned */

@@ -9,7 +9,7 @@ import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import { markOriginal } from '../../src/adapters/files/common/copy-detection.ts'
 
-/** Times after which sessions and copies expire. */
+/** Matches the expiry timestamps of sessions and replicas. */
 const EXPIRING = /(?<="(?:endsAt|authorHeardAt|leaseUntil)": ?)\d+/g
 
 /** Unpacks data-1 into `folder`, and returns the path of its data folder. */

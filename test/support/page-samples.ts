@@ -1,5 +1,5 @@
 /**
- * Small pictures and sounds that a browser can show, and folders of them.
+ * Small images and audio files that a browser can open, and a helper that writes them to a folder.
  */
 import { mkdir, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'

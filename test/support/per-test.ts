@@ -1,15 +1,15 @@
 /**
- * What a test opens and does not close itself.
+ * Disposes of the resources that a test opens.
  */
 
 export interface PerTest {
-  /** Closes it after the test, last opened first. */
+  /** Registers a resource for disposal after the test, in reverse order of registration. */
   use<T extends AsyncDisposable>(resource: T): T
 }
 
 /**
- * Call it in `describe`. Unlike `await using` it also cleans up behind a test that ran out of time, whose function never
- * ends: a process left behind would keep the whole run from ending.
+ * Sets up per-test cleanup, and must be called in `describe`. Unlike `await using`, it also cleans up after a test that timed out
+ * and never returns, whose leftover process would keep the test run from exiting.
  */
 export function perTest(): PerTest {
   let stack = new AsyncDisposableStack()

@@ -1,11 +1,11 @@
 /**
- * Lets an adapter run as on another system. Call `stopPretending` after each test.
+ * Fakes the platform and built-in modules for adapter tests. Call `stopPretending` after each test.
  */
 import { syncBuiltinESMExports } from 'node:module'
 import { mock } from 'node:test'
 
 const { platform, arch } = process
-/** Newest first, because a function may be replaced more than once. */
+/** Callbacks that undo the replacements. The newest is first, because a function may be replaced more than once. */
 const undoes: Array<() => void> = []
 
 export function pretendSystem(system: NodeJS.Platform, processor: NodeJS.Architecture = arch): void {

@@ -1,5 +1,5 @@
 /**
- * A real node with its HTTP API in this process, and the command line against it.
+ * Runs a real node and its HTTP API in this process, and runs CLI commands against it.
  */
 import { join } from 'node:path'
 import { readApiFile } from '../../src/adapters/http/api-file.ts'
@@ -12,16 +12,16 @@ import { aWorld } from './cli-world.ts'
 export type Daemon = Awaited<ReturnType<typeof startDaemon>>
 
 export async function commandFor(data: string, ...words: string[]) {
-  const world = aWorld()
-  const code = await run(['--data', data, ...words], world)
-  return { code, ...world.printed }
+  const context = aWorld()
+  const code = await run(['--data', data, ...words], context)
+  return { code, ...context.printed }
 }
 
-/** @param folder - its home folder */
+/** @param folder - the node's home folder */
 export async function startDaemon(folder: string, flags: StartFlags = {}) {
   const data = join(folder, 'data')
-  const usual = { listen: ['127.0.0.1:0'], api: '127.0.0.1:0', lan: false, dht: false, logLevel: 'silent' }
-  const daemon = await runDaemon(daemonOptions({ ...usual, ...flags }, data, aWorld({ home: folder })))
+  const defaults = { listen: ['127.0.0.1:0'], api: '127.0.0.1:0', lan: false, dht: false, logLevel: 'silent' }
+  const daemon = await runDaemon(daemonOptions({ ...defaults, ...flags }, data, aWorld({ home: folder })))
   const client = await openClient(data, new AbortController().signal)
   const { token } = (await readApiFile(data))!
   return {

@@ -1,5 +1,6 @@
 /**
- * `send`, `get` and `cat` as processes on loopback, for users who run no node. They meet at a node in this process.
+ * Runs `send`, `get` and `cat` as processes on loopback, for users without a running node. The processes bootstrap from a hub
+ * node in this process.
  */
 import { join } from 'node:path'
 import type { RunningNode } from '../../src/daemon.ts'
@@ -12,7 +13,7 @@ export const SOON_MS = 120_000
 export interface SendCommands extends AsyncDisposable {
   nodes: SendNodes
   hub: RunningNode
-  /** Each user has one data folder. */
+  /** Runs a command with the data folder of `user`. */
   run(user: string, args: string[], options?: RunOptions): ProgramRun
 }
 
@@ -39,7 +40,7 @@ export async function sendCommands(): Promise<SendCommands> {
   }
 }
 
-/** Of a `send --json`. */
+/** Waits for the code that `send --json` prints, and returns it. */
 export async function codeOf(sending: ProgramRun): Promise<string> {
   return (await sending.line<{ code: string }>(({ type }) => type === 'code', SOON_MS)).code
 }

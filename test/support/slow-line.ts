@@ -1,22 +1,22 @@
 /**
- * A line between two nodes that carries so many bytes per second: a TCP proxy, dialled instead of the node behind it.
+ * A bandwidth-limited link between two nodes: a TCP proxy that is dialled instead of the target node.
  */
 import { once } from 'node:events'
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
 
-/** Shorter pauses than this are saved up, ms: timers are no finer. */
-const LEAST_PAUSE_MS = 4
+/** The minimum sleep, in ms. Shorter delays accumulate, because timers are too coarse for them. */
+const MIN_SLEEP_MS = 4
 
 export class SlowLine implements AsyncDisposable {
   readonly #server: Server
   readonly #sockets = new Set<Socket>()
   readonly #frozen = new WeakSet<Socket>()
   readonly #bytesPerSecond: number
-  /** When what was carried so far has arrived. */
+  /** The simulated arrival time of the last byte forwarded so far. */
   #arrivedAt = 0
   #held: PromiseWithResolvers<void> | undefined
-  /** Bytes that come through although it is held. */
+  /** The number of bytes that may still pass while the link is held. */
   #allowance = 0
 
   private constructor(port: number, bytesPerSecond: number) {
@@ -26,24 +26,24 @@ export class SlowLine implements AsyncDisposable {
 
   /** @param to - multiaddr of a node on loopback */
   static async open(to: string, bytesPerSecond: number): Promise<SlowLine> {
-    const line = new SlowLine(Number(/\/tcp\/(\d+)/.exec(to)?.[1]), bytesPerSecond)
-    await once(line.#server.listen(0, '127.0.0.1'), 'listening')
-    return line
+    const link = new SlowLine(Number(/\/tcp\/(\d+)/.exec(to)?.[1]), bytesPerSecond)
+    await once(link.#server.listen(0, '127.0.0.1'), 'listening')
+    return link
   }
 
-  /** Where to dial. */
+  /** The proxy's multiaddr. */
   get address(): string {
     return `/ip4/127.0.0.1/tcp/${(this.#server.address() as AddressInfo).port}`
   }
 
-  /** From now on, and until `release`, nothing comes through either way but so many `bytes`. */
+  /** Lets at most `bytes` more bytes through, then blocks both directions until `release`. */
   hold(bytes = 0): void {
     this.#allowance = bytes
     this.#held?.resolve()
     this.#held = Promise.withResolvers()
   }
 
-  /** The present connections never carry anything again, as after an outage. New ones work. */
+  /** Silently drops all further data on existing connections, as after an outage. New connections work. */
   freeze(): void {
     for (const socket of this.#sockets) this.#frozen.add(socket)
   }
@@ -70,30 +70,30 @@ export class SlowLine implements AsyncDisposable {
         this.#sockets.delete(from)
         to.destroy()
       })
-      // What breaks a connection is the nodes' to notice.
+      // The nodes must detect a broken connection themselves.
       from.on('error', () => undefined)
-      void this.#carry(from, to)
+      void this.#forward(from, to)
     }
   }
 
-  async #carry(from: Socket, to: Socket): Promise<void> {
+  async #forward(from: Socket, to: Socket): Promise<void> {
     try {
       for await (const chunk of from) {
-        await this.#pass((chunk as Buffer).length)
+        await this.#throttle((chunk as Buffer).length)
         if (!this.#frozen.has(from) && !to.write(chunk)) await once(to, 'drain')
       }
       to.end()
     } catch {
-      // The other end went, and this one goes with it.
+      // One socket failed, so its counterpart is closed too.
       to.destroy()
     }
   }
 
-  async #pass(bytes: number): Promise<void> {
+  async #throttle(bytes: number): Promise<void> {
     while (this.#held !== undefined && this.#allowance < bytes) await this.#held.promise
     this.#allowance -= bytes
     const now = performance.now()
     this.#arrivedAt = Math.max(this.#arrivedAt, now) + (1_000 * bytes) / this.#bytesPerSecond
-    if (this.#arrivedAt - now > LEAST_PAUSE_MS) await sleep(this.#arrivedAt - now)
+    if (this.#arrivedAt - now > MIN_SLEEP_MS) await sleep(this.#arrivedAt - now)
   }
 }

@@ -1,5 +1,5 @@
 /**
- * A certificate that signs itself, as files.
+ * Writes a self-signed certificate and its key to files.
  */
 import { execFile } from 'node:child_process'
 import { join } from 'node:path'

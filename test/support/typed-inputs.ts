@@ -4,7 +4,7 @@
 
 export interface Samples {
   code: string
-  /** To a folder named `Photos`, in the plain form. */
+  /** A plain-form link to a folder named `Photos`. */
   link: string
   /** The same link in the form with `?` and `&`. */
   queryLink: string
@@ -14,8 +14,10 @@ export interface Samples {
 }
 
 /**
- * - `folder`, `file`: they name `Photos`, or its file `2024/beach.txt`, which the peer `Ana` shares
- * - `doubtful`: part of a secret, which may as well be a name
+ * The expected interpretation of an input.
+ *
+ * - `folder`, `file`: the folder `Photos`, or its file `2024/beach.txt`, which the peer `Ana` shares
+ * - `doubtful`: part of a secret, which could also be a name
  */
 export type Meaning =
   | 'folder'
@@ -29,7 +31,7 @@ export type Meaning =
 
 const wrapped = (text: string, gap: string): string => text.replace(/.{64}(?=.)/g, `$&${gap}`)
 
-/** What mail and chat do to a link, an invitation or a code. */
+/** Returns the variants of a link, invitation or code that mail and chat programs produce. */
 function delivered(item: string): string[] {
   return [
     item,
@@ -43,7 +45,7 @@ function delivered(item: string): string[] {
     `[10:02] Ana: ${item}\n[10:03] Ana: got it?`,
     `> Hello,\r\n> ${wrapped(item, '\r\n> ')}\r\n> love, Mum`,
     wrapped(item, '\n'),
-    // A field of one line.
+    // Wrapped text pasted into a single-line field.
     wrapped(item, ' '),
     `https://mail.example/safe?url=${encodeURIComponent(item)}&data=05`
   ]

@@ -1,5 +1,5 @@
 /**
- * Uploads as the page of `receive` makes them.
+ * Uploads files the same way as the web page that `receive` serves.
  */
 import { randomUUID } from 'node:crypto'
 import { type ClientRequest, request } from 'node:http'
@@ -21,7 +21,7 @@ export async function upload(
   return (await (await fetch(uploadUrl(page, name), { method: 'PUT', body })).json()) as UploadResult
 }
 
-/** Sends the first bytes of a file, and then nothing. */
+/** Starts an upload that stalls after its first bytes. */
 export function beginUpload(url: string, size = 1_000_000): ClientRequest {
   const sending = request(url, { method: 'PUT', headers: { 'content-length': size } })
   // These uploads are meant to break.

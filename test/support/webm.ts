@@ -1,10 +1,10 @@
 /**
- * A video without an encoder: frames that are whole pictures, as the browser makes them, in a WebM file that can be
- * entered at each of them (https://www.matroska.org/technical/elements.html).
+ * Builds a video without an encoder, by muxing browser-encoded key frames into a seekable WebM file
+ * (https://www.matroska.org/technical/elements.html).
  */
 
 export interface Film {
-  /** VP8 key frames, shown one after the other, again and again. */
+  /** VP8 key frames, which are shown in a loop. */
   frames: readonly Uint8Array[]
   width: number
   height: number
@@ -12,11 +12,11 @@ export interface Film {
   lengthMs: number
 }
 
-/** Frames of one cluster: where a player can begin. */
+/** The number of frames per cluster. A player can seek to the start of each cluster. */
 const CLUSTER_FRAMES = 10
 const NS_PER_MS = 1_000_000
 
-/** The VP8 key frame in a picture of lossy WebP (RFC 9649). */
+/** Extracts the VP8 key frame from a lossy WebP image (RFC 9649). */
 export function frameOf(webp: Uint8Array): Uint8Array {
   const view = Buffer.from(webp.buffer, webp.byteOffset, webp.byteLength)
   for (let at = 12; at < view.length; ) {
@@ -34,7 +34,7 @@ export function webm(film: Film): Buffer {
   for (let timeMs = 0; timeMs < lengthMs; timeMs += clusterMs) {
     const blocks = Array.from({ length: CLUSTER_FRAMES }, (_, i) => {
       const frame = frames[(timeMs / frameMs + i) % frames.length] as Uint8Array
-      // Track 1, its time within the cluster, a key frame.
+      // The block header: track 1, the time within the cluster, and the key frame flag.
       const head = Buffer.of(0x81, 0, 0, 0x80)
       head.writeInt16BE(i * frameMs, 1)
       return element(0xa3, Buffer.concat([head, frame]))
@@ -51,7 +51,7 @@ export function webm(film: Film): Buffer {
     })
     return element(0x1c53bb6b, ...points)
   }
-  // Numbers take the same room whatever they are, so the table can be measured before its places are known.
+  // Numbers have a fixed width, so the size of the cue table is known before its offsets are.
   const table = cues(head.length + cues(0).length)
   return Buffer.concat([ebmlHead(), element(0x18538067, head, table, ...clusters.map(({ bytes }) => bytes))])
 }
@@ -88,7 +88,7 @@ function number(id: number, value: number): Buffer {
   return element(id, bytes)
 }
 
-/** An id as it is written, the length in eight bytes, and what is in it. */
+/** Encodes an EBML element: the id, an eight-byte length and the content. */
 function element(id: number, ...parts: readonly Uint8Array[]): Buffer {
   const hex = id.toString(16)
   const content = Buffer.concat(parts)

@@ -11,7 +11,7 @@ assert z.testzip() is None
 print(json.dumps({e.filename: dict(size=e.file_size, mode=e.external_attr >> 16 & 0o777, year=e.date_time[0]) for e in z.infolist()}))
 `
 
-/** By name. Rejects when the archive or a checksum is invalid. */
+/** Returns the archive's entries by name. Rejects if the archive or a checksum is invalid. */
 export async function zipEntries(
   path: string
 ): Promise<Record<string, { size: number; mode: number; year: number }>> {
