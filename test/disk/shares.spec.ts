@@ -36,7 +36,7 @@ describe('Shares', () => {
     assert.equal(net.entries().length, 3)
   })
 
-  it('shares one file under its name, with its cid', async () => {
+  it('shares a single file under its name, with its cid', async () => {
     await using net = await ShareFixture.start()
     await net.shares.share(await net.folder.write('a.txt', 'x'))
     await net.scan()
@@ -44,7 +44,7 @@ describe('Shares', () => {
     assert.equal(only(net).cid, cidOf('x'))
   })
 
-  it('serves what it announced, inner nodes included', async () => {
+  it('serves the announced files, including their inner nodes', async () => {
     await using net = await ShareFixture.start()
     const size = 2 * BLOCK_BYTES + 1
     await net.shares.share(await net.folder.write('zeros', Buffer.alloc(size)))
@@ -57,7 +57,7 @@ describe('Shares', () => {
     assert.equal((await served!.read(2)).length, 1)
   })
 
-  it('notices what is written, changed and removed', async () => {
+  it('detects created, modified and deleted files', async () => {
     await using net = await ShareFixture.start()
     await net.folder.write('s/a', '1')
     await net.shares.share(net.folder.join('s'))
@@ -73,7 +73,7 @@ describe('Shares', () => {
     assert.deepEqual(net.paths, ['s/a'])
   })
 
-  it('notices through symlinks what is changed and removed where they lead', async function () {
+  it('detects when the target of a symlink is modified or deleted', async function () {
     requires(this, 'symbolic links')
     await using net = await ShareFixture.start()
     await net.folder.write('s/a', '1')
@@ -91,7 +91,7 @@ describe('Shares', () => {
     await net.until(() => net.paths.join() === 's/folder/b,s/sub/b')
   })
 
-  it('shares a folder through one link, the same one whether it looks at a part or at everything', async function () {
+  it('shares a folder through only one symlink, the same one in partial and full scans', async function () {
     requires(this, 'symbolic links')
     await using net = await ShareFixture.start()
     await net.folder.write('s/real/a', '1')
@@ -108,7 +108,7 @@ describe('Shares', () => {
     assert.deepEqual(net.withdrawn, [])
   })
 
-  it('finds out that a file was changed through another hard link when somebody asks for it', async () => {
+  it('detects a change made through another hard link when a peer requests the file', async () => {
     await using net = await ShareFixture.start()
     const large = 'x'.repeat(100_000)
     await mkdir(net.folder.join('s'))
@@ -124,7 +124,7 @@ describe('Shares', () => {
     await net.until(() => net.announced.get('s/b')?.cid === cidOf(`${large}2`))
   })
 
-  it('withdraws what a link led to when a file takes the place of the link', async function () {
+  it('withdraws the files under a symlink when a regular file replaces the symlink', async function () {
     requires(this, 'symbolic links')
     await using net = await ShareFixture.start()
     await net.folder.write('s/real/a', '1')
@@ -153,25 +153,25 @@ describe('Shares', () => {
     await net.scan()
     assert.equal(net.announced.size, 2_000)
     // Twenty full batches, a few at the ends of scans, and one every 100 ms for as long as it takes.
-    const most = 30 + (performance.now() - start) / 100
-    assert.ok(net.batches < most, `${net.batches} batches`)
+    const maxBatches = 30 + (performance.now() - start) / 100
+    assert.ok(net.batches < maxBatches, `${net.batches} batches`)
     assert.equal(net.announced.get(names[1_234]!)?.cid, cidOf(names[1_234]!))
   })
 
-  it('leaves secrets out unless its owner says otherwise', async () => {
-    const told: unknown[] = []
-    class Listening extends Scanner {
+  it('excludes secrets unless the share has the secrets option', async () => {
+    const reported: unknown[] = []
+    class RecordingScanner extends Scanner {
       override scan(...[root, options]: Parameters<Scanner['scan']>): ReturnType<Scanner['scan']> {
-        told.push((options as ScanOptions).leaveOutSecrets)
+        reported.push((options as ScanOptions).leaveOutSecrets)
         return super.scan(root, options)
       }
 
       override preview(...[root, options]: Parameters<Scanner['preview']>): ReturnType<Scanner['preview']> {
-        told.push((options as ScanOptions).leaveOutSecrets)
+        reported.push((options as ScanOptions).leaveOutSecrets)
         return super.preview(root, options)
       }
     }
-    await using net = await ShareFixture.start({ ports: { scanner: new Listening() } })
+    await using net = await ShareFixture.start({ ports: { scanner: new RecordingScanner() } })
     const path = await net.folder.write('a')
     for (const secrets of [undefined, true]) {
       for (const when of ['before', 'after']) {
@@ -179,15 +179,18 @@ describe('Shares', () => {
           await net.shares.share(path, { secrets })
           await net.scan()
         }
-        const asked = when === 'before' ? { secrets } : {}
-        for await (const _ of net.shares.preview(path, { signal: AbortSignal.timeout(30_000), ...asked }));
+        const previewOptions = when === 'before' ? { secrets } : {}
+        for await (const _ of net.shares.preview(path, {
+          signal: AbortSignal.timeout(30_000),
+          ...previewOptions
+        }));
       }
       await net.shares.unshare(path)
-      assert.deepEqual(new Set(told.splice(0)), new Set([secrets !== true]))
+      assert.deepEqual(new Set(reported.splice(0)), new Set([secrets !== true]))
     }
   })
 
-  it('withdraws the entries of a share that ends', async () => {
+  it('withdraws the entries of a removed share', async () => {
     await using net = await ShareFixture.start()
     await net.folder.write('s/a', 'x')
     await net.shares.share(net.folder.join('s'))
@@ -201,13 +204,13 @@ describe('Shares', () => {
     assert.deepEqual(net.events.at(-1), { type: 'share:removed', id: share.id, path: net.folder.join('s') })
   })
 
-  it('remarks on paths that are too long to be announced, without calling them errors', async () => {
+  it('reports paths that are too long to announce as remarks, not errors', async () => {
     await using net = await ShareFixture.start()
     const deep = `s/${`${'x'.repeat(240)}/`.repeat(4)}`
     for (let i = 0; i < 103; i++) await net.folder.write(deep + i)
     await net.shares.share(net.folder.join('s'))
     const remark = () => only(net).remarks.join()
-    // Still true when nothing has changed since.
+    // The remark must survive a second scan that finds no changes.
     for (let scan = 0; scan < 2; scan++) {
       await net.scan()
       assert.match(
@@ -224,7 +227,7 @@ describe('Shares', () => {
     await net.until(() => remark().endsWith('x/0'))
   })
 
-  it('withdraws a file that was a share of its own as soon as it is deleted', async () => {
+  it('withdraws a single-file share as soon as its file is deleted', async () => {
     await using net = await ShareFixture.start()
     const path = await net.folder.write('d/a', 'x')
     await net.shares.share(path)
@@ -236,7 +239,7 @@ describe('Shares', () => {
     await net.until(() => net.announced.get('a')?.cid === cidOf('y'))
   })
 
-  describe('refuses', () => {
+  describe('refuses to share', () => {
     const refused: Array<{ name: string; path: string; message: RegExp }> = [
       { name: 'what is missing', path: 'nothing', message: /does not exist/ },
       { name: 'the data folder', path: 'data', message: /data folder/ },
@@ -264,7 +267,7 @@ describe('Shares', () => {
       await assert.rejects(net.shares.share('music'), isFault('bad-input', /absolute/))
     })
 
-    it('the second of two calls for one path', async () => {
+    it('a path twice when two calls run concurrently', async () => {
       await using net = await ShareFixture.start()
       await mkdir(net.folder.join('s'))
       const calls = [net.shares.share(net.folder.join('s')), net.shares.share(net.folder.join('s'))]
@@ -274,8 +277,8 @@ describe('Shares', () => {
   })
 
   it('continues, and reports the error, when a check of the root throws', async () => {
-    const told = Promise.withResolvers<void>()
-    const onError = (): void => told.resolve()
+    const reported = Promise.withResolvers<void>()
+    const onError = (): void => reported.resolve()
     const throws = (message: string) => (): never => {
       throw new Error(message)
     }
@@ -286,13 +289,13 @@ describe('Shares', () => {
     await net.shares.share(net.folder.join('s'))
     await net.scan()
     scanner.inspect = async () => throws('root')()
-    await told.promise
+    await reported.promise
     scanner.inspect = inspect
     assert.deepEqual([only(net).state, only(net).errors], ['ready', []])
     assert.ok((await net.served.find(cidOf('x'), 'ann')) != null)
   })
 
-  it('shares and ends no share when the list of them cannot be written', async () => {
+  it('neither adds nor removes a share if the share list cannot be written', async () => {
     let saved: readonly SavedShare[] = []
     let isFull = false
     const store: ShareStore = {
@@ -322,7 +325,7 @@ describe('Shares', () => {
     assert.deepEqual(net.paths, ['s/b', 's/sub/a'])
   })
 
-  it('numbers shares of one name for their owner, and tells peers no number', async () => {
+  it('numbers same-named shares locally, but announces them without the number', async () => {
     await using net = await ShareFixture.start()
     for (const path of ['1/s/a', '2/s/a', '3/f.tar', '4/f.tar']) await net.folder.write(path, 'same')
     for (const path of ['1/s', '2/s', '3/f.tar', '4/f.tar']) await net.shares.share(net.folder.join(path))
@@ -330,7 +333,7 @@ describe('Shares', () => {
     const names = net.shares.list().map(({ name }) => name)
     assert.deepEqual(names, ['s', 's (2)', 'f.tar', 'f (2).tar'])
     assert.deepEqual(net.paths, ['f.tar', 's/a'])
-    // The other one still has the same.
+    // The remaining share of each pair has the same entries.
     await net.shares.unshare(net.folder.join('1/s'))
     await net.shares.unshare(net.folder.join('4/f.tar'))
     assert.deepEqual(net.paths, ['f.tar', 's/a'])
@@ -338,7 +341,7 @@ describe('Shares', () => {
     assert.deepEqual(net.paths, ['f.tar'])
   })
 
-  it('keeps a share for some from all others', async () => {
+  it('serves a restricted share only to its audience', async () => {
     await using net = await ShareFixture.start()
     await net.folder.write('friends/a', 'a')
     await net.folder.write('home/b', 'b')
@@ -346,13 +349,13 @@ describe('Shares', () => {
     await net.shares.share(net.folder.join('home'), { to: 'lan' })
     await net.scan()
     assert.deepEqual([net.paths, net.folders.size, net.unannounced({ peer: 'lan-peer' }).length], [[], 0, 2])
-    const sees = async (text: string, peer: string): Promise<boolean> =>
+    const canFetch = async (text: string, peer: string): Promise<boolean> =>
       (await net.served.find(cidOf(text), peer)) != null
     assert.deepEqual(
-      [await sees('a', 'ann'), await sees('a', 'lan-peer'), await sees('a', 'me')],
+      [await canFetch('a', 'ann'), await canFetch('a', 'lan-peer'), await canFetch('a', 'me')],
       [true, false, true]
     )
-    assert.deepEqual([await sees('b', 'ann'), await sees('b', 'lan-peer')], [false, true])
+    assert.deepEqual([await canFetch('b', 'ann'), await canFetch('b', 'lan-peer')], [false, true])
   })
 })
 

@@ -8,7 +8,7 @@ import { requires } from '../support/platform.ts'
 describe('The guard of a store', function () {
   requires(this, 'Linux')
 
-  it('is taken although the id of an earlier owner now belongs to a thread of this process', () => {
+  it("is acquired even if the previous owner's process id now belongs to a thread of this process", () => {
     using folder = mkdtempDisposableSync(join(tmpdir(), 'p2pnode-guard-'))
     const thread = readdirSync('/proc/self/task').find(id => Number(id) !== process.pid)
     writeFileSync(join(folder.path, 'OWNER'), `${thread}\n`)

@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { DiskThumbnailCache } from '../../src/adapters/files/index.ts'
 
-describe('the cache of thumbnails', () => {
-  it('stays within its size across restarts, and keeps the latest', async () => {
+describe('the thumbnail cache', () => {
+  it('stays within its size limit across restarts, and keeps the newest thumbnail', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'p2pnode-thumbnails-'))
     try {
       for (const run of [1, 2, 3]) {

@@ -6,7 +6,7 @@ import type { ScanOptions } from '../../src/node/share/share-ports.ts'
 import { zeroManifest } from '../unit/content/files.ts'
 import { cidOf, ShareFixture } from './share-fixture.ts'
 
-/** Each file contains its name, except the downloads. */
+/** The cids of the test files, by name. Each file contains its name, except the downloads. */
 const CIDS: Record<string, string> = {
   ...Object.fromEntries(
     ['public', 'single', 'friends', 'lan', 'private', 'ignored', 'blocked', 'unshared'].map(name => [
@@ -83,7 +83,7 @@ describe('Search, list and lookup by cid', () => {
   after(() => net[Symbol.asyncDispose]())
 
   for (const { viewer, sees, alsoByCid } of VIEWERS)
-    it(`agree for ${JSON.stringify(viewer)}`, () => {
+    it(`return consistent results for the viewer ${JSON.stringify(viewer)}`, () => {
       const byName = [...FOR_ALL, ...sees].sort()
       assert.deepEqual(seenBy(net, viewer), {
         search: byName,
@@ -95,7 +95,7 @@ describe('Search, list and lookup by cid', () => {
       })
     })
 
-  it('follow a change of audience without a scan, and never fail for a peer that keeps its access', async () => {
+  it('reflect a change of audience without a scan, and never fail for a peer that keeps its access', async () => {
     const [scans, hashed] = [scanner.scans, net.pool.bytesHashed]
     const has = (peer: string) => Object.values(seenBy(net, { peer })).map(names => names.includes('friends'))
     for (const to of [['friend', 'stranger'], 'all', ['friend']] as const) {

@@ -46,7 +46,7 @@ async function start(store: WantStore = new MemoryWantStore(), given: Partial<Wa
 }
 
 describe('Wants', () => {
-  it('are matched as entries come, once for each provider and cid', async () => {
+  it('are matched as entries arrive, once per provider and cid', async () => {
     const { wants, events, fetched } = await start()
     const { id } = await wants.add('summer ext:flac')
     wants.onEntries('ann', [entry('music/Summer.flac'), entry('summer.mp3'), entry('winter.flac')])
@@ -69,7 +69,7 @@ describe('Wants', () => {
     await wants.stop()
   })
 
-  it('fetch the matches of every want, also when more wait than one want keeps', async () => {
+  it('fetch the matches of every want, even if more are queued than a single want retains', async () => {
     const { promise: released, resolve } = Promise.withResolvers<void>()
     const fetched = new Set<string>()
     const { wants } = await start(undefined, { fetch: cid => released.then(() => void fetched.add(cid)) })
@@ -86,7 +86,7 @@ describe('Wants', () => {
     await wants.stop()
   })
 
-  it('find what was known before, and what filters alone ask for', async () => {
+  it('match entries already in the catalog, and support filter-only queries', async () => {
     const { wants, catalogue } = await start()
     catalogue.putPage('ann', '00', [entry('old summer'), entry('other')])
     catalogue.putPage('me', '01', [entry('my summer')])
@@ -100,7 +100,7 @@ describe('Wants', () => {
     await wants.stop()
   })
 
-  it('find beginnings of words, and names without the signs that were typed', async () => {
+  it('match word prefixes, and ignore punctuation in the query', async () => {
     const { wants } = await start()
     for (const text of ['summ* -wint*', "don't stop"]) await wants.add(text)
     wants.onEntries('ann', [entry('Summer.flac'), entry('summer and winter.flac'), entry('dont stop.mp3')])
@@ -111,7 +111,7 @@ describe('Wants', () => {
     await wants.stop()
   })
 
-  it('fetch each cid once, also after a restart', async () => {
+  it('fetch each cid once, even across a restart', async () => {
     const store = new MemoryWantStore()
     const first = await start(store)
     await first.wants.add('summer', { get: true })
@@ -126,7 +126,7 @@ describe('Wants', () => {
     await second.wants.stop()
   })
 
-  it('fetch a folder as one, and a file of it only when the folder is not wanted', async () => {
+  it('fetch a matching folder as one download, and a file in it only if the folder does not match', async () => {
     const cases: Array<{ query: string; expect: string[] }> = [
       { query: 'holiday', expect: ['folder', 'loose'] },
       { query: 'holiday newer:1d', expect: ['folder', 'loose'] },
@@ -154,7 +154,7 @@ describe('Wants', () => {
     }
   })
 
-  it('fetch a few at a time, and the next when one is there', async () => {
+  it('limit concurrent downloads, and start the next when one finishes', async () => {
     const done = new Map<string, () => void>()
     const fetch = (cid: string) => new Promise<void>(resolve => done.set(cid, resolve))
     const { wants } = await start(undefined, { fetch })
@@ -188,7 +188,7 @@ describe('Wants', () => {
     }
   ]
   for (const { name, next, times } of later) {
-    it(`fetch again what failed, ${name}`, async () => {
+    it(`retry a failed download ${name}`, async () => {
       const tried: string[] = []
       const fetch = async (cid: string) => {
         tried.push(cid)
@@ -204,7 +204,7 @@ describe('Wants', () => {
     })
   }
 
-  it('fetch after a restart what was not there before it', async () => {
+  it('resume unfinished downloads after a restart', async () => {
     const store = new MemoryWantStore()
     const first = await start(store, { fetch: () => new Promise(() => {}) })
     await first.wants.add('summer', { get: true })
@@ -219,7 +219,7 @@ describe('Wants', () => {
     assert.deepEqual((await start(store)).fetched, [])
   })
 
-  it('fetch nothing any more for a want that was removed', async () => {
+  it('do not retry the downloads of a removed want', async () => {
     const tried: string[] = []
     const fetch = async (cid: string) => {
       tried.push(cid)
@@ -237,7 +237,7 @@ describe('Wants', () => {
     await wants.stop()
   })
 
-  it('are as they were when the list of them cannot be written', async () => {
+  it('are unchanged if their list cannot be written', async () => {
     const store = new MemoryWantStore()
     const { wants } = await start(store)
     const summer = await wants.add('summer')
@@ -252,7 +252,7 @@ describe('Wants', () => {
     await assert.rejects(wants.stop(), /the disk is full/)
   })
 
-  it('count the age of a file from when it is seen', async () => {
+  it("evaluate a file's age at the time its entry arrives", async () => {
     const { wants, clock } = await start()
     await wants.add('x newer:1d')
     const modified = clock.time
@@ -262,7 +262,7 @@ describe('Wants', () => {
     await wants.stop()
   })
 
-  it('are bounded, in number and in what they remember', async () => {
+  it('are limited in number and in retained matches', async () => {
     const { wants } = await start()
     const many = Array.from({ length: MAX_MATCHES + 10 }, (_, i) => entry(`word ${i}`))
     await wants.add('word')
@@ -275,7 +275,7 @@ describe('Wants', () => {
     await wants.stop()
   })
 
-  it('refuse a query without sense, one that is there, and the removal of none', async () => {
+  it('reject an invalid query, a duplicate query, and the removal of an unknown id', async () => {
     const { wants } = await start()
     const { id } = await wants.add('summer')
     await assert.rejects(wants.add('size:big'), { name: 'NodeError' })
@@ -286,7 +286,7 @@ describe('Wants', () => {
     assert.deepEqual(wants.list(), [])
   })
 
-  it('keep a saved search that another version wrote and this one cannot read', async () => {
+  it('preserve a saved search from another version that this version cannot parse', async () => {
     const store = new MemoryWantStore()
     const { wants: first } = await start(store)
     await first.add('summer')
@@ -303,7 +303,7 @@ describe('Wants', () => {
     ])
   })
 
-  it('survive a restart in a file, and a damaged file costs only them', async () => {
+  it('persist in a file across a restart, and start empty if the file is corrupt', async () => {
     await using folder = await temporaryFolder()
     const { wants } = await start(new JsonWantStore(folder.join('wants.json')))
     await wants.add('summer', { get: true })

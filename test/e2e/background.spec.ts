@@ -1,5 +1,5 @@
 /**
- * `start --background` and `stop`, as processes.
+ * Tests `start --background` and `stop` as real processes.
  */
 
 import assert from 'node:assert/strict'
@@ -30,10 +30,10 @@ describe('p2pnode start --background', function () {
 
   const cli = (...args: string[]): Promise<CliOutcome> => runCli([], [...args, '--data', data, '--json'])
 
-  /** Later flags win. */
+  /** Starts an isolated node in the background. `flags` override the defaults. */
   const start = (...flags: string[]): Promise<CliOutcome> => {
-    const alone = ['--no-lan', '--no-dht', '--api', '127.0.0.1:0', '--listen', '/ip4/127.0.0.1/tcp/0']
-    return cli('start', '--background', ...alone, '--downloads', join(folder, 'got'), ...flags)
+    const isolated = ['--no-lan', '--no-dht', '--api', '127.0.0.1:0', '--listen', '/ip4/127.0.0.1/tcp/0']
+    return cli('start', '--background', ...isolated, '--downloads', join(folder, 'got'), ...flags)
   }
 
   const pid = async (): Promise<number> => JSON.parse(await readFile(join(data, 'api.json'), 'utf8')).pid
@@ -58,7 +58,7 @@ describe('p2pnode start --background', function () {
     assert.match(log, /^\d{4}-\d\d-\d\d \d\d:\d\d:\d\d shares +\/.+\/background\.spec\.ts$/m)
   })
 
-  it('is refused while another node has the data folder, and names it', async () => {
+  it("is refused while another node uses the data folder, and reports that node's process id", async () => {
     await start()
     const { code, stderr } = await start()
     assert.equal(code, 2)
@@ -71,7 +71,7 @@ describe('p2pnode start --background', function () {
     assert.equal((await cli('status')).code, 0)
   })
 
-  it('says why a node could not start', async () => {
+  it('reports why the node could not start', async () => {
     const server = createServer().listen(0, '127.0.0.1')
     await once(server, 'listening')
     const { port } = server.address() as { port: number }
@@ -81,7 +81,7 @@ describe('p2pnode start --background', function () {
     assert.match(JSON.parse(stderr).message, new RegExp(`^cannot listen on /ip4/127.0.0.1/tcp/${port}: `))
   })
 
-  it('ends with 6 where there can be no data folder', async () => {
+  it('exits with 6 if the data folder cannot be created', async () => {
     await writeFile(join(folder, 'file'), '')
     data = join(folder, 'file/ann')
     const { code, stderr } = await start()
@@ -90,14 +90,14 @@ describe('p2pnode start --background', function () {
   })
 
   describe('stop', () => {
-    it('ends it, and the next one can start at once', async () => {
+    it('stops the node, so that another node can start immediately', async () => {
       await start()
       const { code, objects } = await cli('stop')
       assert.deepEqual([code, objects], [0, [{ left: true }]])
       assert.equal((await start()).code, 0)
     })
 
-    it('ends with 7 without a node', async () => {
+    it('exits with 7 if no node is running', async () => {
       const { code, stderr } = await cli('stop')
       assert.deepEqual([code, JSON.parse(stderr).code], [7, 'not-running'])
       assert.match(JSON.parse(stderr).message, /\nstart one with: .*p2pnode start --data /)

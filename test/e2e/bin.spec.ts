@@ -14,7 +14,7 @@ import { requires } from '../support/platform.ts'
 const ROOT = resolve(import.meta.dirname, '../..')
 const BIN = join(ROOT, 'bin', 'p2pnode')
 
-/** Makes this Node say that it is an old one, which cannot replace itself. */
+/** A preload script that makes Node report an old version, and optionally removes `process.execve`. */
 const PRETEND_OLD = `
 const versions = { ...process.versions, node: process.env.PRETENDED_NODE || '20.11.0' }
 Object.defineProperty(process, 'versions', { value: versions })
@@ -45,19 +45,19 @@ describe('bin/p2pnode', () => {
     assert.match((await run([BIN, '--version'])).out, /^\d+\.\d+\.\d+\n$/)
   })
 
-  it('says in one line that the folder it was called in was deleted', async function () {
+  it('prints a one-line error if the current folder was deleted', async function () {
     requires(this, 'a POSIX shell')
-    const gone = join(folder, 'gone')
-    await mkdir(gone)
+    const deleted = join(folder, 'gone')
+    await mkdir(deleted)
     const { code, err } = await run(
-      ['-c', 'cd "$0" && rmdir "$0" && exec "$@"', gone, process.execPath, BIN, 'peers'],
+      ['-c', 'cd "$0" && rmdir "$0" && exec "$@"', deleted, process.execPath, BIN, 'peers'],
       {},
       'sh'
     )
     assert.deepEqual([code, err], [2, 'p2pnode: the current folder was deleted; change to another one\n'])
   })
 
-  it('says in one line what a user id without a name and a home must say', async function () {
+  it('prints a one-line hint if the user id has no name and no home folder', async function () {
     const nameless = [
       '--user',
       '--map-user=54321',
@@ -79,7 +79,7 @@ describe('bin/p2pnode', () => {
     )
   })
 
-  it('ends with 2 for wrong use, with the reason on stderr', async () => {
+  it('exits with 2 on a usage error, with the reason on stderr', async () => {
     const { code, out, err } = await run([BIN, 'serch', 'a', '--json'])
     assert.equal(code, 2)
     assert.equal(out, '')
@@ -92,7 +92,7 @@ describe('bin/p2pnode', () => {
     assert.equal(code, 0)
   })
 
-  it('prefers the packaged Node for a node, if it is newer and runs', async function () {
+  it('prefers the packaged Node.js for `start`, if it is newer and can be executed', async function () {
     requires(this, 'Linux')
     await using copy = await temporaryFolder()
     await cp(join(ROOT, 'bin'), copy.join('bin'), { recursive: true })
@@ -110,13 +110,13 @@ describe('bin/p2pnode', () => {
     assert.equal(await chosen('peers', patched), 'installed')
   })
 
-  it('ends with 7 when no node runs', async () => {
+  it('exits with 7 if no node is running', async () => {
     const { code, err } = await run([BIN, 'peers', '--json'])
     assert.equal(code, 7)
     assert.equal(JSON.parse(err).code, 'not-running')
   })
 
-  it('runs a node with a limited young generation, and other commands without a restart', async function () {
+  it('restarts with a limited young generation for `start`, but not for other commands', async function () {
     requires(this, 'POSIX signals')
     const report = join(folder, 'report.cjs')
     await writeFile(report, "process.on('exit', () => console.error(process.execArgv.join(' ')))")
@@ -132,7 +132,7 @@ describe('bin/p2pnode', () => {
     assert.equal((await run([link, 'peers'])).code, 7)
   })
 
-  describe('whose Node is too old, with the packaged one for another libc', function () {
+  describe('with an outdated Node.js, and a packaged Node.js built for another libc', function () {
     requires(this, 'a POSIX shell')
     let copy: string
 
@@ -142,19 +142,19 @@ describe('bin/p2pnode', () => {
       await symlink(join(ROOT, 'src'), join(copy, 'src'))
       const packaged = join(copy, 'node_modules', `node-${process.platform}-${process.arch}`, 'bin')
       await mkdir(packaged, { recursive: true })
-      // The system says of it what it says of a program whose loader is missing.
+      // This script fails with the same error as a binary whose loader is missing.
       await writeFile(join(packaged, 'node'), '#!/no/such/loader\n', { mode: 0o755 })
     })
 
     const peers = (PATH: string, PRETENDED_NODE = '') =>
       run(['--require', old, join(copy, 'bin/p2pnode'), 'peers'], { PATH, PRETENDED_NODE })
 
-    it('runs with a newer one of the PATH', async () => {
+    it('uses a newer Node.js from the PATH', async () => {
       const { code, err } = await peers(`${folder}:${dirname(process.execPath)}`)
       assert.equal(code, 7, err)
     })
 
-    it('says which Node it needs where there is none', async () => {
+    it('prints the required Node.js version if no newer version is found', async () => {
       const { code, err } = await peers(folder)
       assert.equal(code, 1)
       assert.match(err, /^p2pnode needs Node 24\.15 or newer, this is 20\.11\.0.*\n$/)
@@ -172,15 +172,15 @@ describe('bin/p2pnode', () => {
   })
 
   for (const without of ['', '1']) {
-    it(`hands on to the Node of the checkout ${without ? 'as a child' : 'by replacing itself'}`, async () => {
+    it(`delegates to the checkout's Node.js ${without ? 'as a child' : 'by replacing itself'}`, async () => {
       const { code, err } = await run(['--require', old, BIN, 'peers', '--json'], { WITHOUT_EXECVE: without })
       assert.equal(code, 7)
       assert.equal(JSON.parse(err).code, 'not-running')
     })
   }
 
-  describe('that runs under the Node of the checkout as a child', () => {
-    /** Runs `events` until the first one is there, then sends a signal to the outer process. */
+  describe("when it runs the checkout's Node.js as a child process", () => {
+    /** Runs `events` until the first event is printed, then signals the outer process and returns its exit code. */
     const signalled = async (signal: NodeJS.Signals) => {
       const node = new FakeNode()
       node.endless = true
@@ -202,7 +202,7 @@ describe('bin/p2pnode', () => {
       }
     }
 
-    it('passes on a signal, and the exit code back', async function () {
+    it("forwards a signal to the child, and exits with the child's exit code", async function () {
       requires(this, 'POSIX signals')
       assert.equal(await signalled('SIGINT'), 130)
     })
@@ -224,10 +224,10 @@ describe('npm ci', () => {
   ] as const
 
   for (const [os, cpu] of machines) {
-    it(`brings a Node that is new enough to ${os} on ${cpu}, and goes on without it`, async () => {
+    it(`installs a sufficiently new Node.js for ${os} on ${cpu}, as an optional dependency`, async () => {
       const lock = JSON.parse(await readFile(join(ROOT, 'package-lock.json'), 'utf8'))
       const packages: Array<Record<string, unknown>> = Object.values(lock.packages)
-      // An install script would fetch it in ways of its own, and fail the install when it does not get it.
+      // An install script would download Node.js outside npm, and fail the install if that download failed.
       const [node, ...more] = packages.filter(
         it => (it.bin as { node?: string })?.node && !it.hasInstallScript && it.os === os && it.cpu === cpu
       )

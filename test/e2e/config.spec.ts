@@ -18,7 +18,7 @@ const FIXED = [
 ]
 
 describe('a .config, as Notepad saves it', () => {
-  it('starts a node, which follows its changes and survives a wrong one', async () => {
+  it('starts a node, which applies later edits and survives an invalid edit', async () => {
     await using net = await Testnet.start({ nodes: 1, node: { listen: [LISTEN] } })
     const path = join(net.folder, '.config')
     const save = (...lines: string[]) =>

@@ -1,5 +1,5 @@
 /**
- * The gate on a machine that lacks what some tests need, with an `npm` and an `apt-get` that only say what they would do.
+ * Tests the CI gate (`.ci/run`) on a machine that lacks tools needed by some tests, with stubs for `npm` and `apt-get`.
  */
 
 import assert from 'node:assert/strict'
@@ -44,7 +44,7 @@ describe(`the gate${hasTimeout ? '' : ' [skipped: needs GNU timeout]'}`, functio
   const command = (name: string, script: string) =>
     writeFile(join(tools, name), `#!${join(tools, 'bash')}\n${script}\n`, { mode: 0o755 })
 
-  /** Its lines; throws when it fails. */
+  /** Runs the gate and returns its output lines. Rejects if the gate fails. */
   const gate = async (...args: string[]): Promise<string[]> => {
     const { stdout } = await promisify(execFile)(join(folder, '.ci/run'), args, { env: { PATH: tools } })
     return stdout.trimEnd().split('\n')
@@ -58,7 +58,7 @@ describe(`the gate${hasTimeout ? '' : ' [skipped: needs GNU timeout]'}`, functio
     assert.equal(lines.at(-1), '5 passed, 0 failed, 1 skipped')
   })
 
-  it('fails when a tool cannot be installed, unless no test skips', async () => {
+  it('fails if a tool cannot be installed, unless no test is skipped', async () => {
     await command('id', 'echo 0')
     await command('apt-get', 'case "$*" in *chromium) echo "E: no room"; exit 100; esac')
     await assert.rejects(gate(), {
@@ -76,7 +76,7 @@ describe(`the gate${hasTimeout ? '' : ' [skipped: needs GNU timeout]'}`, functio
     assert.equal(lines.at(-1), '7 passed, 0 failed, 0 skipped')
   })
 
-  it('installs nothing for others', async () => {
+  it('installs nothing when not run as root', async () => {
     await command('id', 'echo 1000')
     await command('apt-get', 'exit 100')
     const lines = await gate()

@@ -1,5 +1,5 @@
 /**
- * What a node remembers, after the program was replaced by a newer one.
+ * Tests that a node keeps its state after the program is upgraded.
  */
 
 import assert from 'node:assert/strict'
@@ -15,7 +15,7 @@ const MIB = 1024 * 1024
 const BOB = '12D3KooWHx7ccYtXcMqBMQv38DbjM7ayPXq99BpA2kE8Yq1XyXqk'
 const ANN = '12D3KooWFCnCeKfs1jQjtyMKjynh6jrbT4z1W4K6m8aV4RGzoY4r'
 
-describe('A data folder that version 0.1.0 left when it was killed', function () {
+describe('A data folder left by a killed version 0.1.0 node', function () {
   requires(this, 'POSIX paths')
   this.timeout(60_000)
   let folder: string
@@ -34,10 +34,10 @@ describe('A data folder that version 0.1.0 left when it was killed', function ()
 
   async function start(data: string, ...flags: string[]) {
     const own = ['--data', data, '--downloads', join(folder, 'downloads'), '--listen', '/ip4/127.0.0.1/tcp/0']
-    const alone = ['--api', '127.0.0.1:0', '--no-lan', '--no-dht', '--no-dial', '--name', 'old']
+    const isolated = ['--api', '127.0.0.1:0', '--no-lan', '--no-dht', '--no-dial', '--name', 'old']
     // Otherwise the warnings would depend on this machine's router.
-    alone.push('--trust-lan', 'any')
-    const run = resources.use(new ProgramRun(['start', '--json', ...own, ...alone, ...flags]))
+    isolated.push('--trust-lan', 'any')
+    const run = resources.use(new ProgramRun(['start', '--json', ...own, ...isolated, ...flags]))
     const ready = await run.line<{ peerId: string; addresses: string[] }>(
       ({ type }) => type === 'ready',
       30_000
@@ -45,12 +45,12 @@ describe('A data folder that version 0.1.0 left when it was killed', function ()
     return { ...ready, api: await remoteApi(run, data) }
   }
 
-  it('is that of the same node, and nothing in it is damaged', async () => {
+  it('keeps its peer id, and loads without warnings', async () => {
     assert.equal(peerId, BOB)
     assert.deepEqual((await bob.status()).warnings, [])
   })
 
-  it('has all shares, with who may see them', async () => {
+  it('keeps all shares, with their audiences', async () => {
     const ready = await eventually(async () => {
       const shares = await bob.shares()
       assert.ok(shares.every(({ cid, state }) => cid !== null && state === 'ready'))
@@ -65,7 +65,7 @@ describe('A data folder that version 0.1.0 left when it was killed', function ()
     ])
   })
 
-  it('has all values and wants', async () => {
+  it('keeps all values and wants', async () => {
     assert.deepEqual(await bob.values(), [
       { name: 'value', value: '12' },
       { name: 'value', value: '-3.5' },
@@ -81,7 +81,7 @@ describe('A data folder that version 0.1.0 left when it was killed', function ()
     )
   })
 
-  it('has all downloads, and goes on with a paused one from where it was', async () => {
+  it('keeps all downloads, and resumes a paused download from where it stopped', async () => {
     const downloads = await bob.downloads()
     const named = (name: string) => downloads.find(download => download.name === name)!
     assert.deepEqual(downloads.map(({ name }) => name).sort(), [
@@ -100,21 +100,21 @@ describe('A data folder that version 0.1.0 left when it was killed', function ()
     await bob.resume(named('long.bin').id)
     const done = await eventually(
       async () => {
-        const now = (await bob.downloads()).find(({ name }) => name === 'long.bin')
-        assert.equal(now?.state, 'done')
-        return now
+        const current = (await bob.downloads()).find(({ name }) => name === 'long.bin')
+        assert.equal(current?.state, 'done')
+        return current
       },
       { within: 30_000 }
     )
     assert.equal(done.sources.find(({ peerId }) => peerId === source.peerId)?.bytes, 4 * MIB)
   })
 
-  it('has the rows of the last search', async () => {
+  it('keeps the result rows of the last search', async () => {
     const { path } = await bob.get({ target: '5', output: join(folder, 'row-5.txt') })
     assert.equal(await readFile(path, 'utf8'), 'a unicorn\n')
   })
 
-  it('finds its own files, also the restricted ones', async () => {
+  it("makes the node's own files searchable, including restricted files", async () => {
     const { hits } = await bob.search('txt -row')
     assert.deepEqual(hits.map(({ name }) => name).sort(), [
       'january.txt',
@@ -127,7 +127,7 @@ describe('A data folder that version 0.1.0 left when it was killed', function ()
     ])
   })
 
-  it('with damaged files is still that of the same node, which says what it set aside', async () => {
+  it('keeps its peer id if some files are damaged, and the node reports the files it set aside', async () => {
     const other = join(folder, 'damaged')
     await mkdir(other)
     const data = await unpackOldData(other)

@@ -9,7 +9,7 @@ import { requires } from '../../support/platform.ts'
 
 const SELF = '12D3KooWSahP5pFRCEfaziPEba7urXGeif6T1y8jmodzdFUvzBHj'
 
-describe('a file that comes as a stream', () => {
+describe('a file added from a stream', () => {
   const { signal } = new AbortController()
   let downloads: string
   let folder: string
@@ -38,27 +38,27 @@ describe('a file that comes as a stream', () => {
       .sort()
   }
 
-  it('lies where its name says, beside what was there', async () => {
+  it('is stored at the given path, under a numbered name if that path exists', async () => {
     await write(['Iceland', 'lake.txt'], ['one ', 'two'], 7)
     const { path } = await write(['Iceland', 'lake.txt'], ['other'])
     assert.deepEqual(await files(), ['Iceland/lake (2).txt', 'Iceland/lake.txt'])
     assert.equal(await readFile(path, 'utf8'), 'other')
   })
 
-  it('cannot leave the folder by its name', async () => {
+  it('cannot escape the folder through its name', async () => {
     await write(['..', '..', 'a/../b', 'c\\d'], ['x'])
     const found = await files()
     assert.equal(found.length, 1)
     assert.ok(!found[0]?.startsWith('..'), found[0])
   })
 
-  it('is not there in part: the line breaks, or less comes than was said', async () => {
+  it('leaves no partial file if the stream fails or is shorter than the declared size', async () => {
     await assert.rejects(write(['a.txt'], ['half', 'broken']), /the line broke/)
     await assert.rejects(write(['a.txt'], ['half'], 8), /received 4 of 8 bytes/)
     assert.deepEqual(await files(), [])
   })
 
-  it('is refused before its first byte when the disk has no room for it', async () => {
+  it('is refused before its first byte is read if the disk lacks space for it', async () => {
     await assert.rejects(write(['a.txt'], ['broken'], 1e18), error => {
       assert.ok(error instanceof NodeError)
       assert.match(error.message, /not enough space/)
@@ -66,7 +66,7 @@ describe('a file that comes as a stream', () => {
     })
   })
 
-  it('may fill the room that there is', async function () {
+  it('may use all of the available space', async function () {
     requires(this, 'Linux')
     if ((await whyNoDisks()) !== undefined) this.skip()
     const mib = 1024 * 1024

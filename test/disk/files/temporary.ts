@@ -1,5 +1,5 @@
 /**
- * A folder for one test, deleted with `await using`.
+ * A temporary folder for one test, deleted by `await using`.
  */
 import { mkdir, mkdtemp, realpath, rm, stat, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
@@ -10,7 +10,7 @@ import type { FileMetadata } from '../../../src/node/share/share-ports.ts'
 export interface TemporaryFolder extends AsyncDisposable {
   path: string
   join(...parts: string[]): string
-  /** Writes a file, with its folders. Returns its path. */
+  /** Writes a file, creating its parent folders, and returns its absolute path. */
   write(path: string, content?: string | Uint8Array): Promise<string>
 }
 

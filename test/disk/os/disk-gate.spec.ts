@@ -7,9 +7,9 @@ import { replaceBuiltin, stopPretending } from '../../support/pretend.ts'
 
 describe('The gate of a network disk', () => {
   let gate: DiskGate
-  let answer: PromiseWithResolvers<string>
+  let response: PromiseWithResolvers<string>
 
-  async function pass(seconds: number): Promise<void> {
+  async function advance(seconds: number): Promise<void> {
     for (let i = 0; i < 2 * seconds; i++) {
       mock.timers.tick(500)
       await turn()
@@ -18,43 +18,43 @@ describe('The gate of a network disk', () => {
 
   beforeEach(() => {
     gate = new DiskGate('/nas')
-    answer = Promise.withResolvers()
+    response = Promise.withResolvers()
     mock.timers.enable({ apis: ['setInterval'] })
-    replaceBuiltin(fs.promises, 'statfs', () => answer.promise)
+    replaceBuiltin(fs.promises, 'statfs', () => response.promise)
   })
   afterEach(() => {
-    answer.resolve('')
+    response.resolve('')
     stopPretending()
   })
 
-  it('starts few calls, fails all while the disk is silent, and never runs them later', async () => {
-    const call = mock.fn(() => answer.promise)
+  it('limits concurrent calls, rejects all calls while the disk hangs, and never runs rejected calls later', async () => {
+    const call = mock.fn(() => response.promise)
     const failing = Array.from({ length: 100 }, () =>
       assert.rejects(gate.run(call), { reason: 'disk-not-responding' })
     )
-    await pass(10)
+    await advance(10)
     await Promise.all([...failing, assert.rejects(gate.run(call), { reason: 'disk-not-responding' })])
-    answer.resolve('back')
+    response.resolve('back')
     await gate.responding()
     assert.ok(call.mock.callCount() <= 4)
     assert.equal(await gate.run(call), 'back')
   })
 
-  it('waits for a long call while the disk answers others', async () => {
+  it('waits for a long call as long as the disk responds to other calls', async () => {
     replaceBuiltin(fs.promises, 'statfs', async () => undefined)
-    const calling = gate.run(() => answer.promise)
-    await pass(300)
-    answer.resolve('done')
+    const calling = gate.run(() => response.promise)
+    await advance(300)
+    response.resolve('done')
     assert.equal(await calling, 'done')
   })
 
-  it('learns to wait for a disk on which every call is slow', async () => {
+  it('extends its timeout for a disk on which every call is slow', async () => {
     const outcomes: string[] = []
     for (let i = 0; i < 4; i++) {
-      answer = Promise.withResolvers()
-      const calling = gate.run(() => answer.promise).catch(() => 'failed')
-      await pass(12)
-      answer.resolve('done')
+      response = Promise.withResolvers()
+      const calling = gate.run(() => response.promise).catch(() => 'failed')
+      await advance(12)
+      response.resolve('done')
       outcomes.push(await calling)
       await turn()
     }

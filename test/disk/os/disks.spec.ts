@@ -34,7 +34,10 @@ describe('A disk', () => {
     assert.match(checks[0]?.detail ?? '', /only 0\.4 GB free/)
   })
 
-  /** Checks the data folder's test and the watcher's warning for a folder whose real path is `real`. */
+  /**
+   * Returns the network disk type in the watcher's warning for a folder whose real path is `real`, and asserts that
+   * `isOnNetworkDisk` agrees.
+   */
   async function kindAt(real: string): Promise<string | undefined> {
     await using folder = await temporaryFolder()
     replaceBuiltin(fs.realpathSync, 'native', () => real)
@@ -47,7 +50,7 @@ describe('A disk', () => {
     return kind
   }
 
-  it('is on the network on Windows if its real path names a server, as that of a mapped drive does', async () => {
+  it('is a network disk on Windows if its real path is a UNC path, as for a mapped drive', async () => {
     pretendSystem('win32')
     assert.equal(await kindAt('\\\\nas\\films\\new'), 'SMB')
     assert.equal(await kindAt('\\\\?\\UNC\\nas\\films'), 'SMB')
@@ -56,7 +59,7 @@ describe('A disk', () => {
     assert.equal(await kindAt('\\\\?\\C:\\films'), undefined)
   })
 
-  it('is on the network on macOS if its mount is not local', async () => {
+  it('is a network disk on macOS if its mount is not local', async () => {
     pretendSystem('darwin')
     replaceBuiltin(childProcess, 'execFileSync', () => MOUNTS)
     assert.equal(await kindAt('/Volumes/Films (old)/new'), 'SMB')

@@ -20,7 +20,7 @@ import { openDataFolder } from '../../../src/adapters/system/data-folder.ts'
 import { pretendSystem, replaceBuiltin, stopPretending } from '../../support/pretend.ts'
 import { type TemporaryFolder, temporaryFolder } from '../files/temporary.ts'
 
-/** Fails the next renames, and skips the pauses between them. */
+/** Makes the next `times` renames fail, and skips the retry delays. */
 function refuseRenames(
   times: number,
   code: string,
@@ -67,7 +67,7 @@ const RENAMES: Record<string, (folder: TemporaryFolder) => Promise<unknown>> = {
 }
 
 describe('A file that another program has open', () => {
-  // Its binary is chosen by the platform.
+  // Loaded before the platform is faked, because its native binary is selected by platform.
   before(() => import('datastore-level'))
   afterEach(stopPretending)
 
@@ -82,7 +82,7 @@ describe('A file that another program has open', () => {
     })
   }
 
-  it('is reported after some seconds, and keeps its content', async () => {
+  it('is reported as in use after a few seconds of retries, and keeps its content', async () => {
     await using folder = await temporaryFolder()
     const path = await folder.write('seq.json', 'old')
     pretendSystem('win32')
@@ -105,7 +105,7 @@ describe('A file that another program has open', () => {
     assert.equal(fs.readFileSync(target, 'utf8'), 'edited')
   })
 
-  it('is not suspected on other systems, or when a folder is in the way', async () => {
+  it('is not assumed to cause EPERM on other systems, or when the target is a folder', async () => {
     await using folder = await temporaryFolder()
     const part = await folder.write('part')
     const renames = refuseRenames(Infinity, 'EPERM')
@@ -126,7 +126,7 @@ describe('A file that this node is serving', () => {
         files.trash.add(root, `${root}/a`, { ...(await files.lstat(`${root}/a`))!, trashed: `${root}/b` })
     }
   for (const [what, change] of Object.entries(changes))
-    it(`is closed before it is ${what}, also under another spelling of its path`, async () => {
+    it(`is closed before it is ${what}, even through a symlinked path`, async () => {
       await using folder = await temporaryFolder()
       const path = await folder.write('real/a', 'old')
       fs.symlinkSync(folder.join('real'), folder.join('link'), 'junction')

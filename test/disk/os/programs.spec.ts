@@ -40,7 +40,7 @@ describe('A system program', () => {
     }
   })
 
-  it('is never taken from the current folder, nor by a script that it runs', async function () {
+  it('is never resolved from the current folder, even when another program starts it', async function () {
     requires(this, 'a POSIX shell')
     await using folder = await temporaryFolder()
     const scripts = {
@@ -54,11 +54,11 @@ describe('A system program', () => {
     symlinkSync(folder.join('got'), folder.join('link'))
     const code = `import('${PROGRAMS}').then(m => console.log(m.runSync('tool', []) + m.runSync('outer', [])))`
     const PATH = ['', '.', 'sub', folder.join('link'), folder.join('bin')].join(':')
-    const said = execFileSync(process.execPath, ['-e', code], { cwd: folder.join('got'), env: { PATH } })
-    assert.equal(String(said).trim(), 'right\nright')
+    const output = execFileSync(process.execPath, ['-e', code], { cwd: folder.join('got'), env: { PATH } })
+    assert.equal(String(output).trim(), 'right\nright')
   })
 
-  it('fails with ENOENT if it is not installed, and is refused by a relative path or through a shell', async () => {
+  it('fails with ENOENT if it is not installed, and cannot be run by a relative path or through a shell', async () => {
     await assert.rejects(run('p2pnode-no-such-tool', []), { code: 'ENOENT' })
     for (const relative of ['./tool', 'sub\\tool', 'C:tool', ''])
       assert.throws(() => run(relative, []), TypeError)

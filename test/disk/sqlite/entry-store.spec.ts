@@ -44,14 +44,14 @@ describe('SqliteEntryStore', () => {
   })
 
   function open(options: SqliteEntryStoreOptions = {}): SqliteEntryStore {
-    // Without the maintenance thread, no other writer is worth waiting for.
+    // Without the maintenance thread there is no other writer to wait for.
     const store = new SqliteEntryStore(path, { tidy: false, ...(!options.tidy && { busyMs: 0 }), ...options })
     stores.push(store)
     return store
   }
 
   const find = (store: SqliteEntryStore, text: string): string[] =>
-    offersOf(store, text).map(offer => offer.entry.path)
+    offersOf(store, text).map(match => match.entry.path)
 
   const rows = (sql: string): number => {
     using database = new DatabaseSync(path)
@@ -59,7 +59,7 @@ describe('SqliteEntryStore', () => {
     return row.n
   }
 
-  it('ignores a cursor of an earlier run', async () => {
+  it('ignores a cursor from an earlier run', async () => {
     const first = open()
     first.putPage('ana', '01', entries(3, 'apple'))
     const { cursor } = first.search(parseQuery('apple', NOW), { limit: 2 })
@@ -69,7 +69,7 @@ describe('SqliteEntryStore', () => {
     assert.equal([...stepsOf(again, 'apple', { limit: 9, cursor })].flat().length, 3)
   })
 
-  it('reports a search that cannot read the disk as failed, also among other stores', () => {
+  it('marks a search as failed if the disk cannot be read, even when combined with other stores', () => {
     const [own, others] = [open(), new MemoryEntryStore()]
     own.putPage('ana', '01', entries(250, 'apple'))
     others.putPage('bob', '01', [entry('apple')])
@@ -81,7 +81,7 @@ describe('SqliteEntryStore', () => {
     })
   })
 
-  it('counts an entry once after a move to memory that is listed in the page it came from, too', () => {
+  it('counts an entry that is in two pages once, even after falling back to memory', () => {
     const store = open()
     const page = entries(3, 'apple')
     store.putPage('ana', 'waiting 1', page)
@@ -96,7 +96,7 @@ describe('SqliteEntryStore', () => {
     assert.equal(store.count('ana'), 2)
   })
 
-  it('deletes its file at the end, and one that it finds at the start', async () => {
+  it('deletes its file on close, and any leftover file on open', async () => {
     const first = open()
     first.putPage('ana', '01', [entry('apple')])
     await first.close()
@@ -105,7 +105,7 @@ describe('SqliteEntryStore', () => {
     assert.equal(open({ onCorrupt: aside => assert.fail(aside) }).count(), 0)
   })
 
-  it('deletes entries of dropped pages later, and never one that moved to another page', () => {
+  it('deletes the entries of dropped pages during maintenance, but never an entry that moved to another page', () => {
     const store = open()
     const moves = entry('moving apple')
     store.putPage('ana', '01', [...entries(200, 'apple'), moves])
@@ -117,7 +117,7 @@ describe('SqliteEntryStore', () => {
     const swept: number[] = []
     const maintenance = new Maintenance(database, page => swept.push(page))
     while (maintenance.sweep() || maintenance.merge()) {
-      // One slice after the other.
+      // Each call processes one slice.
     }
     maintenance.checkpoint()
     database.close()
@@ -126,7 +126,7 @@ describe('SqliteEntryStore', () => {
     assert.deepEqual(find(store, 'apple'), ['moving apple'])
   })
 
-  it('is tidied up by a thread of its own', async () => {
+  it('deletes dropped entries in its own maintenance thread', async () => {
     const store = open({ tidy: true })
     store.putPage('ana', '01', entries(300, 'apple'))
     store.dropPage('ana', '01')
@@ -134,10 +134,10 @@ describe('SqliteEntryStore', () => {
     await eventually(isEmpty, { what: 'entries of the dropped page are deleted' })
   })
 
-  it('keeps its log short while it is written to all the time, though nobody tidies up', () => {
+  it('keeps its write-ahead log small under continuous writes, even without the maintenance thread', () => {
     const store = open()
     const pages = Array.from({ length: 8 }, (_, i) => entries(250, `page${i}`))
-    // Four times what the log may take.
+    // Writes four times the log's size limit.
     for (let i = 0; i < 60; i++)
       store.putPage(
         'ana',
@@ -161,8 +161,8 @@ describe('SqliteEntryStore', () => {
   })
 
   it('is rebuilt when a write finds it damaged, and keeps that write', () => {
-    const told: string[] = []
-    const store = open({ onCorrupt: aside => told.push(aside) })
+    const reported: string[] = []
+    const store = open({ onCorrupt: aside => reported.push(aside) })
     for (let page = 0; page < 20; page++) store.putPage('ana', `${page}`, entries(250, `apple ${page}`))
     damageRows()
     store.batch(() => {
@@ -170,14 +170,14 @@ describe('SqliteEntryStore', () => {
       for (let page = 0; page < 20; page++) store.page('ana', `${page}`)
       store.putPage('ana', 'newer', [entry('yellow pear')])
     })
-    assert.deepEqual(told, [`${path}.corrupt-1`])
+    assert.deepEqual(reported, [`${path}.corrupt-1`])
     assert.deepEqual(find(store, 'pear').sort(), ['green pear', 'yellow pear'])
     store.putPage('ana', 'last', [entry('red apple')])
     assert.deepEqual(find(store, 'apple'), ['red apple'])
     assert.equal(rows('select count(*) as n from entry'), 3)
   })
 
-  it('counts sizes that are too large to add up, also when the disk makes trouble', () => {
+  it('caps size totals that would overflow, even after a disk error', () => {
     const store = open()
     const size = Number.MAX_SAFE_INTEGER
     store.putPage('ana', '01', [entry('one', { size }), entry('two', { size })])
@@ -188,7 +188,7 @@ describe('SqliteEntryStore', () => {
     assert.equal(store.count('ana'), 3)
   })
 
-  it('finds all of thousands that have both the words and the size @slow', () => {
+  it('finds all of the thousands of entries that match both the words and the size @slow', () => {
     const store = open()
     store.batch(() => {
       for (let page = 0; page < 50; page++)
@@ -198,7 +198,7 @@ describe('SqliteEntryStore', () => {
     assert.deepEqual(find(store, 'img 49 7'), ['img 49 7', 'img 7 49'])
   })
 
-  it('looks at the candidates of a query one by one, never at all entries', () => {
+  it('uses an index for every candidate lookup, never a full table scan', () => {
     open()
     const database = entryDatabase(path, {}).connection
     const { ids, idsByCid, idsByWords, fitting } = prepareStatements(database)
@@ -219,7 +219,7 @@ describe('SqliteEntryStore', () => {
     database.close()
   })
 
-  it('forgets providers that have nothing any more', () => {
+  it('deletes providers that have no pages left', () => {
     const store = open()
     for (let i = 0; i < 1_500; i++) {
       store.putPage(`peer ${i}`, '01', [])
@@ -238,9 +238,9 @@ describe('SqliteEntryStore', () => {
     )
   })
 
-  it('keeps in memory what the disk does not take, finds it all the same, and drops it, too', () => {
-    const troubles: unknown[] = []
-    const store = open({ onTrouble: error => troubles.push(error) })
+  it('falls back to memory when a write fails, and can still find and drop the entries', () => {
+    const errors: unknown[] = []
+    const store = open({ onTrouble: error => errors.push(error) })
     const apple = entry('red apple')
     store.putPage('ana', '01', [apple, entry('old apple')])
     const blocker = lock()
@@ -248,23 +248,23 @@ describe('SqliteEntryStore', () => {
       store.putPage('ana', '02', [entry('new apple')])
       store.dropPage('ana', '01')
     })
-    assert.equal(troubles.length, 1)
+    assert.equal(errors.length, 1)
     assert.deepEqual(find(store, 'apple'), ['new apple'])
     assert.deepEqual([store.count(), store.facts('ana').map(({ hash }) => hash)], [1, ['02']])
     store.dropPage('ana', '02')
     assert.equal(store.count(), 0)
-    assert.equal(troubles.length, 1)
+    assert.equal(errors.length, 1)
     blocker.close()
     assert.equal(store.facts('ana').length, 0)
   })
 
-  it('goes back to the disk a minute after the trouble, with all that came meanwhile', () => {
+  it('returns to the disk a minute after the error, with all entries stored meanwhile', () => {
     const store = open()
     store.putPage('ana', '01', [entry('red apple')])
     const blocker = lock()
     store.putPage('ana', '02', [entry('new apple')])
     blocker.close()
-    // What is in memory is no file, whatever it is called.
+    // The in-memory database must not create a file, despite its `file:` name.
     assert.deepEqual(
       readdirSync('.').filter(name => name.startsWith('file:')),
       []
@@ -278,7 +278,7 @@ describe('SqliteEntryStore', () => {
     assert.deepEqual(find(store, 'apple').sort(), ['green apple', 'new apple'])
   })
 
-  /** Overwrites where the entries are, while the file is open. */
+  /** Overwrites the database pages of the entry table while the file is open. */
   function damageRows(): void {
     const database = new DatabaseSync(path)
     // Empties the log, which also makes the store drop its cache.
@@ -291,7 +291,10 @@ describe('SqliteEntryStore', () => {
     closeSync(file)
   }
 
-  /** No one else can write while this is open, which the store cannot tell from a disk that takes nothing. */
+  /**
+   * Takes the write lock until the returned connection is closed. The store cannot distinguish this from a disk that rejects
+   * writes.
+   */
   function lock(): DatabaseSync {
     const blocker = new DatabaseSync(path)
     blocker.exec('begin immediate')

@@ -46,7 +46,7 @@ async function filled(...options: Parameters<typeof openIndex>) {
 }
 
 describe('The hashes in the file index', () => {
-  it('are readable only by their user', async function () {
+  it('are readable only by their owner', async function () {
     requires(this, 'POSIX file modes')
     await using folder = await temporaryFolder()
     await using _ = await filled(folder.join('data/files.db'))
@@ -73,7 +73,7 @@ describe('The hashes in the file index', () => {
     { status: '3 a' }
   ]
   for (const change of changes)
-    it(`do not apply to a file with another ${Object.keys(change)[0]}`, async () => {
+    it(`do not apply to a file with a different ${Object.keys(change)[0]}`, async () => {
       await using index = await filled()
       assert.equal(index.recall({ ...smallFile, ...change }), undefined)
     })
@@ -83,7 +83,7 @@ describe('The hashes in the file index', () => {
     assert.equal(index.find({ ...smallFile, status: '3 b' }), small.root)
   })
 
-  it('follow a renamed file, also when its row is removed first, but are uncertain if its ctime has changed', async () => {
+  it('follow a renamed file, even if its row is removed first, but are uncertain if its ctime has changed', async () => {
     await using index = await filled()
     await index.write(section, [], ['large'])
     const renamed = { ...largeFile, absolute: '/s/other' }
@@ -93,7 +93,7 @@ describe('The hashes in the file index', () => {
     assert.deepEqual([index.lastAt('/s/large'), index.lastAt('/s/never')], [large.root, undefined])
   })
 
-  it('never pass to another path on a disk that renumbers files', async () => {
+  it('are never applied to another path on a disk with unstable inode numbers', async () => {
     await using index = openIndex()
     const file = { ...smallFile, isRenumbered: true } as const
     await index.write(section, [rowOf(section, 'small', { file, cid: small.root })], [])
@@ -101,7 +101,7 @@ describe('The hashes in the file index', () => {
     assert.equal(index.recall({ ...file, absolute: '/s/twin' }), undefined)
   })
 
-  it('keep the time of a renamed file on a disk that renumbers files', async () => {
+  it('keep the first-seen time of a renamed file on a disk with unstable inode numbers', async () => {
     await using index = openIndex()
     const at = (path: string, since: number) =>
       rowOf(section, path, {
@@ -119,7 +119,7 @@ describe('The hashes in the file index', () => {
     ])
   })
 
-  it('are forgotten a day after their row, unless something still needs them', async () => {
+  it('are pruned a day after their row is removed, unless they are still needed', async () => {
     let now = 0
     await using index = await filled(undefined, { now: () => now })
     await index.write(section, [], ['small', 'large'])
@@ -131,7 +131,7 @@ describe('The hashes in the file index', () => {
     assert.deepEqual([index.locate(large.digest(0)), index.digestsOf(large.root)], [[], undefined])
   })
 
-  it('are stored on a network disk, which has no shared memory', async () => {
+  it('can be stored on a network disk, which has no shared memory', async () => {
     await using folder = await temporaryFolder()
     await mkdir(folder.join('files.db-shm'))
     await (await filled(folder.join('files.db'), { onNetwork: true })).close()
@@ -139,7 +139,7 @@ describe('The hashes in the file index', () => {
     assert.equal(index.find(smallFile), small.root)
   })
 
-  it('start again when the database is damaged, which is set aside', async () => {
+  it('are stored in a new database if the old one is corrupt, which is set aside', async () => {
     await using folder = await temporaryFolder()
     const path = await folder.write('files.db', 'this is no database'.repeat(300))
     const aside: string[] = []
@@ -147,14 +147,14 @@ describe('The hashes in the file index', () => {
     assert.deepEqual([index.find(smallFile), aside], [small.root, [`${path}.corrupt-1`]])
   })
 
-  it('are imported from the cache of a release, which is then deleted', async () => {
+  it('are imported from the legacy hash cache, which is then deleted', async () => {
     await using folder = await temporaryFolder()
     {
-      using released = new DatabaseSync(folder.join('hashes.db'))
-      released.exec(
+      using legacy = new DatabaseSync(folder.join('hashes.db'))
+      legacy.exec(
         'create table file (path text primary key, stamp text, root text, digests blob, gone_at integer)'
       )
-      const insert = released.prepare('insert into file values (?, ?, ?, ?, null)')
+      const insert = legacy.prepare('insert into file values (?, ?, ?, ?, null)')
       insert.run(smallFile.absolute, stampOf(smallFile), small.root, null)
       insert.run(largeFile.absolute, stampOf(largeFile), large.root, large.digests)
     }

@@ -7,7 +7,7 @@ import { parseQuery } from '../../../src/catalog/index.ts'
 import { openIndex, rowOf, sectionOf } from '../index-fixture.ts'
 
 describe('A file index with the first schema', () => {
-  it('gets the present words, and its tags are read again', async () => {
+  it('is reindexed with the current word rules, and its tags are marked for rereading', async () => {
     await using stack = new AsyncDisposableStack()
     const path = join(
       stack.adopt(await mkdtemp(join(tmpdir(), 'p2pnode-')), folder => rm(folder, { recursive: true })),

@@ -83,8 +83,8 @@ const STORES: Record<string, (path: string, onCorrupt: () => void) => Store> = {
   }
 }
 
-/** Shell commands. The database is `$0`, and `old` has an earlier copy of its files. */
-const HARMS = {
+/** Shell commands that damage a database. The database is `$0`, and the folder `old` has an earlier copy of its files. */
+const CORRUPTIONS = {
   deleted: 'rm "$0"*',
   'deleted without its log': 'rm "$0"',
   'deprived of its log': 'rm "$0-wal"',
@@ -100,7 +100,7 @@ describe('An open database', function () {
   requires(this, 'a POSIX shell')
 
   for (const [name, open] of Object.entries(STORES)) {
-    for (const [harm, command] of Object.entries(HARMS))
+    for (const [harm, command] of Object.entries(CORRUPTIONS))
       it(`${name} counts as damaged when it is ${harm}, and stores later changes`, async () => {
         await using folder = await temporaryFolder()
         let damages = 0
@@ -117,7 +117,7 @@ describe('An open database', function () {
         assert.deepEqual([store.has('third'), existsSync(folder.join(name)), damages], [true, true, 1])
       })
 
-    it(`${name} is not damaged by a backup or a new mode`, async () => {
+    it(`${name} does not count as damaged after a backup or a chmod`, async () => {
       await using folder = await temporaryFolder()
       const store = open(folder.join(name), assert.fail)
       await using _closed = { [Symbol.asyncDispose]: async () => void (await store.close()) }
@@ -148,7 +148,7 @@ describe('An open database', function () {
     await index.write(SECTION, [rowOf(SECTION, 'first')], [])
     const rows = Array.from({ length: 300 }, (_, i) => rowOf(SECTION, `new ${i}`))
     const written = index.write(SECTION, rows, [])
-    shell(folder.path, HARMS.deleted, 'files.db')
+    shell(folder.path, CORRUPTIONS.deleted, 'files.db')
     await written
     assert.deepEqual([index.section(SECTION.id)?.files, damages], [300, 1])
   })

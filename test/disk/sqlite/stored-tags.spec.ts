@@ -6,7 +6,7 @@ import { DatabaseSync } from 'node:sqlite'
 import { indexDatabase, TAGS_UNREAD } from '../../../src/adapters/sqlite/files/schema.ts'
 import { unpackFixture } from '../../support/old-data.ts'
 
-describe('the tags that version 0.5.0 has stored', () => {
+describe('the tags stored by version 0.5.0', () => {
   it('are marked to be read again, and their files keep their cids', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'p2pnode-stored-tags-'))
     const path = join(folder, 'ana/files.db')
@@ -14,9 +14,9 @@ describe('the tags that version 0.5.0 has stored', () => {
       index.prepare("select cid, tags from file where name = 'a.mp3'").all()
     try {
       await unpackFixture('stored-tags', folder)
-      const released = new DatabaseSync(path)
-      const [{ cid, tags } = {}] = tracks(released)
-      released.close()
+      const legacy = new DatabaseSync(path)
+      const [{ cid, tags } = {}] = tracks(legacy)
+      legacy.close()
       assert.match(String(tags), /Low Tide/)
       using index = indexDatabase(path, {})
       assert.partialDeepStrictEqual(tracks(index.connection), [{ cid, tags: TAGS_UNREAD }])

@@ -39,7 +39,7 @@ describe('JournaledList', () => {
     assert.ok((await readFile(journal)).length < 35_000)
   })
 
-  it('continues after a line that a crash cut short', async () => {
+  it('recovers from a journal line that was truncated by a crash', async () => {
     const { path, journal, list, ids } = await longList()
     await list.update([item('a')])
     await appendFile(journal, '[["b",{"id"')

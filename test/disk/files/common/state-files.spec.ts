@@ -17,8 +17,8 @@ const SHARE: SavedShare = { id: '0a1b2c3d', path: '/s', name: 's', kind: 'share'
 
 const WANT = { id: 'w', text: 'unicorn', get: false, createdAt: 1, matches: [], fetched: [] }
 
-describe('A file of state', () => {
-  it('gives back what was saved last', async () => {
+describe('A state file', () => {
+  it('loads the most recently saved state', async () => {
     await using folder = await temporaryFolder()
     const store = new JsonShareStore(folder.join('data/shares.json'))
     assert.deepEqual(await store.load(), [])
@@ -27,7 +27,7 @@ describe('A file of state', () => {
     if (!IS_WINDOWS) assert.equal((await stat(folder.join('data/shares.json'))).mode & 0o077, 0)
   })
 
-  it('says so when it cannot be written', async () => {
+  it('rejects with a NodeError when it cannot be written', async () => {
     await using folder = await temporaryFolder()
     await folder.write('file', '')
     await assert.rejects(new JsonValueStore(folder.join('file/values.json')).save([]), { name: 'NodeError' })
@@ -38,7 +38,7 @@ describe('A file of state', () => {
     values: ['{}', '[{"name":"a"']
   }
   for (const text of damaged.shares) {
-    it(`sets ${JSON.stringify(text)} aside when shares are expected`, async () => {
+    it(`is set aside if it contains ${JSON.stringify(text)} instead of shares`, async () => {
       await using folder = await temporaryFolder()
       const store = new JsonShareStore(await folder.write('shares.json', text))
       assert.deepEqual(await store.load(), [])
@@ -46,14 +46,14 @@ describe('A file of state', () => {
     })
   }
   for (const text of damaged.values) {
-    it(`sets ${JSON.stringify(text)} aside when values are expected, and says where`, async () => {
+    it(`is set aside, and its new path reported, if it contains ${JSON.stringify(text)} instead of values`, async () => {
       await using folder = await temporaryFolder()
-      const told: string[] = []
+      const reported: string[] = []
       const store = new JsonValueStore(await folder.write('values.json', text), {
-        onCorrupt: path => told.push(path)
+        onCorrupt: path => reported.push(path)
       })
       assert.deepEqual(await store.load(), [])
-      assert.deepEqual(told, [folder.join('values.json.corrupt-1')])
+      assert.deepEqual(reported, [folder.join('values.json.corrupt-1')])
     })
   }
 
@@ -68,26 +68,26 @@ describe('A file of state', () => {
     { what: 'want', Store: JsonWantStore, good: WANT, bad: null }
   ]
   for (const { what, Store, good, bad } of lists) {
-    it(`with one ${what} that cannot be read gives back the others, and sets the old file aside once`, async () => {
+    it(`with one invalid ${what} loads the valid records, and is set aside once`, async () => {
       await using folder = await temporaryFolder()
       const text = JSON.stringify([bad, good])
       const path = await folder.write('list.json', text)
-      const told: string[] = []
-      const onCorrupt = (path: string): void => void told.push(path)
+      const reported: string[] = []
+      const onCorrupt = (path: string): void => void reported.push(path)
       assert.deepEqual(await new Store(path, { onCorrupt }).load(), [good])
       assert.deepEqual(await new Store(path, { onCorrupt }).load(), [good])
-      assert.deepEqual(told, [`${path}.corrupt-1`])
+      assert.deepEqual(reported, [`${path}.corrupt-1`])
       assert.equal(await readFile(`${path}.corrupt-1`, 'utf8'), text)
     })
 
-    it(`keeps what a newer version wrote of a ${what}, and a ${what} that only that version understands`, async () => {
+    it(`preserves unknown fields of a ${what}, and a ${what} in a newer format`, async () => {
       await using folder = await temporaryFolder()
       const newer = { format: 2, id: 7 }
       const path = await folder.write('list.json', JSON.stringify([newer, { ...good, colour: 'red' }]))
       const store = new Store(path, { onCorrupt: path => assert.fail(path) })
       const items = await store.load()
       assert.deepEqual(items, [good])
-      // As the services do it, which know only their own fields.
+      // Saves a clone, as the services do, which know only their own fields.
       const copy = structuredClone(items) as never
       await ('save' in store ? store.save(copy) : store.update(copy))
       const kept = JSON.parse(await readFile(path, 'utf8'))
@@ -95,23 +95,24 @@ describe('A file of state', () => {
     })
   }
 
-  it('can be read by version 0.1.0, which knows no formats', async () => {
+  it('can be read by version 0.1.0, which predates format numbers', async () => {
     await using folder = await temporaryFolder()
     const path = folder.join('values.json')
     await new JsonValueStore(path).save([{ name: 'a', value: '1' }])
-    // Its schema.
+    // The schema of version 0.1.0.
     const schema = z.array(z.object({ name: z.string().min(1), value: z.string() }))
     assert.deepEqual(schema.parse(JSON.parse(await readFile(path, 'utf8'))), [{ name: 'a', value: '1' }])
   })
 
-  it('is on the disk under its name when it is saved: the file is synced, renamed, and then its folder synced', async () => {
+  it('is saved durably: the draft is synced and renamed, and then the folder is synced', async () => {
     await using folder = await temporaryFolder()
     const calls: string[] = []
     const [{ rename }, { fsync }] = [fs, callbackFs]
     const draft = folder.join('shares.json.tmp')
     callbackFs.fsync = ((fd, done) => {
-      const isIt = (path: string) => statSync(path, { throwIfNoEntry: false })?.ino === fstatSync(fd).ino
-      calls.push(`sync ${[draft, folder.path].find(isIt)}`)
+      const isSyncedPath = (path: string) =>
+        statSync(path, { throwIfNoEntry: false })?.ino === fstatSync(fd).ino
+      calls.push(`sync ${[draft, folder.path].find(isSyncedPath)}`)
       fsync(fd, done)
     }) as typeof fsync
     fs.rename = async (from, to) => {
@@ -129,7 +130,7 @@ describe('A file of state', () => {
     assert.deepEqual(calls, [`sync ${draft}`, `rename ${draft}`, `sync ${folder.path}`])
   })
 
-  it('keeps values as they were written', async () => {
+  it('preserves values exactly as written', async () => {
     await using folder = await temporaryFolder()
     const values = [
       { name: 'ñ', value: '-3.5' },
@@ -139,7 +140,7 @@ describe('A file of state', () => {
     assert.deepEqual(await new JsonValueStore(folder.join('values.json')).load(), values)
   })
 
-  it('begins a number at 0, also when what it held is no number', async () => {
+  it('for a sequence number loads 0 if it is missing or invalid', async () => {
     await using folder = await temporaryFolder()
     const file = new SeqFile(folder.join('seq.json'))
     assert.equal(await file.load(), 0)

@@ -1,5 +1,5 @@
 /**
- * Folders as they should not be: each thing is told or passed over, and the rest of the share is as ever.
+ * Tests folders with unusual content: each problem is reported or skipped, and the rest of the share is unaffected.
  */
 
 import assert from 'node:assert/strict'
@@ -33,8 +33,8 @@ const STRANGE_NAMES = [
   'e\u0301 decomposed'
 ]
 
-describe('Bad input', () => {
-  it('shares files with strange names, under these names, and the folder as one', async function () {
+describe('Sharing with bad input', () => {
+  it("shares files with unusual names under those names, and computes the folder's cid", async function () {
     requires(this, 'POSIX file names')
     await using net = await ShareFixture.start()
     for (const name of STRANGE_NAMES.filter(name => name !== '...')) await net.folder.write(`s/${name}`, name)
@@ -44,16 +44,16 @@ describe('Bad input', () => {
     assert.deepEqual([share!.errors, share!.files], [[], STRANGE_NAMES.length - 1])
     const expected = STRANGE_NAMES.filter(name => name !== '...').map(name => name.normalize('NFC'))
     assert.deepEqual(net.paths, expected.map(name => `s/${name}`).sort())
-    // Peers take them all.
+    // Every entry survives the page encoding that peers receive.
     const byKey = [...net.announced.values(), ...net.folders.values()]
     for (const entry of byKey) assert.equal(decodePage(encodePage([entry]))[0]?.path, entry.path)
-    // The importer takes a backslash for an escape only before a slash, and splits at none of these.
-    const tree = new Map(expected.map(name => [name, Uint8Array.from(Buffer.from(unNfc(name)))]))
+    // The importer treats a backslash as an escape only before a slash, so it splits none of these names.
+    const tree = new Map(expected.map(name => [name, Uint8Array.from(Buffer.from(originalName(name)))]))
     assert.equal(share!.cid, (await importTree(tree)).cids.get('')?.cid)
   })
 
   for (const name of STRANGE_NAMES) {
-    it(`makes ${JSON.stringify(name).slice(0, 40)} a safe file name, and shows it on one line`, () => {
+    it(`converts ${JSON.stringify(name).slice(0, 40)} to a safe file name, and displays it on one line`, () => {
       const made = safeName(name)
       assert.ok(
         !/[\p{Cc}/\\:*?"<>|\u202e]/u.test(made) && !/[. ]$/.test(made) && Buffer.byteLength(made) <= 255
@@ -63,7 +63,7 @@ describe('Bad input', () => {
     })
   }
 
-  it('tells names that are no UTF-8, sockets, FIFOs and devices, and shares the rest', async function () {
+  it('reports non-UTF-8 names, sockets, FIFOs and devices, and shares the other files', async function () {
     requires(this, 'POSIX tools')
     await using net = await ShareFixture.start()
     await net.folder.write('s/good', 'good')
@@ -82,9 +82,9 @@ describe('Bad input', () => {
     const [share] = net.shares.list()
     assert.deepEqual(net.paths, ['s/good'])
     assert.equal(share!.state, 'ready')
-    const told = share!.errors.map(({ path, message }) => `${path}: ${message}`).sort()
+    const reported = share!.errors.map(({ path, message }) => `${path}: ${message}`).sort()
     const special = 'neither a file nor a folder'
-    assert.deepEqual(told, [
+    assert.deepEqual(reported, [
       `fifo: ${special}`,
       ...(isRoot ? [`null: ${special}`] : []),
       `socket: ${special}`,
@@ -93,7 +93,7 @@ describe('Bad input', () => {
     ])
   })
 
-  it('follows no link out of the share, and none for ever, and says which', async function () {
+  it('reports symlinks that leave the share or form a loop, and does not follow them', async function () {
     requires(this, 'symbolic links')
     await using net = await ShareFixture.start()
     await net.folder.write('secret/file', 'secret')
@@ -121,7 +121,7 @@ describe('Bad input', () => {
     assert.match(net.shares.list()[0]!.errors[0]!.message, /permission denied/)
   })
 
-  it('takes files of 0 bytes, and times before 1970 and far ahead', async () => {
+  it('accepts empty files, and modification times before 1970 or far in the future', async () => {
     await using net = await ShareFixture.start()
     await net.folder.write('s/empty', '')
     await utimes(await net.folder.write('s/old', 'o'), new Date('1960-01-01'), new Date('1960-01-01'))
@@ -135,7 +135,7 @@ describe('Bad input', () => {
     assert.ok(new ManifestVerifier(empty.cid).done && empty.size === 0)
   })
 
-  it('hashes other files while one of 100 GiB is hashed, which can be paused, and given up at once', async () => {
+  it('hashes other files alongside a 100 GiB file, whose hashing can be paused and cancelled', async () => {
     await using net = await ShareFixture.start()
     const huge = await net.folder.write('s/huge', '')
     await truncate(huge, 100 * 2 ** 30)
@@ -144,15 +144,15 @@ describe('Bad input', () => {
     await net.until(() => net.pool.bytesHashed > 0)
     await utimes(await net.folder.write('s/small', 'small'), 1, 1)
     await net.until(() => net.announced.has('s/small') && net.shares.list()[0]?.pending === 1)
-    const [now] = net.shares.list()
-    assert.ok(now!.cid === null && now!.progress!.bytesDone > 0)
+    const [current] = net.shares.list()
+    assert.ok(current!.cid === null && current!.progress!.bytesDone > 0)
     net.shares.pauseHashing()
     assert.equal(net.shares.list()[0]!.state, 'paused')
     await net.shares.unshare(share.id)
     assert.deepEqual([net.paths, net.shares.list()], [[], []])
     const hashed = net.pool.bytesHashed
     net.shares.resumeHashing()
-    // The next share is hashed, the one that is gone not any more; but for what was in the workers' hands.
+    // The new share is hashed. Of the removed share, only the ranges already sent to workers are.
     await net.folder.write('t/a', 'a')
     await net.shares.share(net.folder.join('t'))
     await net.scan()
@@ -160,7 +160,7 @@ describe('Bad input', () => {
     assert.deepEqual(net.paths, ['t/a'])
   })
 
-  it('hashes no more of a file of 100 GiB that its owner ignores meanwhile', async () => {
+  it('stops hashing a 100 GiB file once it is added to .p2pignore', async () => {
     await using net = await ShareFixture.start()
     const huge = await net.folder.write('s/huge', '')
     await truncate(huge, 100 * 2 ** 30)
@@ -169,11 +169,11 @@ describe('Bad input', () => {
     await net.until(() => net.pool.bytesHashed > 0)
     await net.folder.write('s/.p2pignore', 'huge')
     await net.until(() => net.shares.list()[0]!.files === 0)
-    // Workers end when they have had nothing to do for a while.
+    // Workers exit after an idle period.
     await eventually(() => net.pool.threads === 0)
   })
 
-  it('goes on when the clock jumps, forwards and back', async () => {
+  it('continues when the clock jumps forwards or backwards', async () => {
     await using net = await ShareFixture.start({ checkMs: 50 })
     await net.folder.write('s/a', '1')
     await net.shares.share(net.folder.join('s'))
@@ -187,7 +187,7 @@ describe('Bad input', () => {
     assert.deepEqual([net.shares.list()[0]!.state, net.paths.length], ['ready', 3])
   })
 
-  it('refuses a share in or around another, and a link to one; the first stays as it is', async function () {
+  it('refuses a path that overlaps an existing share or links to it, and leaves that share unchanged', async function () {
     requires(this, 'symbolic links')
     await using net = await ShareFixture.start()
     await net.folder.write('a/b/c', '1')
@@ -201,7 +201,7 @@ describe('Bad input', () => {
   })
 })
 
-/** The content that was written: the name as it was before it was shared. */
-function unNfc(name: string): string {
-  return STRANGE_NAMES.find(one => one.normalize('NFC') === name) ?? name
+/** Returns the original form of an NFC-normalised name, which is also the file's content. */
+function originalName(name: string): string {
+  return STRANGE_NAMES.find(original => original.normalize('NFC') === name) ?? name
 }

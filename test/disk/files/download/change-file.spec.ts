@@ -31,7 +31,7 @@ const contents = (folder: TemporaryFolder) =>
     fs.readdirSync(folder.path).map(name => [name, fs.readFileSync(folder.join(name), 'utf8')])
   )
 
-describe('A file that is saved before any one system call of an update', () => {
+describe('A file that the user saves between any two system calls of an update', () => {
   afterEach(stopPretending)
 
   for (const [disk, hasLinks, isLocal] of [
@@ -40,7 +40,7 @@ describe('A file that is saved before any one system call of an update', () => {
     ['without hard links', false, false]
   ] as const)
     for (const [what, change] of Object.entries(CHANGES))
-      it(`keeps its name and text when it is ${what}, ${disk}`, async () => {
+      it(`keeps its name and content when the old file is being ${what}, ${disk}`, async () => {
         for (const how of SAVES)
           for (let moment = 0; ; moment++) {
             await using folder = await temporaryFolder()
@@ -111,7 +111,7 @@ describe('A file that is saved before any one system call of an update', () => {
     }
   })
 
-  it('is no error if its editor has just moved the old file away', async () => {
+  it('causes no error if its editor has just renamed the old file', async () => {
     await using folder = await temporaryFolder()
     const [path, old] = await examined(folder)
     const { linkSync } = fs
@@ -123,7 +123,7 @@ describe('A file that is saved before any one system call of an update', () => {
     assert.deepEqual(contents(folder), { 'a~': 'old', 'a.new': 'new' })
   })
 
-  it('is no conflict if it only has a new date', async () => {
+  it('causes no conflict if only its modification time has changed', async () => {
     await using folder = await temporaryFolder()
     const [path, old] = await examined(folder)
     fs.utimesSync(path, 2e9, 2e9)

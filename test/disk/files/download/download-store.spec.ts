@@ -10,7 +10,7 @@ function record(id: string, name: string): DownloadRecord {
 }
 
 describe('DiskDownloadStore', () => {
-  it('gives back what was saved last', async () => {
+  it('loads the most recently saved records and data', async () => {
     await using folder = await temporaryFolder()
     const store = new DiskDownloadStore(folder.join('downloads'))
     assert.deepEqual(await store.load(), [])
@@ -29,7 +29,7 @@ describe('DiskDownloadStore', () => {
     )
   })
 
-  it('forgets what is removed', async () => {
+  it('deletes all files of a removed download', async () => {
     await using folder = await temporaryFolder()
     const store = new DiskDownloadStore(folder.path)
     await store.save(record('a', '1'))
@@ -43,7 +43,7 @@ describe('DiskDownloadStore', () => {
     assert.deepEqual(await readdir(folder.path), [])
   })
 
-  it('sets damaged records aside and keeps the others', async () => {
+  it('sets damaged records aside and loads the valid records', async () => {
     await using folder = await temporaryFolder()
     await folder.write('cut.json', '{"id":"cut","na')
     await folder.write('other.json', JSON.stringify(record('somebody', 'x')))
@@ -65,7 +65,7 @@ describe('DiskDownloadStore', () => {
     assert.deepEqual((await readdir(folder.path)).sort(), [...names, 'good.json'].sort())
   })
 
-  it('takes no id that leads out of its folder', async () => {
+  it('rejects an id that would escape its folder', async () => {
     await using folder = await temporaryFolder()
     const store = new DiskDownloadStore(folder.path)
     await assert.rejects(store.save(record('../x', '')), TypeError)

@@ -10,11 +10,11 @@ const ID = '0123456789abcdef'
 const SUMMER = Date.UTC(2009, 7, 11, 14, 13, 20)
 const TOMORROW = Date.now() + 86_400_000
 
-describe('the date of a file, and the right to run it', () => {
+describe('the modification time and executable bit of a download', () => {
   const files = diskPartFiles()
   after(() => files.stop())
 
-  const ways: Array<
+  const writers: Array<
     [name: string, save: (target: string, bytes: Buffer, traits: FileTraits) => Promise<unknown>]
   > = [
     [
@@ -51,7 +51,7 @@ describe('the date of a file, and the right to run it', () => {
     ],
     ['has the date of now when none is told', '', {}, false, false]
   ]
-  for (const [name, save] of ways)
+  for (const [name, save] of writers)
     for (const [what, content, traits, isOld, isProgram] of cases)
       it(`${name} ${what}`, async () => {
         await using folder = await temporaryFolder()
@@ -63,12 +63,12 @@ describe('the date of a file, and the right to run it', () => {
         assert.equal(mode & 0o7000, 0)
       })
 
-  it('give no more rights than the file has here', async function () {
+  it('grant no permissions beyond the local umask', async function () {
     requires(this, 'POSIX file modes')
     await using folder = await temporaryFolder()
     const before = process.umask(0o077)
     try {
-      await ways[1]?.[1](folder.join('a'), Buffer.from('#!'), { executable: true })
+      await writers[1]?.[1](folder.join('a'), Buffer.from('#!'), { executable: true })
     } finally {
       process.umask(before)
     }

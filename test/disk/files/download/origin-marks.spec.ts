@@ -23,7 +23,7 @@ describe('the origin mark of a download', () => {
     assert.deepEqual(await readdir(folder.path), ['a', 'b'])
   })
 
-  it('is the quarantine attribute on macOS, set by one process for a batch, whose failure is returned', () => {
+  it('is the quarantine attribute on macOS, set by one xattr process per batch, and failures are returned', () => {
     const commands: string[] = []
     const run = (program: string, args: string[]): void => {
       commands.push([program, ...args].join(' '))
@@ -37,7 +37,7 @@ describe('the origin mark of a download', () => {
     )
   })
 
-  it('is either set or reported, and the file is saved with its date', async () => {
+  it('is either set or reported as an error, and the file keeps its modification time', async () => {
     await using folder = await temporaryFolder()
     const errors: unknown[] = []
     const files = diskPartFiles(undefined, error => errors.push(error))

@@ -19,7 +19,7 @@ const thread = new WriteThread()
 const opened = (options: Parameters<typeof openPartFile>[0]): Promise<DiskPartFile> =>
   openPartFile(options, thread)
 
-/** Writes it as what it is. */
+/** Writes a block with its correct digest, and asserts that it is accepted. */
 async function write(part: DiskPartFile, block: number, content: string | Uint8Array): Promise<void> {
   const bytes = new Uint8Array(Buffer.from(content))
   assert.equal(await part.write(block, bytes, sha256(bytes)), true)
@@ -34,11 +34,11 @@ async function finished(
   return await part.finish(3, onExists)
 }
 
-describe('part files that no download knows', () => {
-  it('go, but never those of another node, nor a file of somebody’s own', async () => {
+describe('part files that belong to no download', () => {
+  it("are deleted, but never another node's part files or the user's own files", async () => {
     await using folder = await temporaryFolder()
     const self = '12D3KooWzBHj'
-    const gone = ['film.mkv.01234567_zBHj.part']
+    const deleted = ['film.mkv.01234567_zBHj.part']
     const kept = [
       'film.mkv.01234567.part',
       'film.mkv.89abcdef_zBHj.part',
@@ -47,7 +47,7 @@ describe('part files that no download knows', () => {
       'x.deadbeef',
       'part'
     ]
-    for (const name of [...gone, ...kept]) await folder.write(name)
+    for (const name of [...deleted, ...kept]) await folder.write(name)
     await folder.write('folder.01234567_zBHj.part/a')
     const ids = () => ['89abcdef0123_zBHj']
     await deleteStrayParts({ folder: folder.path, self, ids })
@@ -59,7 +59,7 @@ describe('part files that no download knows', () => {
 describe('DiskPartFile', () => {
   after(() => thread.stop())
 
-  it('survives a power cut with the folders that were made for it', async function () {
+  it('syncs the folders created for it, so that they survive a power cut', async function () {
     requires(this, 'Linux')
     await using folder = await temporaryFolder()
     const { fsync } = fs
@@ -81,7 +81,7 @@ describe('DiskPartFile', () => {
     for (const each of [folder.path, folder.join('new')]) assert.ok(synced.has(each), each)
   })
 
-  it('keeps blocks by position, written in any order', async () => {
+  it('stores blocks by position, in whatever order they are written', async () => {
     await using folder = await temporaryFolder()
     const part = await opened({ target: folder.join('sub/film.mp4'), id: ID, size: BLOCK_BYTES + 6 })
     assert.equal(basename(part.path), 'film.mp4.01234567.part')
@@ -96,14 +96,14 @@ describe('DiskPartFile', () => {
     assert.deepEqual(await readdir(folder.join('sub')), ['film.mp4'])
   })
 
-  it('says so when a part of its path is a file', async () => {
+  it('reports an error if a component of its path is a file', async () => {
     await using folder = await temporaryFolder()
     await writeFile(folder.join('notes'), '')
     const opening = opened({ target: folder.join('notes/a.txt'), id: ID, size: 3 })
     await assert.rejects(opening, /cannot write .*: a part of its path is not a folder$/)
   })
 
-  it('goes on with what an earlier run wrote, and cuts off what is too much', async () => {
+  it('reuses the data of an earlier run, and truncates the excess', async () => {
     await using folder = await temporaryFolder()
     const target = folder.join('a.txt')
     await writeFile(partPath(target, ID), 'abcdef')
@@ -113,7 +113,7 @@ describe('DiskPartFile', () => {
     assert.equal(await readFile(path, 'utf8'), 'abc')
   })
 
-  it('makes an empty file', async () => {
+  it('creates an empty file', async () => {
     await using folder = await temporaryFolder()
     const part = await opened({ target: folder.join('empty'), id: ID, size: 0 })
     const { path } = await part.finish(0, 'rename')
@@ -127,7 +127,7 @@ describe('DiskPartFile', () => {
       { onExists: 'overwrite', path: 'a.txt', placed: true, old: 'new', files: ['a.txt'] }
     ]
   for (const { onExists, path, placed, old, files } of policies) {
-    it(`does what ${onExists} says when the name is taken`, async () => {
+    it(`applies the ${onExists} policy when the name is taken`, async () => {
       await using folder = await temporaryFolder()
       await folder.write('a.txt', 'old')
       assert.deepEqual(await finished(folder, onExists), { path: folder.join(path), placed })
@@ -136,7 +136,7 @@ describe('DiskPartFile', () => {
     })
   }
 
-  it('refuses a taken name when told to, and keeps the part', async () => {
+  it('rejects a taken name under the fail policy, and keeps the part file', async () => {
     await using folder = await temporaryFolder()
     await folder.write('a.txt', 'old')
     await assert.rejects(finished(folder, 'fail'), isFault('conflict'))
@@ -144,7 +144,7 @@ describe('DiskPartFile', () => {
     assert.equal(await readFile(partPath(folder.join('a.txt'), ID), 'utf8'), 'new')
   })
 
-  it('does not write what is not the block that it should be', async () => {
+  it('does not write a block that does not match its digest', async () => {
     await using folder = await temporaryFolder()
     const part = await opened({ target: folder.join('a.txt'), id: ID, size: 3 })
     await write(part, 0, 'new')
@@ -154,7 +154,7 @@ describe('DiskPartFile', () => {
     await part.close()
   })
 
-  it('gets no name when the disk lost what was synced while the rest still came', async () => {
+  it('is not placed if a sync failed while blocks were still arriving', async () => {
     await using folder = await temporaryFolder()
     const target = folder.join('a.bin')
     const handle = await open(partPath(target, ID), 'wx+')
@@ -171,7 +171,7 @@ describe('DiskPartFile', () => {
     await part.close()
   })
 
-  it('gives every one of many that end at once a name of its own', async () => {
+  it('gives distinct names to many downloads that finish concurrently with the same target', async () => {
     await using folder = await temporaryFolder()
     const ids = Array.from({ length: 20 }, (_, i) => `id${String(i).padStart(6, '0')}`)
     const parts = await Promise.all(ids.map(id => opened({ target: folder.join('a.txt'), id })))
@@ -181,7 +181,7 @@ describe('DiskPartFile', () => {
     assert.deepEqual(contents, ids)
   })
 
-  it('says how much room is missing on the disk', async () => {
+  it('reports the needed and the free space when the disk is too small', async () => {
     await using folder = await temporaryFolder()
     const opening = opened({ target: folder.join('big'), id: ID, size: 2 ** 43 })
     await assert.rejects(
@@ -190,13 +190,13 @@ describe('DiskPartFile', () => {
     )
   })
 
-  it('says what is wrong with the place', async () => {
+  it('rejects with a disk error if the target folder cannot be created', async () => {
     await using folder = await temporaryFolder()
     await folder.write('file')
     await assert.rejects(opened({ target: folder.join('file/a'), id: ID }), isFault('disk'))
   })
 
-  it('fits its own name into what file systems take', async () => {
+  it('shortens its name to the file system limit of 255 bytes', async () => {
     await using folder = await temporaryFolder()
     const part = await opened({ target: folder.join('é'.repeat(127)), id: ID })
     assert.ok(Buffer.byteLength(basename(part.path)) <= 255)

@@ -36,11 +36,11 @@ describe('safeName', () => {
     ['e\u0301', '\u00e9']
   ]
   for (const [given, safe] of cases) {
-    it(`makes ${JSON.stringify(safe.slice(0, 30))} of ${JSON.stringify(given.slice(0, 30))}`, () =>
+    it(`returns ${JSON.stringify(safe.slice(0, 30))} for ${JSON.stringify(given.slice(0, 30))}`, () =>
       assert.equal(safeName(given), safe))
   }
 
-  it('gives a short, plain name that it would not change again, whatever comes', () => {
+  it('is idempotent, and returns a safe name of at most 255 bytes for any input', () => {
     fc.assert(
       fc.property(fc.string({ unit: 'binary', maxLength: 400 }), given => {
         const name = safeName(given)
@@ -50,7 +50,7 @@ describe('safeName', () => {
     )
   })
 
-  it('numbers a name before its extension, within the limit', () => {
+  it('inserts a number before the extension, within the length limit', () => {
     assert.equal(numberedName('a.tar.gz', 2), 'a (2).tar.gz')
     assert.equal(numberedName('README', 3), 'README (3)')
     assert.equal(Buffer.byteLength(numberedName(`${'x'.repeat(251)}.mp4`, 12)), 255)
@@ -58,7 +58,7 @@ describe('safeName', () => {
 })
 
 describe('mimeType', () => {
-  it('goes by the extension', () => {
+  it('is determined by the file extension', () => {
     assert.equal(mimeType('film.MP4'), 'video/mp4')
     assert.equal(mimeType('README'), 'application/octet-stream')
   })

@@ -23,7 +23,7 @@ describe('small files', () => {
   ): SmallFile => ({ id: ID, target: folder.join(path), onExists, bytes: Buffer.from(content) })
   const place = async (...file: Parameters<typeof small>) => (await files.place([small(...file)]))[0]
 
-  it('are in their places, however many, and nothing else is', async () => {
+  it('are all written to their targets in a large batch, with no extra files left', async () => {
     await using folder = await temporaryFolder()
     const names = Array.from({ length: 200 }, (_, i) => `${String(i).padStart(3, '0')}.txt`)
     const placed = await files.place(names.map(name => small(folder, `sub/${name}`, name)))
@@ -42,7 +42,7 @@ describe('small files', () => {
       { onExists: 'overwrite', path: 'a.txt', placed: true, old: 'new', files: ['a.txt'] }
     ]
   for (const { onExists, path, placed, old, files: left } of policies) {
-    it(`do what ${onExists} says when the name is taken`, async () => {
+    it(`follow the ${onExists} policy when the name is taken`, async () => {
       await using folder = await temporaryFolder()
       await folder.write('a.txt', 'old')
       assert.deepEqual(await place(folder, 'a.txt', 'new', onExists), { path: folder.join(path), placed })
@@ -51,7 +51,7 @@ describe('small files', () => {
     })
   }
 
-  it('leave no part behind when they are refused, and the others are placed', async () => {
+  it('leave no part file when they fail, and the rest of the batch is placed', async () => {
     await using folder = await temporaryFolder()
     await folder.write('a.txt', 'old')
     await folder.write('file')
@@ -66,7 +66,7 @@ describe('small files', () => {
     assert.deepEqual((await readdir(folder.path)).sort(), ['a.txt', 'c.txt', 'file'])
   })
 
-  it('are right in spite of a longer rest of an earlier run', async () => {
+  it('are written correctly over a longer part file left by an earlier run', async () => {
     await using folder = await temporaryFolder()
     await writeFile(partPath(folder.join('a.txt'), ID), 'a rest of an earlier run')
     await place(folder, 'a.txt', 'new')
@@ -83,8 +83,8 @@ describe('small files', () => {
   })
 })
 
-/** What a worker asked of the disk, in order, and its answers. */
-async function placedBy(files: FileToPlace[]): Promise<{ calls: string[]; answers: PlaceResponse[] }> {
+/** Places files in a worker, and returns its file system calls, in order, and its responses. */
+async function placeInWorker(files: FileToPlace[]): Promise<{ calls: string[]; answers: PlaceResponse[] }> {
   const script = new URL('../../../../src/adapters/files/download/write-worker.ts', import.meta.url)
   const recorder = new URL('small-write-calls.ts', import.meta.url)
   const worker = new Worker(script, { execArgv: ['--import', recorder.href] })
@@ -104,9 +104,9 @@ async function placedBy(files: FileToPlace[]): Promise<{ calls: string[]; answer
 describe('files that a worker places', () => {
   const names = ['a', 'failing', 'b']
 
-  it('are on the disk before the first of them has its name, and one that cannot be synced gets none', async () => {
+  it('are all synced before any is placed, and a file that fails to sync is not placed', async () => {
     await using folder = await temporaryFolder()
-    const { calls, answers } = await placedBy(
+    const { calls, answers } = await placeInWorker(
       names.map(name => ({
         part: folder.join(`${name}.part`),
         target: folder.join(name),
@@ -123,16 +123,16 @@ describe('files that a worker places', () => {
     assert.deepEqual(calls.slice(3, 6).sort(), parts.map(part => `synced ${part}`).sort())
     assert.deepEqual(calls.slice(6), ['place a.part', 'place b.part'])
     assert.deepEqual(
-      answers.map(answer => 'fault' in answer),
+      answers.map(response => 'fault' in response),
       [false, true, false]
     )
     assert.deepEqual((await readdir(folder.path)).sort(), ['a', 'b'])
   })
 
-  it('are kept as they came block by block when they cannot be synced', async () => {
+  it('keep their part file if they were written block by block and fail to sync', async () => {
     await using folder = await temporaryFolder()
     for (const name of names) await folder.write(`${name}.part`, `${name} and more`)
-    const { calls } = await placedBy(
+    const { calls } = await placeInWorker(
       names.map(name => ({
         part: folder.join(`${name}.part`),
         target: folder.join(name),

@@ -1,5 +1,6 @@
 /**
- * Loaded before a worker: tells what it asks of the disk, in order, and lets syncing fail for files named `failing`.
+ * Preloaded into a worker: reports its file system calls to the parent thread, in order, and makes fsync fail for files named
+ * `failing`.
  */
 import fs from 'node:fs'
 import { syncBuiltinESMExports } from 'node:module'
@@ -7,7 +8,7 @@ import { basename } from 'node:path'
 import { parentPort } from 'node:worker_threads'
 
 const paths = new Map<number, string>()
-const tell = (call: string, path: string): void => parentPort?.postMessage({ call, path: basename(path) })
+const report = (call: string, path: string): void => parentPort?.postMessage({ call, path: basename(path) })
 
 const { openSync, writeSync, fsync, linkSync } = fs
 fs.openSync = (path, ...rest) => {
@@ -19,20 +20,20 @@ fs.writeSync = ((
   fd: number,
   ...rest: Parameters<typeof writeSync> extends [number, ...infer R] ? R : never
 ) => {
-  tell('write', paths.get(fd) ?? '')
+  report('write', paths.get(fd) ?? '')
   return writeSync(fd, ...rest)
 }) as typeof writeSync
 fs.fsync = ((fd, done) => {
   const path = paths.get(fd) ?? ''
   fsync(fd, error => {
-    tell('synced', path)
+    report('synced', path)
     done(
       path.includes('failing') ? Object.assign(new Error('EIO: i/o error, fsync'), { code: 'EIO' }) : error
     )
   })
 }) as typeof fsync
 fs.linkSync = (from, to) => {
-  tell('place', `${from}`)
+  report('place', `${from}`)
   linkSync(from, to)
 }
 syncBuiltinESMExports()

@@ -7,7 +7,7 @@ import { sharedReadThread } from '../../../../src/adapters/files/share/read-thre
 import { temporaryFolder } from '../temporary.ts'
 
 describe('A group of small files', () => {
-  it('is checked and read with one message each, without the files that have changed', async () => {
+  it('is read with a single worker request, and files that have changed are rejected', async () => {
     await using folder = await temporaryFolder()
     const paths = Array.from({ length: 20 }, (_, i) => folder.join(String(i)))
     for (const path of paths) writeFileSync(path, path)
@@ -18,7 +18,7 @@ describe('A group of small files', () => {
     const reader = new DiskReader(() => undefined)
     const stale: string[] = []
     sharedReadThread.start()
-    const ask = mock.method(sharedReadThread, 'ask')
+    const requestSpy = mock.method(sharedReadThread, 'ask')
     using _spy = { [Symbol.dispose]: () => mock.restoreAll() }
 
     writeFileSync(folder.join('0'), 'edited')
@@ -35,6 +35,9 @@ describe('A group of small files', () => {
     )
     assert.deepEqual(texts, [undefined, 'changed', 'vanished', ...paths.slice(3)])
     assert.deepEqual(stale.sort(), paths.slice(0, 3))
-    assert.equal(ask.mock.calls.filter(({ arguments: [request] }) => request?.call === 'content').length, 1)
+    assert.equal(
+      requestSpy.mock.calls.filter(({ arguments: [request] }) => request?.call === 'content').length,
+      1
+    )
   })
 })

@@ -21,7 +21,7 @@ describe('HashPool', () => {
   afterEach(() => pool.stop())
 
   for (const size of [0, 1, BLOCK_BYTES - 1, BLOCK_BYTES, BLOCK_BYTES + 1, 3 * BLOCK_BYTES]) {
-    it(`hashes the blocks of ${size} bytes`, async () => {
+    it(`hashes the blocks of a ${size}-byte file`, async () => {
       await using folder = await temporaryFolder()
       const bytes = Buffer.alloc(size, 'p2pnode')
       const digests = await pool.hash(await factsNow(await folder.write('a', bytes)), { signal })
@@ -33,7 +33,7 @@ describe('HashPool', () => {
     })
   }
 
-  it('hashes the ranges of a large file on several threads and tells how far it is', async () => {
+  it('hashes the ranges of a large file on several threads and reports progress', async () => {
     await using folder = await temporaryFolder()
     const bytes = Buffer.alloc(130 * BLOCK_BYTES)
     for (let i = 0; i < 130; i++) bytes[i * BLOCK_BYTES] = i
@@ -60,7 +60,7 @@ describe('HashPool', () => {
     )
   })
 
-  it('refuses a file that is not in the given state', async () => {
+  it('rejects a file that has changed or vanished since its metadata was read', async () => {
     await using folder = await temporaryFolder()
     const file = await factsNow(await folder.write('a'))
     await appendFile(file.absolute, 'x')
@@ -69,7 +69,7 @@ describe('HashPool', () => {
     await assert.rejects(pool.hash(file, { signal }), isContentFault('vanished'))
   })
 
-  it('does not wait for a pipe that stands in the place of a file', async function () {
+  it('does not block on a named pipe that has replaced a file', async function () {
     requires(this, 'POSIX tools')
     await using folder = await temporaryFolder()
     const file = await factsNow(await folder.write('a'))
@@ -78,13 +78,13 @@ describe('HashPool', () => {
     await assert.rejects(pool.hash(file, { signal }), isContentFault('changed'))
   })
 
-  it('says why a file cannot be read', async () => {
+  it('rejects with a NodeError if a file cannot be read', async () => {
     await using folder = await temporaryFolder()
     const file = await factsNow(folder.path)
     await assert.rejects(pool.hash({ ...file, absolute: `${folder.path}\0` }, { signal }), NodeError)
   })
 
-  it('ends at once when it is cancelled, and goes on with others', async () => {
+  it('rejects a cancelled job, and continues with other files', async () => {
     await using folder = await temporaryFolder()
     const big = await factsNow(await folder.write('big', Buffer.alloc(130 * BLOCK_BYTES)))
     const small = await factsNow(await folder.write('small'))
@@ -95,7 +95,7 @@ describe('HashPool', () => {
     assert.equal((await pool.hash(small, { signal })).length, 32)
   })
 
-  it('fails what is in flight when it stops', async () => {
+  it('rejects in-flight jobs when it stops', async () => {
     await using folder = await temporaryFolder()
     const file = await factsNow(await folder.write('big', Buffer.alloc(130 * BLOCK_BYTES)))
     const hashing = assert.rejects(pool.hash(file, { signal }), NodeError)
@@ -104,18 +104,18 @@ describe('HashPool', () => {
     assert.equal(pool.threads, 0)
   })
 
-  describe('while the user waits for something else', () => {
+  describe('while yielding to interactive work', () => {
     let now = 0
     beforeEach(() => {
       now = 0
       pool = new HashPool({ threads: 1 })
-      // Time stands still, so that a pause lasts until the test ends it.
+      // Time is frozen, so that a pause lasts until the test ends it.
       mock.method(performance, 'now', () => now)
       pool.giveWay()
     })
     afterEach(stopPretending)
 
-    /** Hashes a file in 10 ms of that time, and begins with it again. */
+    /** Hashes a file in 10 ms of simulated time, and starts hashing it again. */
     async function hashTwice(path: string): Promise<{ second: Promise<unknown> }> {
       const file = await factsNow(path)
       const first = pool.hash(file, { signal })
@@ -126,7 +126,7 @@ describe('HashPool', () => {
       return { second: pool.hash(file, { signal }) }
     }
 
-    it('pauses after a large file, but not for ever', async () => {
+    it('pauses for a limited time after a large file', async () => {
       await using folder = await temporaryFolder()
       const [paused, over] = [Promise.withResolvers<number>(), Promise.withResolvers<void>()]
       replaceBuiltin(timers, 'setTimeout', async (ms: number) => {

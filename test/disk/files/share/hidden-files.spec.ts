@@ -10,7 +10,7 @@ import { type TemporaryFolder, temporaryFolder } from '../temporary.ts'
 
 const { signal } = new AbortController()
 
-/** Windows sets and lists the real attribute. Other systems get a substitute for the listing. */
+/** Marks files as hidden and returns a scanner. Sets the real attribute on Windows, and fakes the listing on other systems. */
 function hide(folder: TemporaryFolder, names: string[]): Scanner {
   const paths = names.map(name => folder.join(name))
   if (!IS_WINDOWS)
@@ -25,7 +25,7 @@ async function files(
   options: Partial<ScanOptions> & { inside?: string } = {}
 ): Promise<string[]> {
   const found = await Array.fromAsync(scanner.scan(root, { signal, ...options }))
-  return found.map(one => (one.kind === 'file' ? one.path : one.message))
+  return found.map(item => (item.kind === 'file' ? item.path : item.message))
 }
 
 describe('files with the hidden attribute', () => {

@@ -1,5 +1,5 @@
 /**
- * What people write into `.p2pignore`, how their programs save it, and where they put it: what it names is not shared.
+ * Tests that files matched by `.p2pignore` are not shared, whatever the rules, the file's encoding or its location.
  */
 
 import assert from 'node:assert/strict'
@@ -19,14 +19,14 @@ async function shared(folder: TemporaryFolder, inside = ''): Promise<string[]> {
 }
 
 async function errors(folder: TemporaryFolder): Promise<string[]> {
-  const told: string[] = []
+  const messages: string[] = []
   for await (const found of new Scanner().scan(folder.path, { signal }))
-    if (found.kind === 'error') told.push(`${found.path}: ${found.message}`)
-  return told
+    if (found.kind === 'error') messages.push(`${found.path}: ${found.message}`)
+  return messages
 }
 
 const utf16 = (text: string): Buffer => Buffer.from(text, 'utf16le')
-const inWindows = (text: string): Buffer => Buffer.from(text, 'latin1')
+const latin1 = (text: string): Buffer => Buffer.from(text, 'latin1')
 
 describe('Ignore files', () => {
   const rules = 'secret.txt\r\nMüller.txt\r\n'
@@ -36,17 +36,17 @@ describe('Ignore files', () => {
     'by PowerShell': utf16(`\ufeff${rules}`),
     'in UTF-16 without a mark': utf16(rules),
     'in UTF-16 with the high byte first': utf16(`\ufeff${rules}`).swap16(),
-    'by an old editor on Windows': inWindows(rules),
+    'by an old editor on Windows': latin1(rules),
     'by `echo` in a command window': Buffer.from(rules.replace('ü', '\x81'), 'latin1'),
     'on an old Mac': Buffer.from(rules.replaceAll('\r\n', '\r')),
     'on a Mac, with an umlaut in two parts': Buffer.from(rules.normalize('NFD')),
     'in UTF-8, and then changed by an old editor': Buffer.concat([
       Buffer.from('secret.txt\nStraße.txt\n'),
-      inWindows('Müller.txt')
+      latin1('Müller.txt')
     ])
   }
   for (const [how, bytes] of Object.entries(saved)) {
-    it(`hide what they name when they were saved ${how}`, async () => {
+    it(`exclude matching files when saved ${how}`, async () => {
       await using folder = await temporaryFolder()
       for (const name of ['secret.txt', 'Müller.txt', 'Meier.txt', 'public.txt']) await folder.write(name)
       await folder.write('.p2pignore', bytes)
@@ -54,7 +54,7 @@ describe('Ignore files', () => {
     })
   }
 
-  it('hide names that a Mac wrote, with accents in two parts', async () => {
+  it('match file names with decomposed accents, as a Mac writes them', async () => {
     await using folder = await temporaryFolder()
     for (const name of ['résumé.pdf', 'clients/é/a']) await folder.write(name.normalize('NFD'))
     await folder.write('.p2pignore', 'résumé.pdf\n')
@@ -62,7 +62,7 @@ describe('Ignore files', () => {
     assert.deepEqual(await shared(folder), [])
   })
 
-  it('hide a name that an old editor in China or Japan wrote', async () => {
+  it('match names written in a legacy Chinese or Japanese encoding', async () => {
     for (const [name, bytes] of [
       ['秘密.txt', [0xc3, 0xd8, 0xc3, 0xdc]],
       ['ソフト.txt', [0x83, 0x5c, 0x83, 0x74, 0x83, 0x67]]
@@ -75,10 +75,10 @@ describe('Ignore files', () => {
     }
   })
 
-  it('hide too much rather than too little where a letter is unclear', async () => {
+  it('exclude too much rather than too little if a character cannot be decoded', async () => {
     await using folder = await temporaryFolder()
     for (const name of ['Ä1', 'Ö2', 'x', 'Äh', 'Oh']) await folder.write(name)
-    await folder.write('.p2pignore', inWindows('[ÄÖ][12]\n*h\n!Äh\n'))
+    await folder.write('.p2pignore', latin1('[ÄÖ][12]\n*h\n!Äh\n'))
     assert.deepEqual(await shared(folder), ['x', 'Äh'])
   })
 
@@ -92,7 +92,7 @@ describe('Ignore files', () => {
     'is larger than any list of rules': Buffer.alloc(1024 ** 2 + 1, 'x')
   }
   for (const [how, bytes] of Object.entries(unreadable)) {
-    it(`share nothing when one ${how}, and say so`, async () => {
+    it(`block the whole folder, and report an error, if the ignore file ${how}`, async () => {
       await using folder = await temporaryFolder()
       await folder.write('a')
       await folder.write('.p2pignore', bytes)
@@ -104,7 +104,7 @@ describe('Ignore files', () => {
     })
   }
 
-  it('count for the folder that they are in, and win over those above', async () => {
+  it('apply to their own folder, and override the rules of parent folders', async () => {
     await using folder = await temporaryFolder()
     const files = [
       'clients/contract.txt',
@@ -124,7 +124,7 @@ describe('Ignore files', () => {
     assert.deepEqual(await shared(folder, 'clients/contract.txt'), [])
   })
 
-  it('do not count in a folder that is ignored', async () => {
+  it('have no effect inside an ignored folder', async () => {
     await using folder = await temporaryFolder()
     await folder.write('private/x')
     await folder.write('private/.p2pignore', '!x\n')
@@ -132,7 +132,7 @@ describe('Ignore files', () => {
     assert.deepEqual(await shared(folder), [])
   })
 
-  it('keep a folder to themselves whose own one cannot be read, and share the others', async () => {
+  it('block only their own folder when they are unreadable', async () => {
     await using folder = await temporaryFolder()
     for (const name of ['a/x', 'b/y', 'b/sub/z']) await folder.write(name)
     await folder.write('b/.p2pignore', Buffer.from([0x61, 0x62, 0]))
@@ -141,14 +141,14 @@ describe('Ignore files', () => {
     assert.match((await errors(folder))[0] ?? '', /^b: nothing in this folder is shared while/)
   })
 
-  it('count under the name that Notepad gives them', async () => {
+  it('also apply when named .p2pignore.txt, as Notepad saves them', async () => {
     await using folder = await temporaryFolder()
     for (const name of ['secret.txt', 'public.txt']) await folder.write(name)
     await folder.write('.p2pignore.txt', 'secret.txt\r\n')
     assert.deepEqual(await shared(folder), ['public.txt'])
   })
 
-  it('take effect in subfolders as soon as they come, change and go', async () => {
+  it('take effect in subfolders as soon as they are created, changed or deleted', async () => {
     await using net = await ShareFixture.start()
     for (const name of ['a', 'b']) await net.folder.write(`s/sub/${name}`)
     await net.shares.share(net.folder.join('s'))
@@ -166,16 +166,16 @@ describe('Ignore files', () => {
 describe('Remarks on ignore files', () => {
   async function remarks(folder: TemporaryFolder): Promise<string[]> {
     const found = await Array.fromAsync(new Scanner().scan(folder.path, { signal }))
-    return found.flatMap(one => (one.kind === 'remark' ? one.message : []))
+    return found.flatMap(item => (item.kind === 'remark' ? item.message : []))
   }
 
-  it('name rules that hide nothing: typos, and paths from another folder', async () => {
+  it('list rules that match nothing, such as typos and paths relative to another folder', async () => {
     await using folder = await temporaryFolder()
     for (const name of ['secret.txt', 'sub/deep/x', 'sub/a b', 'private/x', 'é']) await folder.write(name)
     const good = 'secret.txt\n/secret.txt\ndeep/\n/sub/deep/x\na b  \nprivate/x\né\nprivate/\n'
-    const habits = '# none\n\n*.tmp\n.DS_Store\nThumbs.db\n**/cache\nprivate/nothing\n!open.txt\n'
+    const boilerplate = '# none\n\n*.tmp\n.DS_Store\nThumbs.db\n**/cache\nprivate/nothing\n!open.txt\n'
     const wrong = 'secrt.txt\nhome/ana/secret.txt\nsub\\x\nsecret.txt/\n'
-    await folder.write('.p2pignore', good + habits + wrong)
+    await folder.write('.p2pignore', good + boilerplate + wrong)
     await folder.write('sub/.p2pignore', 'a b\nsecret.txt\n')
     assert.deepEqual(await remarks(folder), [
       '.p2pignore, line 17, matches nothing: secrt.txt',
@@ -186,14 +186,17 @@ describe('Remarks on ignore files', () => {
     ])
   })
 
-  it('are few, however many rules fit nothing', async () => {
+  it('are limited in number, however many rules match nothing', async () => {
     await using folder = await temporaryFolder()
     await folder.write('.p2pignore', Array.from({ length: 100 }, (_, i) => `typo${i}`).join('\n'))
-    const told = await remarks(folder)
-    assert.deepEqual([told.length, told.at(-1)], [11, 'similar warnings are omitted for 90 more rules'])
+    const messages = await remarks(folder)
+    assert.deepEqual(
+      [messages.length, messages.at(-1)],
+      [11, 'similar warnings are omitted for 90 more rules']
+    )
   })
 
-  it('are told of a share until the rules are mended', async () => {
+  it('are shown on a share until the rules are fixed', async () => {
     await using net = await ShareFixture.start()
     await net.folder.write('s/secret.txt')
     await net.folder.write('s/.p2pignore', 'secrt.txt')
@@ -205,17 +208,17 @@ describe('Remarks on ignore files', () => {
     assert.deepEqual(net.paths, [])
   })
 
-  it('say how a rule is read that is not in UTF-8', async () => {
+  it('show how a rule that is not valid UTF-8 is interpreted', async () => {
     await using folder = await temporaryFolder()
     await folder.write('Müller.txt')
-    await folder.write('.p2pignore', inWindows('Müller.txt\r\n'))
+    await folder.write('.p2pignore', latin1('Müller.txt\r\n'))
     assert.deepEqual(await remarks(folder), [
       '.p2pignore, line 1, is not valid UTF-8 and is read as M?ller.txt'
     ])
   })
 })
 
-describe('Links to what is ignored', () => {
+describe('Symlinks to ignored paths', () => {
   const cases: Array<{
     name: string
     links: Array<[target: string, path: string]>
@@ -272,7 +275,7 @@ describe('Links to what is ignored', () => {
     }
   ]
   for (const { name, links, ignored, hidden } of cases) {
-    it(`hide as it does: ${name}`, async function () {
+    it(`are excluded like their target: ${name}`, async function () {
       requires(this, 'symbolic links')
       await using folder = await temporaryFolder()
       for (const path of ['secret.txt', 'keys/a', 'keys/b', 'sub/open']) await folder.write(path)
@@ -291,7 +294,7 @@ describe('Links to what is ignored', () => {
     })
   }
 
-  it('hide also when the rule lies beside what they lead to', async function () {
+  it("are also excluded if the rule is in the target's folder", async function () {
     requires(this, 'symbolic links')
     await using folder = await temporaryFolder()
     await folder.write('keys/a')

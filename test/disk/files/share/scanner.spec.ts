@@ -25,7 +25,7 @@ describe('Scanner', () => {
     await folder.write('sub/deeper/b.txt', '')
     const found = await Array.fromAsync(new Scanner().scan(folder.path, { signal }))
     assert.deepEqual(
-      found.map(one => (one.kind === 'file' ? [one.path, one.file.size] : one)),
+      found.map(item => (item.kind === 'file' ? [item.path, item.file.size] : item)),
       [
         ['a.txt', 4],
         ['sub/deeper/b.txt', 0]
@@ -38,7 +38,7 @@ describe('Scanner', () => {
     })
   })
 
-  it('with `everything`, leaves out only .p2pignore matches and secrets, and reports each', async function () {
+  it('with `everything`, excludes only .p2pignore matches and secrets, and reports each', async function () {
     requires(this, 'symbolic links')
     await using folder = await temporaryFolder()
     const kept = ['.env.example', '.git/HEAD', 'Thumbs.db', 'gear.part', 'venv/.env/python']
@@ -51,13 +51,13 @@ describe('Scanner', () => {
     const options = { signal, everything: true, leaveOutSecrets: true }
     const found = await Array.fromAsync(new Scanner().preview(folder.path, options))
     const paths = (kind: string): string[] =>
-      found.flatMap(one => (one.kind === kind && 'path' in one ? one.path : [])).sort()
+      found.flatMap(item => (item.kind === kind && 'path' in item ? item.path : [])).sort()
     assert.deepEqual(paths('file'), [...kept, '.p2pignore'].sort())
     assert.deepEqual(paths('error'), [...secrets, '.aws', '.ssh', 'alias', 'broken'].sort())
     assert.deepEqual(paths('ignored'), ['a.log'])
   })
 
-  it('finds titles that begin with three dots or end with a tilde', async () => {
+  it('includes album and film titles that begin with three dots or end with a tilde', async () => {
     await using folder = await temporaryFolder()
     const titles = ['... and more.txt', '...And Quiet/01.mp3', '...Ñu.mp3', 'Harbour ~Second Season~/01.mkv']
     const others = ['..two', '....Four.swp', '...1', '...A.part', '...B/.c', 'backup~/a', 'file ~copy~']
@@ -66,7 +66,7 @@ describe('Scanner', () => {
     for (const title of titles) assert.deepEqual((await scan(folder.path, title)).files, [title])
   })
 
-  it('passes over hidden, temporary and partial files', async () => {
+  it('skips hidden, temporary and partial files', async () => {
     await using folder = await temporaryFolder()
     const names = [
       '.hidden',
@@ -84,14 +84,14 @@ describe('Scanner', () => {
     assert.deepEqual(await scan(folder.path), { files: ['kept.tmp.txt'], errors: [] })
   })
 
-  it('keeps files of people that only look temporary', async () => {
+  it('includes ordinary files whose names only look temporary', async () => {
     await using folder = await temporaryFolder()
     const names = ['Cargo.lock', 'macro.swp', 'page_files/jquery.js.download', 'yarn.lock']
     for (const name of names) await folder.write(name)
     assert.deepEqual(await scan(folder.path), { files: names, errors: [] })
   })
 
-  it('obeys .p2pignore as git obeys .gitignore', async () => {
+  it('applies .p2pignore as git applies .gitignore', async () => {
     await using folder = await temporaryFolder()
     await folder.write('.p2pignore', '# no\n*.log\n!keep.log\nprivate/\n/top.txt\n')
     for (const name of [
@@ -110,7 +110,7 @@ describe('Scanner', () => {
     assert.deepEqual((await scan(folder.path, 'private/c.txt')).files, [])
   })
 
-  it('shares nothing while a pipe stands in the place of .p2pignore', async function () {
+  it('shares nothing while .p2pignore is a named pipe', async function () {
     requires(this, 'POSIX tools')
     await using folder = await temporaryFolder()
     await folder.write('a')
@@ -119,7 +119,7 @@ describe('Scanner', () => {
     assert.deepEqual(await scan(folder.path), { files: [], errors })
   })
 
-  it('looks at one path inside when asked to, never outside', async function () {
+  it('scans only the given subpath, and never a path outside the share', async function () {
     requires(this, 'symbolic links')
     await using folder = await temporaryFolder()
     for (const name of ['share/a', 'share/sub/b', 'share/sub/c', 'outside']) await folder.write(name)
@@ -132,12 +132,12 @@ describe('Scanner', () => {
     }
   })
 
-  it('takes a share that is a file, whatever its name', async () => {
+  it('accepts a single-file share, whatever its name', async () => {
     await using folder = await temporaryFolder()
     assert.deepEqual((await scan(await folder.write('.secret.tmp'))).files, [''])
   })
 
-  it('follows links inside the share only, not into what is ignored, and never for ever', async function () {
+  it('follows symlinks only within the share, and not to ignored paths or in loops', async function () {
     requires(this, 'symbolic links')
     await using folder = await temporaryFolder()
     await folder.write('outside/secret')
@@ -156,15 +156,24 @@ describe('Scanner', () => {
     for (const [target, name] of links) await symlink(target, folder.join('share', name))
     const { files, errors } = await scan(folder.join('share'))
     assert.deepEqual(files, ['again/file', 'good', 'real/file'])
-    const [leaves, around] = ['a link that points outside the share', 'a link to one of its parent folders']
-    const told = { 'again/up': around, 'out-file': leaves, out: leaves, 'real/up': around, self: around }
+    const [toOutside, toParent] = [
+      'a link that points outside the share',
+      'a link to one of its parent folders'
+    ]
+    const reasons = {
+      'again/up': toParent,
+      'out-file': toOutside,
+      out: toOutside,
+      'real/up': toParent,
+      self: toParent
+    }
     assert.deepEqual(
       errors,
-      Object.entries(told).map(([path, what]) => `${path}: ${what} is not followed`)
+      Object.entries(reasons).map(([path, what]) => `${path}: ${what} is not followed`)
     )
   })
 
-  it('enters a folder through the first link by name only, and tells the others', async function () {
+  it('follows only the alphabetically first symlink to a folder, and reports the other symlinks', async function () {
     requires(this, 'symbolic links')
     await using folder = await temporaryFolder()
     await folder.write('real/file')
@@ -179,7 +188,7 @@ describe('Scanner', () => {
     )
   })
 
-  it('tells what is neither a file nor a folder', async function () {
+  it('reports an entry that is neither a file nor a folder', async function () {
     requires(this, 'POSIX tools')
     await using folder = await temporaryFolder()
     execFileSync('mkfifo', [folder.join('pipe')])
@@ -187,7 +196,7 @@ describe('Scanner', () => {
     assert.equal(await new Scanner().inspect(folder.join('pipe')), 'special')
   })
 
-  it('tells names that peers would not take', async function () {
+  it('reports paths that peers would reject: invalid UTF-8 or nested too deeply', async function () {
     requires(this, 'file names that are not UTF-8')
     await using folder = await temporaryFolder()
     await writeFile(Buffer.concat([Buffer.from(`${folder.path}/bad`), Buffer.from([0xff])]), 'x')
@@ -201,7 +210,7 @@ describe('Scanner', () => {
     assert.match(errors[1]!, /folders deep/)
   })
 
-  it('gives paths in NFC, each once', async function () {
+  it('returns paths in NFC, without duplicates', async function () {
     requires(this, 'distinct NFC and NFD names')
     await using folder = await temporaryFolder()
     await folder.write('cafe\u0301')
@@ -219,14 +228,14 @@ describe('Scanner', () => {
     await chmod(folder.join('closed'), 0o700)
   })
 
-  it('says what lies at a path', async function () {
+  it('returns the type and real path of an inspected path', async function () {
     requires(this, 'symbolic links')
     await using folder = await temporaryFolder()
     const scanner = new Scanner()
     await symlink(await folder.write('a'), folder.join('link'))
-    const facts = await scanner.inspect(folder.join('link'))
-    assert.ok(typeof facts === 'object')
-    assert.deepEqual([facts.kind, facts.real], ['file', folder.join('a')])
+    const inspected = await scanner.inspect(folder.join('link'))
+    assert.ok(typeof inspected === 'object')
+    assert.deepEqual([inspected.kind, inspected.real], ['file', folder.join('a')])
     assert.equal(await scanner.inspect(folder.join('b')), 'missing')
     assert.equal(await scanner.facts(folder.path), undefined)
   })

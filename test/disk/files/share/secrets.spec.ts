@@ -1,5 +1,5 @@
 /**
- * What people share by mistake is left out, and what only looks like it by its name is not.
+ * Tests that secrets are excluded from shares, and that harmless files with similar names are not.
  */
 
 import assert from 'node:assert/strict'
@@ -18,7 +18,7 @@ const certificate = publicPem.toString().replaceAll('PUBLIC KEY', 'CERTIFICATE')
 const keePass = Buffer.from('03d9a29a67fb4bb500000400', 'hex')
 const berkeleyDb = Buffer.concat([Buffer.alloc(12), Buffer.from('62310500', 'hex'), Buffer.alloc(100)])
 
-async function look(folder: TemporaryFolder, inside = '', leaveOutSecrets = true) {
+async function scan(folder: TemporaryFolder, inside = '', leaveOutSecrets = true) {
   const shared: string[] = []
   const told: string[] = []
   for await (const found of new Scanner().scan(folder.path, { signal, inside, leaveOutSecrets })) {
@@ -50,17 +50,17 @@ describe('Secrets in a share', () => {
     'UTC--2020-01-01T00-00-00Z--ab': ['a wallet', '{"crypto":{"ciphertext":"00"}}']
   }
   for (const [name, [kind, content]] of Object.entries(secrets)) {
-    it(`is left out: ${name}, ${kind}`, async () => {
+    it(`are excluded and reported: ${name}, ${kind}`, async () => {
       await using folder = await temporaryFolder()
       await folder.write(`sub/${name}`, content)
       const told = [`sub/${name}: it looks like ${kind}; to share it, add the line !${name} to .p2pignore`]
-      assert.deepEqual(await look(folder), { shared: [], told })
-      assert.deepEqual(await look(folder, `sub/${name}`), { shared: [], told })
-      assert.deepEqual(await look(folder, '', false), { shared: [`sub/${name}`], told: [] })
+      assert.deepEqual(await scan(folder), { shared: [], told })
+      assert.deepEqual(await scan(folder, `sub/${name}`), { shared: [], told })
+      assert.deepEqual(await scan(folder, '', false), { shared: [`sub/${name}`], told: [] })
     })
   }
 
-  it('are not certificates, public keys, presentations and notes', async () => {
+  it('do not include certificates, public keys, presentations or notes', async () => {
     await using folder = await temporaryFolder()
     await folder.write('cert.pem', certificate)
     await folder.write('id_rsa.pub', 'ssh-rsa AAAA')
@@ -68,43 +68,43 @@ describe('Secrets in a share', () => {
     await folder.write('public.der', publicKey.export({ type: 'spki', format: 'der' }))
     await folder.write('public.pem', publicPem)
     await folder.write('slides.key', Buffer.from('504b0304', 'hex'))
-    const { shared, told } = await look(folder)
+    const { shared, told } = await scan(folder)
     assert.deepEqual([shared.length, told], [6, []])
   })
 
-  it('are left out under any name, when ssh-keygen left the public key beside them', async () => {
+  it('are excluded under any name if a matching ssh-keygen .pub file is beside them', async () => {
     await using folder = await temporaryFolder()
     await folder.write('github', '-----BEGIN OPENSSH PRIVATE KEY-----\nb3BlbnNz\n')
     await folder.write('github.pub', 'ssh-ed25519 AAAA')
-    assert.deepEqual((await look(folder)).shared, ['github.pub'])
-    assert.deepEqual((await look(folder, 'github')).shared, [])
+    assert.deepEqual((await scan(folder)).shared, ['github.pub'])
+    assert.deepEqual((await scan(folder, 'github')).shared, [])
   })
 
-  it('are left out also where a link with a harmless name leads to them', async function () {
+  it('are also excluded behind a symlink with a harmless name', async function () {
     requires(this, 'symbolic links')
     await using folder = await temporaryFolder()
     await folder.write('id_rsa')
     await symlink('id_rsa', folder.join('notes'))
-    assert.deepEqual((await look(folder)).shared, [])
+    assert.deepEqual((await scan(folder)).shared, [])
   })
 
-  it('are shared when .p2pignore brings them back by name', async () => {
+  it('are shared if a negated .p2pignore rule names them', async () => {
     await using folder = await temporaryFolder()
     for (const name of ['a/id_rsa', 'b/id_rsa']) await folder.write(name)
     await folder.write('a/.p2pignore', '!id_rsa')
-    assert.deepEqual((await look(folder)).shared, ['a/id_rsa'])
+    assert.deepEqual((await scan(folder)).shared, ['a/id_rsa'])
     await folder.write('.p2pignore', '!id_rsa')
     await rm(folder.join('a/.p2pignore'))
-    assert.deepEqual((await look(folder)).shared, ['a/id_rsa', 'b/id_rsa'])
+    assert.deepEqual((await scan(folder)).shared, ['a/id_rsa', 'b/id_rsa'])
   })
 
-  it('are shared when the share is the file', async () => {
+  it('are shared if the file itself is the share', async () => {
     await using folder = await temporaryFolder()
     const path = await folder.write('id_rsa')
-    assert.deepEqual((await look({ ...folder, path })).shared, [''])
+    assert.deepEqual((await scan({ ...folder, path })).shared, [''])
   })
 
-  it('are in a new share only when it is told so, and the others say what they left out', async () => {
+  it('are included only with the secrets option, and are otherwise reported as excluded', async () => {
     await using net = await ShareFixture.start()
     for (const name of ['a/id_rsa', 'a/photo.jpg', 'b/id_rsa']) await net.folder.write(name)
     await net.shares.share(net.folder.join('a'))
@@ -122,7 +122,7 @@ describe('Secrets in a share', () => {
 })
 
 describe('A group backup in a share', () => {
-  it('is left out under a name without an extension, or one that says "backup"', async function () {
+  it('is excluded if its name has no extension or contains "backup"', async function () {
     requires(this, 'POSIX file modes')
     await using folder = await temporaryFolder()
     const armour = '-----BEGIN P2PNODE GROUP PRIVATE KEY-----\ne30\n'
@@ -130,7 +130,7 @@ describe('A group backup in a share', () => {
     await writeFile(folder.join('Group backup.txt'), armour)
     await writeFile(folder.join('family.backup'), armour)
     await writeFile(folder.join('diary'), 'only text', { mode: 0o600 })
-    const { shared, told } = await look(folder)
+    const { shared, told } = await scan(folder)
     assert.deepEqual([shared, told.length], [['diary'], 3])
   })
 })

@@ -9,8 +9,8 @@ import { requires } from '../../../support/platform.ts'
 import { replaceBuiltin, stopPretending } from '../../../support/pretend.ts'
 import { type TemporaryFolder, temporaryFolder } from '../temporary.ts'
 
-/** Paths told so far, and a wait for one that fits. */
-class Told {
+/** Collects the paths that a watcher reports, and waits for a given path. */
+class ReportedPaths {
   readonly #paths: Array<string | undefined> = []
   #wake: (() => void) | undefined
 
@@ -31,13 +31,13 @@ class Told {
 
 async function watched(
   folder: TemporaryFolder,
-  run: (told: Told, watcher: Watcher) => Promise<void>
+  run: (reported: ReportedPaths, watcher: Watcher) => Promise<void>
 ): Promise<void> {
-  const told = new Told()
+  const reported = new ReportedPaths()
   const watcher = new Watcher()
-  const watch = await watcher.watch(folder.path, told.listener)
+  const watch = await watcher.watch(folder.path, reported.listener)
   try {
-    await run(told, watcher)
+    await run(reported, watcher)
   } finally {
     await watch.close()
   }
@@ -45,17 +45,17 @@ async function watched(
 }
 
 describe('Watcher', () => {
-  it('tells files that come, change and go', async function () {
+  it('reports created, modified and deleted files', async function () {
     requires(this, 'change events from subfolders')
     await using folder = await temporaryFolder()
     await folder.write('sub/old')
-    await watched(folder, async told => {
+    await watched(folder, async reported => {
       await folder.write('new')
-      await told.until('new')
+      await reported.until('new')
       await appendFile(folder.join('sub/old'), 'x')
-      await told.until('sub/old')
+      await reported.until('sub/old')
       await rm(folder.join('sub/old'))
-      await told.until('sub/old')
+      await reported.until('sub/old')
     })
   })
 
@@ -64,16 +64,16 @@ describe('Watcher', () => {
     await using folder = await temporaryFolder()
     await folder.write('sub/a')
     const all: Array<string | undefined> = []
-    const told = new Told()
+    const reported = new ReportedPaths()
     const watch = await new Watcher().watch(folder.path, inside => {
       all.push(...(inside ?? []))
-      told.listener(inside)
+      reported.listener(inside)
     })
     try {
       await chmod(folder.join('sub'), 0o700)
-      await told.until('sub')
+      await reported.until('sub')
       await appendFile(folder.join('sub/a'), 'x')
-      await told.until('sub/a')
+      await reported.until('sub/a')
     } finally {
       await watch.close()
     }
@@ -84,66 +84,66 @@ describe('Watcher', () => {
     requires(this, 'change events from subfolders')
     await using folder = await temporaryFolder()
     await folder.write('one/a')
-    await watched(folder, async told => {
+    await watched(folder, async reported => {
       await mkdir(folder.join('x/y'), { recursive: true })
-      await told.until('x')
+      await reported.until('x')
       await folder.write('x/y/deep')
-      await told.until('x/y/deep')
+      await reported.until('x/y/deep')
       await rename(folder.join('one'), folder.join('two'))
-      await told.until('two')
+      await reported.until('two')
       await folder.write('two/b')
-      await told.until('two/b')
+      await reported.until('two/b')
       await rm(folder.join('two'), { recursive: true })
-      await told.until('two')
+      await reported.until('two')
       await folder.write('two/c')
-      await told.until('two')
+      await reported.until('two')
       await folder.write('two/d')
-      await told.until('two/d')
+      await reported.until('two/d')
     })
   })
 
-  it('says that anything may have changed when more happened at once than the system remembers', async function () {
+  it("reports that anything may have changed when the system's event queue overflows", async function () {
     requires(this, 'Linux')
     await using busy = await temporaryFolder()
     await using folder = await temporaryFolder()
     const files = [await busy.write('a'), await busy.write('b')].map(path => openSync(path, 'w'))
-    const told = new Told()
+    const reported = new ReportedPaths()
     const watcher = new Watcher()
     const watches = [
       await watcher.watch(busy.path, () => {}),
-      await watcher.watch(folder.path, told.listener)
+      await watcher.watch(folder.path, reported.listener)
     ]
-    // Two in turn: the same event twice is one.
+    // Alternates between two files, because consecutive identical events are coalesced.
     for (let i = 0; i < 10_000; i++) for (const file of files) writeSync(file, 'x')
     for (const file of files) closeSync(file)
-    await told.until(undefined)
+    await reported.until(undefined)
     for (const watch of watches) await watch.close()
   })
 
-  it('does not watch what is ignored, and says that anything may have changed when that changes', async () => {
+  it('does not watch ignored folders, and reports that anything may have changed when the ignore rules change', async () => {
     await using folder = await temporaryFolder()
     for (const path of ['.git/x', 'private/x', 'open/x']) await folder.write(path)
     await folder.write('.p2pignore', 'private')
-    await watched(folder, async (told, watcher) => {
+    await watched(folder, async (reported, watcher) => {
       if (process.platform === 'linux') assert.equal(watcher.folders, 2)
       await folder.write('.p2pignore', '')
-      await told.until(undefined)
+      await reported.until(undefined)
       await folder.write('private/y')
-      await told.until('private/y')
+      await reported.until('private/y')
     })
   })
 
-  it('says that the system does not tell all on a network disk, and tells what it hears', async () => {
+  it('warns that changes on a network disk may be missed, and still reports the events it receives', async () => {
     await using folder = await temporaryFolder()
-    const told = new Told()
-    const watch = await new Watcher(async () => ({ type: 0x6969 })).watch(folder.path, told.listener)
+    const reported = new ReportedPaths()
+    const watch = await new Watcher(async () => ({ type: 0x6969 })).watch(folder.path, reported.listener)
     assert.match(watch.warning() ?? '', /network disk \(NFS\).*within a minute/)
     await folder.write('new')
-    await told.until('new')
+    await reported.until('new')
     await watch.close()
   })
 
-  it('knows a network disk from a drive that a program reads', () => {
+  it('distinguishes a network disk from a local drive mounted through FUSE', () => {
     const fuse = 0x65735546
     assert.equal(networkDisk(fuse, 0x2a), 'FUSE')
     assert.equal(networkDisk(fuse, 0x811), undefined)
@@ -151,20 +151,20 @@ describe('Watcher', () => {
     assert.equal(networkDisk(0xef53, 0x811), undefined)
   })
 
-  it('watches a single file, also when another takes its place', async () => {
+  it('watches a single file, even after another file replaces it', async () => {
     await using folder = await temporaryFolder()
     const file = await folder.write('a')
-    const told = new Told()
+    const reported = new ReportedPaths()
     const watcher = new Watcher()
     const watches = [
-      await watcher.watch(file, told.listener),
+      await watcher.watch(file, reported.listener),
       await watcher.watch(await folder.write('b'), () => {})
     ]
     assert.equal(watcher.folders, 1)
     await rename(await folder.write('c'), file)
-    await told.until('')
+    await reported.until('')
     await appendFile(file, 'x')
-    await told.until('')
+    await reported.until('')
     for (const watch of watches) await watch.close()
     assert.equal(watcher.folders, 0)
   })
@@ -181,11 +181,11 @@ describe('a watched folder that is deleted on Windows', () => {
       return watcher
     })
     const watches = new FolderWatches()
-    const heard: Array<string | null> = []
-    watches.add('/music', false, undefined, { only: 'a.mp3', onEvent: (_, name) => heard.push(name) })
+    const names: Array<string | null> = []
+    watches.add('/music', false, undefined, { only: 'a.mp3', onEvent: (_, name) => names.push(name) })
     // Windows repeats this event until the watch is closed.
     for (let i = 0; i < 3; i++) for (const watcher of open) watcher.emit('change', 'rename', '//?/C:/music')
-    assert.deepEqual([open.size, heard], [0, [null]])
+    assert.deepEqual([open.size, names], [0, [null]])
     watches.add('/music', false, undefined, { onEvent: () => undefined })
     assert.equal(open.size, 1)
   })
