@@ -11,13 +11,16 @@ const SOON = { within: 30_000 }
 const UNRECORDED = cidText('dag-pb', sha256(Buffer.from('an earlier version')))
 const { signal } = new AbortController()
 
-/** As version 0.2.0 writes and reads it. With `cid`: one that its author has not recorded. */
+/**
+ * Returns the link in the format of version 0.2.0, without its folder. `cid` substitutes a version that the author has not
+ * recorded.
+ */
 function withoutFolder(text: string, cid?: string): string {
   const { folder: _, ...link } = readPasted(text)
   return formatLink({ ...link, cid: cid ?? link.cid })
 }
 
-describe('The folder that a follow means', function () {
+describe("A follow's target folder", function () {
   this.timeout(90_000)
   let nodes: SendNodes
   let ana: RunningNode
@@ -29,7 +32,7 @@ describe('The folder that a follow means', function () {
     await writeTree(at(''), files)
     await ana.node.scan(undefined, { signal })
   }
-  async function gets(target: string, names: string[], follower = ben): Promise<void> {
+  async function followAndExpect(target: string, names: string[], follower = ben): Promise<void> {
     const { path } = await follower.node.follows.add({ target, output: join(nodes.folder, `copy${count++}`) })
     await eventually(async () => assert.deepEqual((await readdir(path)).sort(), names), SOON)
   }
@@ -44,16 +47,16 @@ describe('The folder that a follow means', function () {
   })
   afterEach(() => nodes[Symbol.asyncDispose]())
 
-  it('is that of an outdated link, also without its share and after a restart', async () => {
+  it('is resolved from an outdated link, even without a share id and after a restart', async () => {
     const link = await linkTo('Work/Photos')
     assert.deepEqual(readPasted(link).folder, { share: ana.node.shares()[0]!.id, path: 'Photos' })
     await change({ 'Work/Photos/later': 'later' })
     await ana.node.restart()
-    for (const target of [link, withoutFolder(link)]) await gets(target, ['later', 'site'])
+    for (const target of [link, withoutFolder(link)]) await followAndExpect(target, ['later', 'site'])
   })
 
   it('is found by name only if no other folder has that name', async () => {
-    await gets(withoutFolder(await linkTo('Work'), UNRECORDED), ['Photos', 'plan'])
+    await followAndExpect(withoutFolder(await linkTo('Work'), UNRECORDED), ['Photos', 'plan'])
     const target = withoutFolder(await linkTo('Photos'), UNRECORDED)
     await assert.rejects(
       ben.node.follows.add({ target }),
@@ -61,9 +64,9 @@ describe('The folder that a follow means', function () {
     )
   })
 
-  it('is that of PEER/PATH when another has the same name and content', async () => {
+  it('is resolved from PEER/PATH when another folder has the same name and content', async () => {
     await change({ 'Work/a/Same/x': 'x', 'Work/b/Same/x': 'x' })
-    await eventually(() => gets(`${ana.peerId}/Work/b/Same`, ['x']), SOON)
+    await eventually(() => followAndExpect(`${ana.peerId}/Work/b/Same`, ['x']), SOON)
     await change({ 'Work/b/Same/y': 'y' })
     await eventually(
       async () => assert.equal((await readdir(ben.node.follows.list()[0]!.path)).length, 2),
@@ -71,15 +74,15 @@ describe('The folder that a follow means', function () {
     )
   })
 
-  it('is not one of the same name that a follower has while the author is offline', async () => {
+  it("is not confused with a follower's folder of the same name while the author is offline", async () => {
     const [holiday, work] = [await linkTo('Photos'), await linkTo('Work/Photos')]
     await change({ 'Photos/later': 'later' })
-    await gets(holiday, ['beach', 'later'])
+    await followAndExpect(holiday, ['beach', 'later'])
     await ana.stop()
     const cy = await nodes.start('cy', [ben])
     for (const target of [work, withoutFolder(work)])
       await cy.node.follows.add({ target, output: join(nodes.folder, `copy${count++}`) })
-    await gets(holiday, ['beach', 'later'], cy)
+    await followAndExpect(holiday, ['beach', 'later'], cy)
     assert.deepEqual(
       cy.node.follows
         .list()
@@ -89,7 +92,7 @@ describe('The folder that a follow means', function () {
     )
   })
 
-  it('does not take the place of another folder of the same name', async () => {
+  it('cannot use the output directory of another followed folder of the same name', async () => {
     await ben.node.follows.add({ target: await linkTo('Photos') })
     const target = await linkTo('Work/Photos')
     const output = ben.node.follows.list()[0]!.path

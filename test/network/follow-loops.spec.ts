@@ -16,7 +16,7 @@ describe('Follows that form a loop', function () {
   this.timeout(90_000)
   let nodes: SendNodes
   let all: Map<string, RunningNode>
-  /** Each path begins with the name of its node. */
+  /** Returns the absolute form of a path that begins with the name of its node. */
   const at = (path: string): string => join(nodes.folder, path)
   const owner = (path: string): RunningNode['node'] => all.get(path.split('/')[0]!)!.node
   const link = async (path: string): Promise<string> =>
@@ -61,7 +61,7 @@ describe('Follows that form a loop', function () {
     await assert.rejects(follow('ben/Docs', 'ana/Docs'), LOOP)
   })
 
-  it('are refused through a third node, which may follow a copy', async () => {
+  it('are refused when the loop runs through a third node, which may still follow a local copy', async () => {
     await start('cy')
     await follow('ana/Docs', 'ben/Docs')
     await follow('ben/Docs', 'cy/Docs')
@@ -69,14 +69,14 @@ describe('Follows that form a loop', function () {
     await assert.rejects(follow('cy/Docs', 'ana/Docs'), LOOP)
   })
 
-  it('do not include subfolders that feed each other nothing', async () => {
+  it('are not reported for subfolders that do not feed into each other', async () => {
     await follow('ana/Docs', 'ben/Docs')
     await follow('ben/Docs/out', 'ana/Docs/in')
     await arrives('ben/Docs/in/ben')
   })
 
   for (const into of ['Docs', 'Docs/in'])
-    it(`pause when copies come back into ${into}, if no trace is answered, as by version 0.3.0`, async () => {
+    it(`pause when files return to ${into} and peers do not support loop traces, as in version 0.3.0`, async () => {
       using undo = new DisposableStack()
       const { answer } = Loops.prototype
       undo.defer(() => void Object.assign(Loops.prototype, { answer }))

@@ -10,7 +10,7 @@ import { writeTree } from '../support/file-tree.ts'
 import { getSent, SendNodes } from './send-nodes.ts'
 
 const SOON = { within: 25_000 }
-/** The film takes longer than a test may. */
+/** A download rate at which the film cannot finish within a test's timeout. */
 const SLOW = { rates: { download: BLOCK_BYTES } }
 const FILM_BYTES = 64 * BLOCK_BYTES
 const { signal } = new AbortController()
@@ -48,7 +48,7 @@ describe('A follow that is fetching a large file', () => {
   })
   afterEach(() => nodes[Symbol.asyncDispose]())
 
-  it('applies one small change after another meanwhile, and keeps the blocks of that file', async () => {
+  it('applies successive small changes in the meantime, and keeps the downloaded blocks of the large file', async () => {
     const [part] = await readdir(join(copy, 'films'))
     const { bytesDone } = update()
     for (const text of ['second', 'third']) {

@@ -29,7 +29,7 @@ describe('admission to a group', () => {
   })
   after(() => net[Symbol.asyncDispose]())
 
-  /** How many of the founder's protocols a stock host can open. */
+  /** Returns how many of the founder's protocols a stock libp2p host can open. */
   async function streamsOf(encrypter: Encrypter, privateKey?: PrivateKey): Promise<number> {
     const host: Libp2p = await createLibp2p({
       ...(privateKey && { privateKey }),
@@ -49,7 +49,7 @@ describe('admission to a group', () => {
     ['TLS', tls()],
     ['Noise', noise()]
   ] as [string, Encrypter][])
-    it(`gives streams over ${name} only to the owner of a ticket`, async () => {
+    it(`allows streams over ${name} only for the owner of a ticket`, async () => {
       const key = await generateKeyPair('Ed25519')
       const withTicket = new GroupAdmission(await membershipOf(key, link)).wrap(encrypter)
       const withoutTicket = (components: unknown): ConnectionEncrypter => {
@@ -63,7 +63,7 @@ describe('admission to a group', () => {
     })
 
   it('gates connections that skip the encrypters, as WebRTC does', async () => {
-    const [own, member, stranger] = await Promise.all([1, 2, 3].map(() => generateKeyPair('Ed25519')))
+    const [own, member, nonMember] = await Promise.all([1, 2, 3].map(() => generateKeyPair('Ed25519')))
     const group = await membershipOf(own!, link)
     await group.admit(peerIdFromPrivateKey(member!).toString(), (await membershipOf(member!, link)).ticket)
     const blocks = new Blocks({ load: async () => [], save: async () => {} })
@@ -79,7 +79,7 @@ describe('admission to a group', () => {
     const connection = { remoteAddr: multiaddr('/ip4/127.0.0.1/udp/1') } as never
     for (const denies of [gater.denyInboundUpgradedConnection!, gater.denyOutboundUpgradedConnection!])
       assert.deepEqual(
-        [member!, stranger!].map(key => denies(peerIdFromPrivateKey(key), connection)),
+        [member!, nonMember!].map(key => denies(peerIdFromPrivateKey(key), connection)),
         [false, true]
       )
   })

@@ -87,7 +87,7 @@ describe('a founder on a new machine', function () {
     assert.equal((await restoreFolder(dataOf('new'), file, { moved }, log)).shares[0]?.path, to)
   })
 
-  it('learns later removals, and removes later members, after an old backup is restored into a running node', async () => {
+  it('learns of later removals, and can remove later members, after an old backup is restored into a running node', async () => {
     const ben = await member('ben')
     await ana.node.group.backup(file)
     const cy = await member('cy')
@@ -111,7 +111,7 @@ describe('a founder on a new machine', function () {
     assert.ok(Buffer.from(saved.removals[0]!).includes(Buffer.from(peerToBytes(dee))))
   })
 
-  it('loses no later invitation or removal, and no withdrawal of a share, to a backup of itself', async () => {
+  it('keeps later invitations, removals and unshares when its own backup is restored', async () => {
     const photos = await sharePhotos()
     await ana.node.group.backup(file)
     await ana.node.unshare(photos)
@@ -122,7 +122,7 @@ describe('a founder on a new machine', function () {
     assert.deepEqual([await ana.node.group.members(), ana.node.shares()], [before, []])
   })
 
-  it('writes a private file, replaces none unasked, and keeps it out of shares', async () => {
+  it('writes the backup with mode 0600, overwrites a file only with `force`, and keeps the backup out of shares', async () => {
     const { group } = ana.node
     await group.backup(file)
     if (!IS_WINDOWS) assert.equal((await stat(file)).mode & 0o777, 0o600)
@@ -141,7 +141,7 @@ describe('a founder on a new machine', function () {
     )
   })
 
-  it('changes nothing for a damaged or foreign file, or in another group', async () => {
+  it('refuses to restore a damaged or unrelated file, or while in another group, and keeps its identity', async () => {
     await ana.node.group.backup(file)
     const { node, peerId } = await start('new')
     const text = await readFile(file, 'utf8')
@@ -165,7 +165,7 @@ describe('a founder on a new machine', function () {
     await node.group.restore(await nodes.write('crlf', text.replaceAll('\n', '\r\n')))
   })
 
-  it('refuses to strand the puts of the identity that it replaces', async () => {
+  it('refuses a restore that would orphan the puts of the current identity, unless forced', async () => {
     await ana.node.group.backup(file)
     const { node } = await nodes.start('new', [await nodes.start('holder', [], { pledge: '1MB' })])
     const path = await nodes.write('will.txt', 'my will')
@@ -194,7 +194,7 @@ describe('a founder on a new machine', function () {
       assert.equal((await ben.node.group.join((await node.group.invite('again')).link)).isReached, true)
     })
 
-  it('can be restored into a folder that does not start', async () => {
+  it('can be restored into a data folder from which the node cannot start', async () => {
     await ana.node.group.backup(file)
     await ana.stop()
     await writeFile(join(dataOf('ana'), 'group.json'), '{')

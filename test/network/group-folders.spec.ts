@@ -33,7 +33,7 @@ async function save(folder: string | null | undefined, path: string, text = path
   return join(folder!, path)
 }
 
-function holds(root: string | null, ...expected: string[]): Promise<void> {
+function expectFiles(root: string | null, ...expected: string[]): Promise<void> {
   return eventually(
     async () => {
       const entries = await readdir(root!, { recursive: true, withFileTypes: true })
@@ -49,7 +49,7 @@ function holds(root: string | null, ...expected: string[]): Promise<void> {
 describe('a group folder', function () {
   this.timeout(90_000)
 
-  it('gives everyone the files of all, also a member who joins while their author is offline', async () => {
+  it("delivers all members' files to every member, including a member who joins while an author is offline", async () => {
     await using net = await SendNodes.create()
     const { ana, member } = await family(net)
     const ben = await member('ben')
@@ -60,7 +60,7 @@ describe('a group folder', function () {
     const atBen = await ben.node.groupFolders.join('holiday')
     await save(atBen.own?.path, 'day 1/hill.jpg')
     const both = ['ana/lake.jpg', 'ben/day 1/hill.jpg']
-    for (const { path } of [atAna, atBen]) await holds(path, ...both)
+    for (const { path } of [atAna, atBen]) await expectFiles(path, ...both)
     await eventually(() => ana.node.shares().filter(({ files }) => files === 1).length === 2)
     await assert.rejects(
       ana.node.follows.remove(ana.node.follows.list()[0]!.id),
@@ -75,15 +75,15 @@ describe('a group folder', function () {
     await assert.rejects(ben.node.groupFolders.join('Work'), { reason: 'unknown-group-folder' })
 
     await ben.stop()
-    await holds((await joins(await member('carla'))).path, ...both)
+    await expectFiles((await joins(await member('carla'))).path, ...both)
 
     const renamed = await net.start('ben', [], { name: 'benjamin', dial: true })
     await save(atBen.own?.path, 'sea.jpg')
-    await holds(atAna.path, ...both, 'ben/sea.jpg')
+    await expectFiles(atAna.path, ...both, 'ben/sea.jpg')
     assert.equal((await folderOf(renamed)).own?.path, atBen.own?.path)
   })
 
-  it('watches a copy once, lists it without a scan, and finds and passes on its intact files', async () => {
+  it('watches a local copy once, lists it without a scan, and finds and reshares its intact files', async () => {
     const [watch, scan] = [mock.method(Watcher.prototype, 'watch'), mock.method(Scanner.prototype, 'scan')]
     using _spies = { [Symbol.dispose]: () => mock.restoreAll() }
     await using net = await SendNodes.create()
@@ -93,14 +93,14 @@ describe('a group folder', function () {
     const { own } = await joins(ben)
     for (const name of ['hill.jpg', 'tower.jpg']) await save(own?.path, name)
     const copy = join(path!, 'ben')
-    const offers = (files: number) =>
+    const expectReshared = (files: number) =>
       eventually(() => ana.node.shares().some(share => share.path === copy && share.files === files), {
         within: 30_000
       })
-    await offers(2)
+    await expectReshared(2)
     await ben.stop()
     await save(copy, 'tower.jpg', 'rotated')
-    await offers(1)
+    await expectReshared(1)
 
     const { items } = await ana.node.list({ place: `group-folder:${id}`, album: true }, { signal })
     assert.deepEqual(items.map(({ name, size }) => `${name} ${size}`).sort(), ['hill.jpg 8', 'tower.jpg 7'])
@@ -118,7 +118,7 @@ describe('a group folder', function () {
     await eventually(() => readFile(join(atCarla.path!, 'ben/hill.jpg')), { within: 30_000 })
   })
 
-  it('keeps equal and hostile names apart, and moves what was saved in the wrong place', async () => {
+  it('keeps duplicate and hostile member names apart, and moves files saved outside the own subfolder', async () => {
     await using net = await SendNodes.create()
     const { ana, member } = await family(net)
     const { path, own } = await ana.node.groupFolders.create('../Holiday')
@@ -128,7 +128,7 @@ describe('a group folder', function () {
     for (const [i, each] of others.entries()) await save((await joins(each)).own?.path, `${i}.jpg`)
     const [twin, ben] = others.map(({ peerId }) => peerId.slice(-4))
     const theirs = [`ANA~${twin}/0.jpg`, `ben~${ben}/1.jpg`, 'member/2.jpg']
-    await holds(path, 'ben/mine.txt', ...theirs)
+    await expectFiles(path, 'ben/mine.txt', ...theirs)
 
     await save(own?.path, 'top.jpg', 'another')
     await save(path, '.DS_Store')
@@ -140,8 +140,8 @@ describe('a group folder', function () {
     )
     await ana.node.groupFolders.move('../Holiday')
     const moved = ['ben/mine.txt', 'top.jpg', 'top (2).jpg', 'wrong.jpg']
-    await holds(path, '.DS_Store', ...moved.map(each => `ana/${each}`), ...theirs)
-    await holds(join((await folderOf(others[1]!)).path!, 'ana'), ...moved)
+    await expectFiles(path, '.DS_Store', ...moved.map(each => `ana/${each}`), ...theirs)
+    await expectFiles(join((await folderOf(others[1]!)).path!, 'ana'), ...moved)
   })
 
   it('keeps the files of a member who leaves, returns with an empty subfolder, or is removed', async () => {
@@ -150,13 +150,13 @@ describe('a group folder', function () {
     const ben = await member('ben')
     const { path } = await ana.node.groupFolders.create('Holiday')
     const { own, path: atBen } = await joins(ben)
-    const isBen = (state: string) =>
+    const expectBenState = (state: string) =>
       eventually(async () => assert.equal((await folderOf(ana)).members[0]?.state, state))
     await save(own?.path, 'one.jpg')
     await save(own?.path, 'two.jpg')
-    await holds(path, 'ben/one.jpg', 'ben/two.jpg')
+    await expectFiles(path, 'ben/one.jpg', 'ben/two.jpg')
     await ben.node.groupFolders.leave('Holiday')
-    await isBen('left')
+    await expectBenState('left')
     await eventually(() => ana.node.follows.list().length === 0)
     assert.deepEqual([ben.node.shares(), ben.node.follows.list()], [[], []])
 
@@ -167,7 +167,7 @@ describe('a group folder', function () {
     await assert.rejects(joins(ben, { output: moved }), { reason: 'existing-files' })
     const again = await joins(ben, { output: moved, yes: true })
     await save(again.own?.path, 'three.jpg')
-    await holds(path, 'ben/one.jpg', 'ben/two.jpg', 'ben/three.jpg')
+    await expectFiles(path, 'ben/one.jpg', 'ben/two.jpg', 'ben/three.jpg')
     await eventually(() => ana.node.follows.list()[0]?.state === 'up-to-date')
     assert.deepEqual((await folderOf(ana)).strays, [])
 
@@ -180,15 +180,15 @@ describe('a group folder', function () {
     })
 
     await rm(join(again.own!.path, 'three.jpg'))
-    await holds(path, 'ben/one.jpg', 'ben/two.jpg')
+    await expectFiles(path, 'ben/one.jpg', 'ben/two.jpg')
 
     await ana.node.group.remove('ben')
-    await isBen('removed')
+    await expectBenState('removed')
     await eventually(() => ana.node.follows.list().length === 0)
-    await holds(path, 'ben/one.jpg', 'ben/two.jpg')
+    await expectFiles(path, 'ben/one.jpg', 'ben/two.jpg')
   })
 
-  it('owns its directory, and needs an id if two have its name', async () => {
+  it('has exclusive use of its directory, and needs an id if two group folders have the same name', async () => {
     await using net = await SendNodes.create()
     const { ana, member } = await family(net)
     const ben = await member('ben')
@@ -209,11 +209,11 @@ describe('a group folder', function () {
     assert.equal(fetched?.path, `${first.path} (2)`)
     const { path } = await back.node.groupFolders.join(second.id.slice(0, 8))
     assert.equal(path, `${first.path} (3)`)
-    await holds(path, 'ben/hill.jpg')
-    await holds(first.path)
+    await expectFiles(path, 'ben/hill.jpg')
+    await expectFiles(first.path)
   })
 
-  it('as an inbox, reaches only its creator', async () => {
+  it('in inbox mode, delivers files only to its creator', async () => {
     await using net = await SendNodes.create()
     const { ana, member } = await family(net)
     const [ben, carla] = [await member('ben'), await member('carla')]
@@ -221,19 +221,19 @@ describe('a group folder', function () {
     const [atBen, atCarla] = [await joins(ben), await joins(carla)]
     const essay = await save(atBen.own?.path, 'essay.txt')
     await save(atCarla.own?.path, 'poem.txt')
-    await holds(inbox.path, 'ben/essay.txt', 'carla/poem.txt')
+    await expectFiles(inbox.path, 'ben/essay.txt', 'carla/poem.txt')
     assert.deepEqual([inbox.own, (await folderOf(carla)).members, carla.node.follows.list()], [null, [], []])
     assert.deepEqual(ana.node.shares(), [])
     const { link } = await ben.node.link(essay)
     await assert.rejects(Array.fromAsync(carla.node.get({ target: link, timeoutMs: 2_000 }, { signal })))
     for (const name of ['ana', 'ben'])
       assert.deepEqual(await Array.fromAsync(carla.node.browse(name, { signal })), [])
-    await holds(atCarla.path, 'carla/poem.txt')
+    await expectFiles(atCarla.path, 'carla/poem.txt')
     await ana.node.groupFolders.leave('Homework')
     await eventually(async () => assert.equal((await folderOf(ben)).problem?.reason, 'inbox-closed'))
   })
 
-  it('names a missing subfolder, and deletes nothing at the others when it is joined again', async () => {
+  it('reports a missing own subfolder, and deletes no files at other members when it is joined again', async () => {
     await using net = await SendNodes.create()
     const { ana, member } = await family(net)
     const ben = await member('ben')
@@ -246,12 +246,12 @@ describe('a group folder', function () {
     const { path } = await ana.node.groupFolders.create('Holiday')
     const { own, path: atBen } = await joins(ben)
     await save(own?.path, 'one.jpg')
-    await holds(path, 'ben/one.jpg')
+    await expectFiles(path, 'ben/one.jpg')
     await rename(atBen!, `${atBen} renamed`)
     assert.match((await folderOf(ben)).problem?.message ?? '', /is missing/)
     await assert.rejects(ben.node.groupFolders.move('Holiday'), { reason: 'own-subfolder-unshared' })
     await save((await joins(ben)).own?.path, 'two.jpg')
-    await holds(path, 'ben/one.jpg', 'ben/two.jpg')
+    await expectFiles(path, 'ben/one.jpg', 'ben/two.jpg')
   })
 
   it('shares received files again after rejoining, and stays joined after a restore on another machine', async () => {
@@ -276,11 +276,11 @@ describe('a group folder', function () {
     await laptop.node.group.restore(backup, { moved: [{ from: dirname(atBen!), to }] })
     await laptop.node.connect(ana.node.status().addresses[0]!, { signal })
     await save(to, 'Holiday/ben/new.jpg')
-    await holds(path, 'ben/sent.jpg', 'ben/new.jpg')
+    await expectFiles(path, 'ben/sent.jpg', 'ben/new.jpg')
     assert.equal((await folderOf(laptop)).own?.path, join(to, 'Holiday/ben'))
   })
 
-  it("passes on the deletion of a member's last file, in an inbox and then in an album", async () => {
+  it("propagates the deletion of a member's last file, in an inbox and then in an album", async () => {
     await using net = await SendNodes.create()
     const { ana, member } = await family(net)
     for (const [name, inbox] of [
@@ -291,15 +291,15 @@ describe('a group folder', function () {
       const author = await member(name)
       const { own } = await eventually(() => author.node.groupFolders.join(id))
       const wrong = await save(own?.path, 'wrong.jpg', name)
-      await holds(path, `${name}/wrong.jpg`)
+      await expectFiles(path, `${name}/wrong.jpg`)
       await eventually(() => ana.node.follows.list().every(({ state }) => state === 'up-to-date'))
       await rm(wrong)
-      await holds(path)
+      await expectFiles(path)
       await save(own?.path, 'right.jpg', `by ${name}`)
-      await holds(path, `${name}/right.jpg`)
+      await expectFiles(path, `${name}/right.jpg`)
       await author.stop()
     }
-    // All empty folders have one cid, so the inbox must not have made the album private.
+    // All empty folders have the same cid, so check that the inbox has not made the album private.
     await eventually(() => ana.node.shares().some(({ reshared, files }) => reshared && files === 1))
   })
 
@@ -310,7 +310,7 @@ describe('a group folder', function () {
     const atAna = await ana.node.groupFolders.create('Holiday')
     const { own, path } = await joins(ben)
     await save(atAna.own?.path, 'one.jpg')
-    await holds(path, 'ana/one.jpg')
+    await expectFiles(path, 'ana/one.jpg')
     await eventually(() => ben.node.follows.list()[0]?.state === 'up-to-date')
     const output = `${path} 2026`
     await rename(path!, output)
@@ -320,10 +320,11 @@ describe('a group folder', function () {
     await assert.rejects(ben.node.moveShare(path!, output), /group folder join/)
     assert.deepEqual((await joins(ben, { output })).own, { path: join(output, 'ben'), share: own?.share })
     await save(output, 'ben/three.jpg')
-    for (const root of [output, atAna.path]) await holds(root, 'ana/one.jpg', 'ana/two.jpg', 'ben/three.jpg')
+    for (const root of [output, atAna.path])
+      await expectFiles(root, 'ana/one.jpg', 'ana/two.jpg', 'ben/three.jpg')
   })
 
-  it('can have the longest name, as often as the limit allows', async () => {
+  it('can be created with a maximum-length name, up to the limit on group folders', async () => {
     await using net = await SendNodes.create()
     const { ana, member } = await family(net)
     const create = (i: number) => ana.node.groupFolders.create(`${'夏'.repeat(62)}${i}`, { inbox: true })
@@ -349,7 +350,7 @@ describe('a group folder', function () {
       const regretted = await save(own?.path, 'regretted.jpg')
       const before = await joins(old)
       await save(before.own?.path, 'hill.jpg')
-      await holds(before.path, 'ana/lake.jpg', 'ana/regretted.jpg', 'ben/hill.jpg')
+      await expectFiles(before.path, 'ana/lake.jpg', 'ana/regretted.jpg', 'ben/hill.jpg')
       await eventually(() => ana.node.shares().some(({ reshared, files }) => reshared && files === 1), within)
       await old.stop()
       await rm(regretted)
@@ -367,7 +368,7 @@ describe('a group folder', function () {
       const after = await joins(ben, isMarked && name === 'ben' ? {} : { output: dirname(path) })
       assert.equal(after.path, path)
       await eventually(() => ben.node.follows.list().filter(({ asOf }) => asOf).length === 2, within)
-      await holds(
+      await expectFiles(
         path,
         'ana/lake.jpg',
         ...(copy
@@ -393,7 +394,7 @@ describe('a group folder', function () {
       )
     })
 
-  it('tells a pupil which files the teacher has, also offline and on a new device', async () => {
+  it('shows a pupil which files the teacher has received, also offline and on a new device', async () => {
     await using net = await SendNodes.create()
     const { ana } = await family(net)
     const invited = { dial: true, join: (await ana.node.group.invite('ben')).link }
@@ -458,7 +459,7 @@ describe('a group folder', function () {
       const restored = await net.start('new', [], { dial: true })
       await restored.node.group.restore(backup)
       await shows('waiting')
-      await holds((await joins(restored)).path, 'ben/essay.txt')
+      await expectFiles((await joins(restored)).path, 'ben/essay.txt')
       await shows('received')
     })
 

@@ -23,7 +23,7 @@ describe('a put without its original, in a group', () => {
   })
   afterEach(() => net[Symbol.asyncDispose]())
 
-  it('blocks neither a removal nor leaving when its only copy is damaged', async function () {
+  it('blocks neither a removal nor leaving when its only replica is damaged', async function () {
     requires(this, 'POSIX tools')
     await ben.kill()
     net.rot(ben.held()[0])

@@ -8,7 +8,7 @@ import { SendNodes } from './send-nodes.ts'
 
 const signal = new AbortController().signal
 
-/** `name state` of every device that a node lists. */
+/** Returns `name state` for every device that a node lists. */
 async function devices({ node }: RunningNode): Promise<string[]> {
   const all = (await node.group.members()).flatMap(member => member.devices)
   return all
@@ -19,11 +19,11 @@ async function devices({ node }: RunningNode): Promise<string[]> {
     .sort()
 }
 
-function lists(node: RunningNode, ...expected: string[]): Promise<void> {
+function expectDevices(node: RunningNode, ...expected: string[]): Promise<void> {
   return eventually(async () => assert.deepEqual(await devices(node), expected))
 }
 
-async function untilRemovedIsNamed({ node }: RunningNode): Promise<void> {
+async function expectRemovalError({ node }: RunningNode): Promise<void> {
   await eventually(async () => node.peers().length === 0)
   await assert.rejects(Array.fromAsync(node.browse('ana', { signal })), { reason: 'removed-from-group' })
 }
@@ -36,15 +36,15 @@ describe('the members of a group', () => {
     const member = async (name: string) =>
       await net.start(name, [], { join: (await ana.node.group.invite(name)).link })
     const [ben, carla] = [await member('ben'), await member('carla')]
-    await lists(ben, 'ana connected', 'ben connected', 'carla online')
+    await expectDevices(ben, 'ana connected', 'ben connected', 'carla online')
     assert.ok((await ben.node.group.members()).every(({ label }) => label === null))
 
     await carla.stop()
-    await lists(ben, 'ana connected', 'ben connected', 'carla seen')
+    await expectDevices(ben, 'ana connected', 'ben connected', 'carla seen')
     const { done } = await collectSearch(ben.node.search({ text: 'anything' }, { signal }))
     assert.deepEqual([done.offlineMembers, done.gaps], [[{ peerId: carla.peerId, nickname: 'carla' }], []])
     const dan = await member('dan')
-    await lists(dan, 'ana connected', 'ben online', 'carla seen', 'dan connected')
+    await expectDevices(dan, 'ana connected', 'ben online', 'carla seen', 'dan connected')
     await assert.rejects(Array.fromAsync(dan.node.browse('carla', { signal })), {
       reason: 'peer-unreachable',
       message: /carla cannot be reached/
@@ -52,7 +52,7 @@ describe('the members of a group', () => {
 
     await ana.stop()
     await dan.node.restart()
-    await lists(dan, 'ana seen', 'ben seen', 'carla seen', 'dan connected')
+    await expectDevices(dan, 'ana seen', 'ben seen', 'carla seen', 'dan connected')
   })
 
   it('start in the group with --join-file, which is harmless to repeat and refuses another group', async () => {
@@ -66,7 +66,7 @@ describe('the members of a group', () => {
     await save((await ana.node.group.invite('ben')).link)
     const bootstrap = outsider.node.status().addresses
     let ben = await net.start('ben', [], { joinFile, bootstrap })
-    await lists(ben, 'ana connected', 'ben connected')
+    await expectDevices(ben, 'ana connected', 'ben connected')
     await eventually(async () =>
       assert.match(
         JSON.stringify(await ben.node.doctor({ signal })),
@@ -77,7 +77,7 @@ describe('the members of a group', () => {
 
     await ana.node.group.remove('ben')
     await eventually(async () => ben.node.group.current()?.isRemoved === true)
-    await untilRemovedIsNamed(ben)
+    await expectRemovalError(ben)
     await assert.rejects(Array.fromAsync(ben.node.browse(ana.node.status().peerId, { signal })), {
       reason: 'removed-from-group'
     })
@@ -88,7 +88,7 @@ describe('the members of a group', () => {
     await (await net.start('ben', [], { joinFile })).stop()
     await rm(joinFile)
     ben = await net.start('ben', [], { joinFile })
-    await lists(ben, 'ana connected', 'ben connected')
+    await expectDevices(ben, 'ana connected', 'ben connected')
     await ben.stop()
     await outsider.node.group.create('others')
     await assert.rejects(
@@ -98,8 +98,8 @@ describe('the members of a group', () => {
   })
 })
 
-describe('a peer that only the catalog knows', () => {
-  it('can be named, and is reported as unreachable if it cannot be dialled', async () => {
+describe('a peer known only from the catalog', () => {
+  it('can be addressed by nickname, and is reported as unreachable if it cannot be dialled', async () => {
     await using net = await SendNodes.create()
     const hub = await net.start('hub')
     const [ana, ben] = [await net.start('ana', [hub]), await net.start('ben', [hub])]

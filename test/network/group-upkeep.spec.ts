@@ -14,7 +14,7 @@ describe('the trash of a group folder', () => {
     return { trash: node.groupTrash, root, read: (path: string) => readFile(join(root, path), 'utf8') }
   }
 
-  it('gives files back without overwriting newer ones', async () => {
+  it('restores files without overwriting newer ones', async () => {
     await using net = await SendNodes.create()
     const decomposed = 'ana/León/hill.jpg'.normalize('NFD')
     const { trash, root, read } = await album(net, { 'ana/lake.jpg': 'old', [decomposed]: 'hill' })
@@ -29,7 +29,7 @@ describe('the trash of a group folder', () => {
     ])
   })
 
-  it('deletes nothing unless every path is a file of the own subfolder', async () => {
+  it("deletes nothing unless every path is a file in this member's own subfolder", async () => {
     await using net = await SendNodes.create()
     const { trash, root, read } = await album(net, {
       'ana/a.jpg': 'a',

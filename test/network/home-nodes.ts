@@ -1,5 +1,5 @@
 /**
- * Nodes in homes behind routers, and on machines with public addresses.
+ * Test nodes on home networks behind routers, and on hosts with public addresses.
  */
 import assert from 'node:assert/strict'
 import { mkdir, mkdtemp, rm } from 'node:fs/promises'
@@ -18,20 +18,20 @@ import {
 } from '../../src/testnet/index.ts'
 import { sha256Of, writeNoise } from '../support/noise-file.ts'
 
-/** Why there are no routers here; undefined when there are. */
-const whyNone = await whyNoRouters()
+/** The reason why this machine cannot emulate routers. Undefined if it can. */
+const skipReason = await whyNoRouters()
 
-/** For the title of what needs them. */
-export const ifRouters = whyNone === undefined ? '' : ` (skipped: ${whyNone})`
+/** A title suffix for tests that need routers: empty, or the reason for skipping them. */
+export const ifRouters = skipReason === undefined ? '' : ` (skipped: ${skipReason})`
 
-/** Call it in `describe`: skips all of it where there are none. */
+/** Skips the enclosing `describe` if routers cannot be emulated. */
 export function skipWithoutRouters(): void {
   before(function () {
-    if (whyNone !== undefined) this.skip()
+    if (skipReason !== undefined) this.skip()
   })
 }
 
-type Place = ({ home: number } | { server: number }) & {
+type NodeLocation = ({ home: number } | { server: number }) & {
   clockAheadMs?: number
   hasWebRtc?: boolean
   prefix?: string[]
@@ -42,7 +42,11 @@ const WITHOUT_WEBRTC = new URL('../support/without-webrtc.js', import.meta.url).
 
 let films = 0
 
-/** Shares a new file at `from`; `to` finds it by its name and fetches it. @returns seconds of the download */
+/**
+ * Shares a new file at `from`, then has `to` find it by name and download it.
+ *
+ * @returns the duration of the download, in seconds
+ */
 export async function findsAndFetches(to: ProcessNode, from: ProcessNode, bytes: number): Promise<number> {
   const name = `film${++films}x`
   const film = join(from.folder, `${name}.mov`)
@@ -61,10 +65,10 @@ export async function findsAndFetches(to: ProcessNode, from: ProcessNode, bytes:
   return seconds
 }
 
-/** Waits until others can reach a node, at its own address or over a relay. */
+/** Waits until other peers can reach the node, at its own address or through a relay. */
 export async function isReachable(node: ProcessNode): Promise<void> {
-  const isIt = async (): Promise<boolean> => (await node.status()).reach.by !== 'lan'
-  await eventually(isIt, { within: 60_000, what: `node ${node.index} can be reached` })
+  const isBeyondLan = async (): Promise<boolean> => (await node.status()).reach.by !== 'lan'
+  await eventually(isBeyondLan, { within: 60_000, what: `node ${node.index} can be reached` })
 }
 
 export class HomeNodes implements AsyncDisposable {
@@ -82,21 +86,22 @@ export class HomeNodes implements AsyncDisposable {
     return new HomeNodes(await Internet.create(options), await mkdtemp(join(tmpdir(), 'p2pnode-homes-')))
   }
 
-  /** Starts a node there, or the one of that name again, that knows the address of `friend`. */
+  /** Starts a node at the given location, bootstrapped from `friend`. Reusing a name restarts that node with its data. */
   async start(
-    place: Place,
+    location: NodeLocation,
     name: string,
     friend?: ProcessNode,
     options: Partial<DaemonOptions> = {}
   ): Promise<ProcessNode> {
-    const host = 'home' in place ? this.internet.homes[place.home] : this.internet.servers[place.server]
+    const host =
+      'home' in location ? this.internet.homes[location.home] : this.internet.servers[location.server]
     const index = this.#nodes.length
     const folder = join(this.#folder, name)
     await mkdir(folder, { recursive: true })
-    const prefix = ['ip', 'netns', 'exec', (host as LanHost).namespace, ...(place.prefix ?? [])]
-    if (place.clockAheadMs !== undefined)
-      prefix.push('env', `CLOCK_SHIFT_MS=${place.clockAheadMs}`, `NODE_OPTIONS=--import=${SHIFTED_CLOCK}`)
-    else if (place.hasWebRtc === false) prefix.push('env', `NODE_OPTIONS=--import=${WITHOUT_WEBRTC}`)
+    const prefix = ['ip', 'netns', 'exec', (host as LanHost).namespace, ...(location.prefix ?? [])]
+    if (location.clockAheadMs !== undefined)
+      prefix.push('env', `CLOCK_SHIFT_MS=${location.clockAheadMs}`, `NODE_OPTIONS=--import=${SHIFTED_CLOCK}`)
+    else if (location.hasWebRtc === false) prefix.push('env', `NODE_OPTIONS=--import=${WITHOUT_WEBRTC}`)
     const node = await startProcessNode({
       index,
       folder,
@@ -108,7 +113,11 @@ export class HomeNodes implements AsyncDisposable {
     return node
   }
 
-  /** Hands a file or folder from one to the other, with a code. @returns where it lies then */
+  /**
+   * Sends a file or folder from one node to another with a transfer code.
+   *
+   * @returns the path at which the receiver saved it
+   */
   async send(from: ProcessNode, path: string, to: ProcessNode): Promise<string> {
     const words = ['send', path, '--json', '--data', join(from.folder, 'data')]
     await using sending = new ProgramRun(words, { prefix: this.#prefixes.get(from) ?? [] })

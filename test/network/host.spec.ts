@@ -1,5 +1,5 @@
 /**
- * The libp2p host as every node configures it.
+ * Tests the libp2p host with the configuration that every node uses.
  */
 
 import assert from 'node:assert/strict'
@@ -64,13 +64,13 @@ async function startHost(
 }
 
 describe('the libp2p host', () => {
-  it('answers several pings on one connection at once, so that its monitor and its DHT do not cut it', async () => {
+  it('responds to concurrent pings on one connection, so that the connection monitor and the DHT do not close it', async () => {
     await using resources = new AsyncDisposableStack()
     const [ann, bob] = [await startHost(resources), await startHost(resources)]
     const connection = await ann.dial(bob.getMultiaddrs())
     // A dial can resolve before the other side has registered the connection.
     await eventually(() => bob.getConnections(ann.peerId).length > 0)
-    // The monitor pings every connection every 10 s, the DHT those of its contacts of which it is not sure.
+    // The connection monitor pings every connection every 10 s, and the DHT pings contacts whose liveness is in doubt.
     await Promise.all([
       ...Array.from({ length: 3 }, () => ann.services.ping.ping(bob.peerId)),
       ...Array.from({ length: 3 }, () => bob.services.ping.ping(ann.peerId))
@@ -78,16 +78,16 @@ describe('the libp2p host', () => {
     assert.equal(connection.status, 'open')
   })
 
-  it('advertises a protocol again that it has stopped serving for a while', async () => {
+  it('advertises a protocol again after it was unregistered and registered again', async () => {
     await using resources = new AsyncDisposableStack()
     const ann = await startHost(resources)
     const protocol = '/relay-like/1.0.0'
-    // As after a crash, the peer store knows the protocol before it is registered.
+    // Simulates a restart after a crash: the peer store lists the protocol before it is registered.
     await ann.peerStore.merge(ann.peerId, { protocols: [protocol] })
     await ann.handle(protocol, () => {})
     await ann.unhandle(protocol)
     await ann.handle(protocol, () => {})
-    // Identify answers every new peer from this record.
+    // Identify responds to every new peer from this record.
     assert.ok((await ann.peerStore.get(ann.peerId)).protocols.includes(protocol))
   })
 
@@ -101,7 +101,7 @@ describe('the libp2p host', () => {
     ]
     await ann.dial(bob.getMultiaddrs())
     const ping = (): Promise<number> => ann.services.ping.ping(bob.peerId)
-    // The first one says that the other knows the protocol, and identify may still be at work.
+    // The first ping records that the remote peer supports the protocol, and identify may still be running.
     await eventually(async () => {
       written.length = 0
       await ping()
@@ -110,7 +110,7 @@ describe('the libp2p host', () => {
     })
   })
 
-  it('writes nothing into the peer store for a dial that fails, and for what it knows', async () => {
+  it('writes nothing into the peer store for a failed dial or an already known address', async () => {
     await using resources = new AsyncDisposableStack()
     const written: string[] = []
     const host = await startHost(resources, [TCP], { dht: false, onWrite: key => written.push(key) })
@@ -125,7 +125,7 @@ describe('the libp2p host', () => {
     assert.equal(written.length, 1)
   })
 
-  it('does not dial back whom it hung up on, though a DHT has marked it as one to keep', async () => {
+  it('does not redial a peer that it hung up on, even if the DHT has tagged that peer as keep-alive', async () => {
     await using resources = new AsyncDisposableStack()
     const [ann, bob, cid] = [
       await startHost(resources, [TCP], { dht: false }),
@@ -134,10 +134,10 @@ describe('the libp2p host', () => {
     ]
     await ann.dial(bob.getMultiaddrs())
     await ann.peerStore.merge(bob.peerId, { tags: { 'keep-alive-kad-dht': { value: 1 } } })
-    // Without a signal the library waits for ever for the end of a connection that has just ended.
+    // Without a signal, libp2p waits forever for the close of a connection that has just closed.
     const hangUp = (peer: PeerId): Promise<void> => ann.hangUp(peer, { signal: AbortSignal.timeout(1_000) })
     await hangUp(bob.peerId)
-    // It would have done so by the time that others have come and gone.
+    // A redial would have happened by the time that another peer has connected and disconnected ten times.
     for (let i = 0; i < 10; i++) {
       await ann.dial(cid.getMultiaddrs())
       await hangUp(cid.peerId)
@@ -145,7 +145,7 @@ describe('the libp2p host', () => {
     assert.equal(ann.getConnections(bob.peerId).length, 0)
   })
 
-  it('knows where a name has led, and so what a peer there may be told', async () => {
+  it("records the resolved address of a DNS name, and derives the peer's address scopes from it", async () => {
     await using resources = new AsyncDisposableStack()
     const [ann, bob] = [await startHost(resources), await startHost(resources)]
     const [address] = bob.getMultiaddrs().map(String) as [string]
@@ -154,26 +154,26 @@ describe('the libp2p host', () => {
     assert.ok(scopesFor(ann, String(bob.peerId)).includes('loopback'))
   })
 
-  it('remembers first whom it met last, and of whom it only heard after those', async () => {
+  it('ranks known peers by their last connection, with never-connected peers last', async () => {
     await using resources = new AsyncDisposableStack()
     const host = await startHost(resources)
     const peers = await Promise.all(
       Array.from({ length: 4 }, async () => peerIdFromPrivateKey(await generateKeyPair('Ed25519')))
     )
-    const [heard, late, early, mute] = peers as [PeerId, PeerId, PeerId, PeerId]
+    const [neverConnected, late, early, addressless] = peers as [PeerId, PeerId, PeerId, PeerId]
     const multiaddrs = [multiaddr('/ip4/127.0.0.1/tcp/4801')]
-    for (const peer of [heard, late, early]) await host.peerStore.merge(peer, { multiaddrs })
-    await host.peerStore.merge(mute, { protocols: ['/test'] })
+    for (const peer of [neverConnected, late, early]) await host.peerStore.merge(peer, { multiaddrs })
+    await host.peerStore.merge(addressless, { protocols: ['/test'] })
     await recordConnection(host, early)
     const earlier = Date.now()
     await eventually(() => Date.now() > earlier)
     await recordConnection(host, late)
     const remembered = async (count: number): Promise<string[]> =>
       (await recentPeers(host, count)).map(({ id }) => String(id))
-    assert.deepEqual(await remembered(3), [late, early, heard].map(String))
+    assert.deepEqual(await remembered(3), [late, early, neverConnected].map(String))
     assert.deepEqual(await remembered(1), [String(late)])
     await forgetIfNeverConnected(host, early)
-    await forgetIfNeverConnected(host, heard)
+    await forgetIfNeverConnected(host, neverConnected)
     assert.deepEqual(await remembered(3), [late, early].map(String))
     await forgetOldest(host, 1)
     assert.deepEqual(await remembered(3), [String(late)])
@@ -186,7 +186,7 @@ describe('the libp2p host', () => {
     { who: 'has met a public node', bootstrap: [], met: ['/ip4/8.8.4.4/tcp/4801'], role: 'client' }
   ]
   for (const { who, bootstrap, met, role } of starts) {
-    it(`begins as a ${role} of the DHT when it has no public address and ${who} (SPEC, section 7)`, async () => {
+    it(`starts as a DHT ${role} when it has no public address and ${who} (SPEC, section 7)`, async () => {
       await using resources = new AsyncDisposableStack()
       const host = await startHost(resources)
       const peer = peerIdFromPrivateKey(await generateKeyPair('Ed25519'))
@@ -205,7 +205,7 @@ describe('the libp2p host', () => {
     })
   }
 
-  it('sends in plain text only where it has no way to a network', async () => {
+  it('uses plaintext only when it has no network transport', async () => {
     await using resources = new AsyncDisposableStack()
     const [inMemory, both] = [`/memory/${randomUUID()}`, `/memory/${randomUUID()}`]
     const ann = await startHost(resources, [inMemory])
@@ -235,18 +235,18 @@ describe('the libp2p host', () => {
       await bob.peerStore.merge(peer, { multiaddrs: [multiaddr(LOCAL), multiaddr(PUBLIC)] })
 
       const dht = ann.services.dht as SingleKadDHT
-      const told = await eventually(async () => {
+      const advertised = await eventually(async () => {
         const found = await locateInDht(dht, String(peer), AbortSignal.timeout(30_000))
         assert.ok(found !== undefined)
         return found.addresses
       })
-      assert.deepEqual(told.map(address => address.replace(/\/p2p\/.*/, '')).sort(), expected)
+      assert.deepEqual(advertised.map(address => address.replace(/\/p2p\/.*/, '')).sort(), expected)
       const { addresses } = await eventually(() => ann.peerStore.get(peer))
       assert.deepEqual(addresses.map(({ multiaddr: address }) => String(address)).sort(), expected)
     })
   }
 
-  it('finds in the DHT where somebody is of whom it knows nothing, and dials only what it was told by one that may', async () => {
+  it("finds an unknown peer's addresses in the DHT, and dials them only if the responder is allowed to supply them", async () => {
     await using resources = new AsyncDisposableStack()
     const [ann, bob, cid] = [
       await startHost(resources),
@@ -272,15 +272,15 @@ describe('the libp2p host', () => {
       { what: 'an address' }
     )
     assert.equal(found.from, bob.peerId.toString())
-    const stranger = peerIdFromPrivateKey(await generateKeyPair('Ed25519')).toString()
-    exchange.remember({ peer, addresses: found.addresses }, stranger)
+    const untrustedPeer = peerIdFromPrivateKey(await generateKeyPair('Ed25519')).toString()
+    exchange.remember({ peer, addresses: found.addresses }, untrustedPeer)
     assert.equal(exchange.canReach(peer), cid.getConnections(ann.peerId).length > 0)
     exchange.remember({ peer, addresses: found.addresses }, found.from)
     await exchange.reach(peer, signal)
     assert.equal(exchange.isConnected(peer), true)
   })
 
-  it('remembers where somebody is whom it met before it was started', async () => {
+  it("loads a peer's addresses from the peer store, as after a restart", async () => {
     await using resources = new AsyncDisposableStack()
     const [ann, bob] = [await startHost(resources), await startHost(resources)]
     const peer = ann.peerId.toString()

@@ -1,5 +1,5 @@
 /**
- * Questions to the network among peers that break every rule of them.
+ * Tests aggregate queries among peers that violate every rule of the protocol.
  */
 import assert from 'node:assert/strict'
 import { AGGREGATE_PROTOCOL } from '../../src/adapters/libp2p/values/aggregate-links.ts'
@@ -22,10 +22,10 @@ import * as pb from '../../src/wire/generated/aggregate.js'
 import { frameOf, garbage, type HostileHost, type RawStream } from '../support/hostile-host.ts'
 import { Siege } from './siege.ts'
 
-/** Longer than a test may take, so that an answer proves that the question did not wait for its timeout, ms. */
+/** A timeout longer than the test's own, in ms, so that an answer proves that the query did not wait for it. */
 const AMPLE_MS = 120_000
 
-const figure = (text: string): ValueSummary => {
+const summaryOf = (text: string): ValueSummary => {
   const value = parseDecimal(text)
   return { values: 1, sum: value, min: value, max: value }
 }
@@ -36,7 +36,7 @@ async function contribution(
   text: string,
   peer = host.peerId
 ): Promise<Contribution> {
-  const statement = encodeStatement([figure(text)])
+  const statement = encodeStatement([summaryOf(text)])
   const signature = await host.privateKey.sign(bytesToSign(id, statement))
   return { peer, statement, signature }
 }
@@ -60,19 +60,23 @@ async function message(stream: RawStream): Promise<AggregateMessage | undefined>
   return bytes === undefined ? undefined : decodeAggregateMessage(bytes)
 }
 
-/** Answers every question as `lie` does. */
-async function answers(
+/** Makes the host handle every aggregate query with the given callback. */
+async function serveAggregates(
   host: HostileHost,
   lie: (question: Question, stream: RawStream) => Promise<void>
 ): Promise<void> {
   await host.serve(AGGREGATE_PROTOCOL, async stream => {
-    for (let asked = await message(stream); asked?.type === 'question'; asked = await message(stream)) {
-      await lie(asked, stream)
+    for (
+      let received = await message(stream);
+      received?.type === 'question';
+      received = await message(stream)
+    ) {
+      await lie(received, stream)
     }
   })
 }
 
-describe('a question among liars', () => {
+describe('an aggregate query among hostile peers', () => {
   let siege: Siege
   let asked = 0
 
@@ -81,21 +85,21 @@ describe('a question among liars', () => {
   })
   after(async () => await siege[Symbol.asyncDispose]())
   beforeEach(async () => {
-    // The liar of the test before is gone, and the node knows it.
+    // Waits until the node has noticed that the previous test's hostile peer disconnected.
     const isAlone = async (): Promise<boolean> => (await siege.node.status()).neighbours === 1
     await eventually(isAlone, { what: 'only the honest neighbour is left' })
   })
   afterEach(async () => await siege.lift())
 
-  /** Asks for a sum that was never asked for before: the node holds 1, its honest neighbour 2. */
-  async function ask(timeoutMs = AMPLE_MS): Promise<AggregateAnswer> {
+  /** Queries a sum under a new name. The node holds the value 1, and its honest neighbour holds 2. */
+  async function querySum(timeoutMs = AMPLE_MS): Promise<AggregateAnswer> {
     const name = `sum ${++asked}`
     await siege.node.addValues(name, ['1'])
     await siege.honest.addValues(name, ['2'])
     return await siege.node.aggregate({ op: 'sum', name, timeoutMs })
   }
 
-  const lies: Array<{
+  const attacks: Array<{
     name: string
     strike: string
     lie: (host: HostileHost, question: Question, stream: RawStream) => Promise<unknown> | unknown
@@ -184,64 +188,64 @@ describe('a question among liars', () => {
       }
     }
   ]
-  for (const { name, strike, lie } of lies) {
-    it(`leaves out ${name}, names who sent it at once, and gives it a strike`, async () => {
+  for (const { name, strike, lie } of attacks) {
+    it(`excludes ${name}, immediately lists the sender as missing, and gives it a strike`, async () => {
       const { host } = await siege.neighbour()
-      await answers(host, async (question, stream) => void (await lie(host, question, stream)))
+      await serveAggregates(host, async (question, stream) => void (await lie(host, question, stream)))
       await siege.counted('links', { [strike]: 1 }, async () => {
-        const { value, nodes, complete, missing } = await ask()
+        const { value, nodes, complete, missing } = await querySum()
         assert.deepEqual([value, nodes, complete, missing], ['3', 2, false, [host.peerId]])
       })
     })
   }
 
-  it('counts a value that comes twice once', async () => {
+  it('counts a duplicated value only once', async () => {
     const { host } = await siege.neighbour()
-    await answers(host, async ({ id }, stream) => {
+    await serveAggregates(host, async ({ id }, stream) => {
       const answer = anAnswer(id, { contributions: [await contribution(host, id, '100')] })
       stream.sendFrame(answer)
       stream.sendFrame(answer)
     })
     await siege.counted('aggregate', { 'late-answer': 1 }, async () => {
-      const { value, nodes, trusted, complete } = await ask()
+      const { value, nodes, trusted, complete } = await querySum()
       assert.deepEqual([value, nodes, trusted, complete], ['103', 3, 0, true])
     })
   })
 
-  it('says how many nodes it has only the word of somebody for', async () => {
+  it('reports how many nodes are counted only through an unverified subtotal', async () => {
     const { host } = await siege.neighbour()
-    await answers(host, async ({ id }, stream) => {
-      const subtotal = { nodes: 999_999_000, figures: [figure('100')] }
+    await serveAggregates(host, async ({ id }, stream) => {
+      const subtotal = { nodes: 999_999_000, figures: [summaryOf('100')] }
       stream.sendFrame(anAnswer(id, { subtotal }))
     })
-    const { value, nodes, trusted } = await ask()
+    const { value, nodes, trusted } = await querySum()
     assert.deepEqual([value, nodes, trusted], ['103', 999_999_002, 999_999_000])
   })
 
-  it('gives up a neighbour that resets the stream, at once', async () => {
+  it('immediately gives up on a neighbour that resets the stream', async () => {
     const { host } = await siege.neighbour()
-    await answers(host, async (_question, stream) => stream.reset())
-    const { value, missing, failedLinks } = await ask()
+    await serveAggregates(host, async (_question, stream) => stream.reset())
+    const { value, missing, failedLinks } = await querySum()
     assert.deepEqual([value, missing, failedLinks[0]?.reason], ['3', [host.peerId], 'gone'])
   })
 
-  it('gives up a neighbour that ends the stream, at once', async () => {
+  it('immediately gives up on a neighbour that closes the stream', async () => {
     const { host } = await siege.neighbour()
-    await answers(host, async (_question, stream) => await stream.close())
-    const { value, missing } = await ask()
+    await serveAggregates(host, async (_question, stream) => await stream.close())
+    const { value, missing } = await querySum()
     assert.deepEqual([value, missing], ['3', [host.peerId]])
   })
 
-  it('gives up a neighbour that does not speak the protocol, at once', async () => {
+  it('immediately gives up on a neighbour that does not support the protocol', async () => {
     const { host } = await siege.neighbour()
-    const { value, missing } = await ask()
+    const { value, missing } = await querySum()
     assert.deepEqual([value, missing], ['3', [host.peerId]])
   })
 
-  it('waits for a silent one until its time is over, and takes nothing from it later', async () => {
+  it('waits for a silent neighbour until the timeout, and ignores its late answer', async () => {
     const { host } = await siege.neighbour()
     const late = Promise.withResolvers<void>()
-    await answers(host, async ({ id }, stream) => {
+    await serveAggregates(host, async ({ id }, stream) => {
       await late.promise
       stream.sendFrame(anAnswer(id, { contributions: [await contribution(host, id, '100')] }))
     })
@@ -249,14 +253,14 @@ describe('a question among liars', () => {
     let questions = 0
     await eventually(async () => {
       questions++
-      const { value, failedLinks, elapsedMs } = await ask(1_500)
+      const { value, failedLinks, elapsedMs } = await querySum(1_500)
       assert.deepEqual([value, failedLinks[0]?.reason], ['3', 'silent'])
       assert.ok(elapsedMs >= 1_500, `${elapsedMs}`)
     })
     await siege.counted('aggregate', { 'late-answer': questions }, async () => late.resolve())
   })
 
-  it('hears no stranger', async () => {
+  it('is refused from a peer that is not a neighbour', async () => {
     const host = await siege.attacker()
     await siege.counted('aggregate-streams', { 'not-neighbour': 1 }, async () => {
       const stream = await host.open(AGGREGATE_PROTOCOL)
@@ -265,7 +269,7 @@ describe('a question among liars', () => {
     })
   })
 
-  it('answers 50 questions of a neighbour at once, declines the others, and goes on with those of others', async () => {
+  it('is declined as over-rate after a burst of 50 from one neighbour', async () => {
     const { host } = await siege.neighbour()
     const stream = await host.open(AGGREGATE_PROTOCOL)
     for (let i = 0; i < 60; i++) stream.sendFrame(aQuestion())
@@ -274,12 +278,12 @@ describe('a question among liars', () => {
       if (got.push(one) === 60) break
     }
     const declined = got.filter(one => one.type === 'declined' && one.reason === 'over-rate').length
-    // A busy machine may take so long for them that it has room for a few more.
+    // On a busy machine, the rate limit may refill enough to allow a few more queries.
     assert.ok(declined >= 5 && declined <= 10, `${declined}`)
     assert.ok(got.filter(one => one.type === 'answer').length >= 50)
   })
 
-  it('cuts off a neighbour that floods it', async () => {
+  it('disconnects a neighbour that floods the node with answers', async () => {
     const { host } = await siege.neighbour()
     const stream = await host.open(AGGREGATE_PROTOCOL)
     const frame = anAnswer('ab'.repeat(16), {
@@ -291,7 +295,7 @@ describe('a question among liars', () => {
     assert.ok(((await siege.counts('aggregate'))['unknown-question'] ?? 0) >= 600)
   })
 
-  it('is answered by those who are left', async () => {
+  it('is still answered by the remaining honest peers', async () => {
     const { value, nodes, trusted, complete } = await siege.honest.aggregate({ op: 'sum', name: 'sum 1' })
     assert.deepEqual([value, nodes, trusted, complete], ['3', 2, 0, true])
   })

@@ -18,10 +18,10 @@ import { type Counts, type Siege, TOPIC } from './siege.ts'
 export const PAGE = pageOf([rawEntry('bait/one.txt'), rawEntry('bait/two.txt')])
 const MINUTE_MS = 60_000
 
-/** uint64 fields of -1, as proto3 writes a negative int64. */
+/** The varint of -1, as proto3 encodes a negative int64. */
 const MINUS_ONE = Uint8Array.from([0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x01])
 
-/** An entry with a size that no number of ours can be. */
+/** Returns a page with one entry whose size is the given raw varint, which may exceed the safe integer range. */
 function entryOfSize(size: Uint8Array): Bytes {
   const { cid, path } = rawEntry('bait/size.bin')
   const fields = [Uint8Array.from([0x0a, cid.length]), cid, Uint8Array.from([0x12, path.length]), path]
@@ -29,7 +29,7 @@ function entryOfSize(size: Uint8Array): Bytes {
   return Uint8Array.from(Buffer.concat([Uint8Array.from([0x0a, entry.length]), entry]))
 }
 
-/** Announcements that nobody may learn from: what is spoiled, and what the node counts. */
+/** Announcements that the node must reject, each with the counters that it should increment. */
 export const REFUSED: Array<{
   name: string
   counts: Counts
@@ -136,7 +136,7 @@ export const REFUSED: Array<{
   }
 ]
 
-/** Answers to those who pull the pages of a head that is right: what is spoiled, and what the node counts. */
+/** Invalid responses to a page pull under a valid head, each with the counters that the node should increment. */
 export const BAD_PAGES: Array<{
   name: string
   counts: Counts
@@ -217,16 +217,16 @@ export const BAD_PAGES: Array<{
     name: 'half a page and then nothing',
     counts: { 'pull-failed': 1 },
     onPages(stream, { pages }) {
-      const whole = frameOf(pb.CatalogMessage.encode({ page: { encoded: pages[0]! } }))
-      stream.send(whole.subarray(0, whole.length / 2))
+      const frame = frameOf(pb.CatalogMessage.encode({ page: { encoded: pages[0]! } }))
+      stream.send(frame.subarray(0, frame.length / 2))
     }
   },
   {
     name: 'half a page and a reset',
     counts: { 'pull-failed': 1 },
     onPages(stream, { pages }) {
-      const whole = frameOf(pb.CatalogMessage.encode({ page: { encoded: pages[0]! } }))
-      stream.send(whole.subarray(0, whole.length / 2))
+      const frame = frameOf(pb.CatalogMessage.encode({ page: { encoded: pages[0]! } }))
+      stream.send(frame.subarray(0, frame.length / 2))
       stream.reset()
     }
   },
@@ -303,7 +303,7 @@ export const BAD_PAGES: Array<{
   }
 ]
 
-/** What comes first on a stream of the exchange. */
+/** Invalid first messages on a catalog exchange stream. */
 export const BAD_REQUESTS: Array<{
   name: string
   bytes: () => Uint8Array
@@ -361,7 +361,7 @@ export const BAD_REQUESTS: Array<{
     bytes: () =>
       frameOf(
         pb.CatalogMessage.encode({
-          getPages: { single: [], provider: multihash(STRANGER), hashes: new Uint8Array(8_001 * 32) }
+          getPages: { single: [], provider: multihash(UNKNOWN_PEER), hashes: new Uint8Array(8_001 * 32) }
         })
       ),
     strikes: 1,
@@ -375,13 +375,13 @@ export const BAD_REQUESTS: Array<{
   },
   {
     name: 'a request for a provider that nobody knows',
-    bytes: () => frameOf(pb.CatalogMessage.encode({ getPageList: { provider: multihash(STRANGER) } })),
+    bytes: () => frameOf(pb.CatalogMessage.encode({ getPageList: { provider: multihash(UNKNOWN_PEER) } })),
     strikes: 0,
     end: 'closed'
   }
 ]
 
-const STRANGER = '12D3KooWSahP5pFRCEfaziPEba7urXGeif6T1y8jmodzdFUvzBHj'
+const UNKNOWN_PEER = '12D3KooWSahP5pFRCEfaziPEba7urXGeif6T1y8jmodzdFUvzBHj'
 
 export function multihash(peer: string): Bytes {
   return Uint8Array.from(peerIdFromString(peer).toMultihash().bytes)

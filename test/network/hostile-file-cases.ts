@@ -9,7 +9,7 @@ import type { Counts } from './siege.ts'
 
 export const MIB = 1024 * 1024
 export const HOUR_MS = 3_600_000
-/** A file that nobody has. */
+/** The cid of a file that no node has. */
 export const UNKNOWN = 'bafkreidgvpkjawlxz6sffxzwgooowe5yt7i6wsyg236mfoks77nywkptdq'
 
 export const request = (message: FileMessage): Uint8Array => frameOf(encodeFileMessage(message))
@@ -17,12 +17,15 @@ export const blocks = (id: number, root: string, ...list: number[]): Uint8Array 
   request({ type: 'get-blocks', id, root, blocks: list })
 const wire = (message: Partial<pb.FileMessage>): Uint8Array => frameOf(pb.FileMessage.encode(message))
 
-/** What a client may not send: what is counted, and whether it is a strike. `root` has blocks of 1 MiB and of 151,424 bytes. */
+/**
+ * Invalid client requests, each with its expected counters and strikes. `root` names a file with two blocks, of 1 MiB and 151,424
+ * bytes.
+ */
 export const BAD_REQUESTS: Array<{
   name: string
   counts: Counts
   strikes: number
-  /** Reads nothing, so that answers pile up. */
+  /** Whether the client stops reading, so that responses accumulate. */
   deaf?: boolean
   bytes: (root: string) => Uint8Array[]
 }> = [
@@ -132,8 +135,8 @@ export interface Offer {
   manifest: Manifest
 }
 
-/** What a hostile server does instead of answering; false: it answers as it should. */
-export type Lie = (message: FileMessage, stream: RawStream, offer: Offer) => boolean | Promise<boolean>
+/** A hostile server's handler for a request. Returns false to fall back to the correct response. */
+export type Lie = (message: FileMessage, stream: RawStream, file: Offer) => boolean | Promise<boolean>
 
 export const BAD_SERVERS: Array<{ name: string; state: RegExp; strikes?: number; lie: Lie }> = [
   {
@@ -155,7 +158,7 @@ export const BAD_SERVERS: Array<{ name: string; state: RegExp; strikes?: number;
     name: 'sends a longer block',
     state: /^banned: wrong-length$/,
     lie(message, stream) {
-      // Only the last one can be longer: the others have the greatest length that there is.
+      // Only the last block can be too long, because the other blocks already have the maximum length.
       if (message.type !== 'get-blocks' || message.blocks[0] !== 2) return false
       return stream.send(request({ type: 'block', id: message.id, block: 2, length: MIB })) || true
     }
@@ -270,7 +273,7 @@ export const BAD_SERVERS: Array<{ name: string; state: RegExp; strikes?: number;
   }
 ]
 
-/** Names that a hostile provider gives to its file, and nothing may become of them but a plain file. */
+/** Hostile file names, each of which must be saved as nothing but a regular file. */
 export const BAD_NAMES = [
   'CON.txt',
   'nul',
@@ -289,23 +292,23 @@ export const BAD_NAMES = [
 
 type RequestOf<Type> = Extract<FileMessage, { type: Type }>
 
-/** Lies about one kind of request, and answers the others as it should. */
+/** Returns a handler that misbehaves for one type of request, and responds correctly to all other types. */
 export function on<Type extends FileMessage['type']>(
   type: Type,
-  lie: (stream: RawStream, message: RequestOf<Type>, offer: Offer) => unknown
+  lie: (stream: RawStream, message: RequestOf<Type>, file: Offer) => unknown
 ): Lie {
-  return async (message, stream, offer) => {
+  return async (message, stream, file) => {
     if (message.type !== type) return false
-    await lie(stream, message as RequestOf<Type>, offer)
+    await lie(stream, message as RequestOf<Type>, file)
     return true
   }
 }
 
-function onBlocks(lie: (stream: RawStream, message: RequestOf<'get-blocks'>, offer: Offer) => unknown): Lie {
+function onBlocks(lie: (stream: RawStream, message: RequestOf<'get-blocks'>, file: Offer) => unknown): Lie {
   return on('get-blocks', lie)
 }
 
-/** A file of noise that nobody else has. */
+/** Returns a file of pseudo-random bytes that no other node has, with its manifest. */
 export function offered(size: number, seed: number): Offer {
   const bytes = garbage(size, seed)
   const digests: Uint8Array[] = []
@@ -313,7 +316,7 @@ export function offered(size: number, seed: number): Offer {
   return { bytes, manifest: buildManifest(digests, size) }
 }
 
-/** A file of 16 TiB, all of whose blocks are the same: 870 MB of nodes that cost their sender nothing. */
+/** Returns a 16 TiB file of identical blocks, whose manifest has 870 MB of nodes that cost the sender nothing to produce. */
 export function endless(): { root: string; nodes: () => Iterable<Uint8Array> } {
   const nodeOf = (links: number, link: NodeLink): Uint8Array =>
     encodeInnerNode(Array.from({ length: links }, () => link))
@@ -338,7 +341,7 @@ export function endless(): { root: string; nodes: () => Iterable<Uint8Array> } {
   }
 }
 
-/** Length of a block of a file of 3 MiB - 5 bytes. */
+/** Returns the length of a block in a file that is 5 bytes short of 3 MiB. */
 function lengthOf(block: number): number {
   return block === 2 ? MIB - 5 : MIB
 }

@@ -1,5 +1,5 @@
 /**
- * The word index with peers that break every rule of it, on either side.
+ * Tests the word index against peers that violate every rule of its protocol, as clients and as servers.
  */
 import assert from 'node:assert/strict'
 import { wordKey } from '../../src/search/word-index/index.ts'
@@ -19,7 +19,7 @@ const INDEX = '/p2pnode/index/1.0.0'
 const KEY = wordKey(['music'])
 const WITHIN = { within: 30_000 }
 
-/** What no request may be. Each is a strike. */
+/** Malformed requests. Each earns a strike. */
 const MALFORMED: Array<{ name: string; bytes: () => Uint8Array }> = [
   { name: 'garbage', bytes: () => frameOf(garbage(500)) },
   { name: 'an empty frame', bytes: () => frameOf(new Uint8Array()) },
@@ -53,14 +53,14 @@ function message(given: IndexMessage): Uint8Array {
   return frameOf(encodeIndexMessage(given))
 }
 
-/** Sends a request as a real peer would, and reads the answer. */
-async function ask(host: HostileHost, request: IndexMessage): Promise<IndexMessage> {
+/** Sends a request as a real peer would, and returns the response. */
+async function sendRequest(host: HostileHost, request: IndexMessage): Promise<IndexMessage> {
   const stream = await host.open(INDEX)
   stream.send(message(request))
   await stream.close()
-  const answer = await stream.frame()
-  assert.ok(answer !== undefined, 'no answer')
-  return decodeIndexMessage(answer)
+  const response = await stream.frame()
+  assert.ok(response !== undefined, 'no answer')
+  return decodeIndexMessage(response)
 }
 
 function hitsOf(count: number, word: string): IndexHit[] {
@@ -78,7 +78,7 @@ describe('the word index with a hostile peer', () => {
   after(async () => await siege[Symbol.asyncDispose]())
   afterEach(async () => await siege.lift())
 
-  /** A hostile server that the node knows as one. */
+  /** Connects a hostile index server, and waits until the node has registered it. */
   async function server(behave: (stream: RawStream) => Promise<void>): Promise<HostileHost> {
     const { servers = 0 } = await siege.counts('index')
     const host = await siege.stranger()
@@ -89,16 +89,16 @@ describe('the word index with a hostile peer', () => {
     return host
   }
 
-  /** Answers every find with the same, and keeps nothing. */
-  const answering = (answer: () => Uint8Array) =>
+  /** Starts a server that sends the same response to every request, and stores nothing. */
+  const serverResponding = (response: () => Uint8Array) =>
     server(async stream => {
       await stream.frame()
-      stream.send(answer())
+      stream.send(response())
       await stream.close()
     })
 
   for (const { name, bytes } of MALFORMED) {
-    it(`resets a stream with ${name}, which is a strike`, async () => {
+    it(`resets a stream that carries ${name}, and gives a strike`, async () => {
       const host = await siege.attacker()
       const stream = await host.open(INDEX)
       await siege.counted('links', { 'strike-malformed': 1 }, async () => stream.send(bytes()))
@@ -106,37 +106,39 @@ describe('the word index with a hostile peer', () => {
     })
   }
 
-  it('answers the sixtieth find of a second, and declines the rest, which is no strike', async () => {
+  it('responds to a burst of 60 finds, and declines further ones', async () => {
     const host = await siege.attacker()
-    const answers: IndexMessage[] = []
-    const find = () => ask(host, { type: 'find', key: KEY, text: '' })
-    // Several at once, and as many as it takes: a slow machine has time to forgive some.
-    while (answers.at(-1)?.type !== 'declined' && answers.length < 1_000)
-      answers.push(...(await Promise.all(Array.from({ length: 8 }, find))))
-    assert.equal(answers.at(-1)?.type, 'declined')
-    assert.ok(answers.slice(0, 60).every(({ type }) => type === 'found'))
+    const responses: IndexMessage[] = []
+    const find = () => sendRequest(host, { type: 'find', key: KEY, text: '' })
+    // Sends concurrent batches until a find is declined, because the rate limit refills on a slow machine.
+    while (responses.at(-1)?.type !== 'declined' && responses.length < 1_000)
+      responses.push(...(await Promise.all(Array.from({ length: 8 }, find))))
+    assert.equal(responses.at(-1)?.type, 'declined')
+    assert.ok(responses.slice(0, 60).every(({ type }) => type === 'found'))
   })
 
-  it('keeps nothing under a word that the file does not have', async () => {
+  it('refuses to store an entry under a word that the entry does not contain', async () => {
     const host = await siege.attacker()
     const store = { type: 'store' as const, lifeS: 60, nickname: 'm', addresses: [] }
-    const answer = await ask(host, { ...store, words: ['money'], entries: entries(2) })
-    assert.ok(answer.type === 'stored')
-    assert.deepEqual(answer.verdicts, ['refused', 'refused'])
-    const honest = await ask(host, { ...store, words: ['music'], entries: entries(2) })
+    const response = await sendRequest(host, { ...store, words: ['money'], entries: entries(2) })
+    assert.ok(response.type === 'stored')
+    assert.deepEqual(response.verdicts, ['refused', 'refused'])
+    const honest = await sendRequest(host, { ...store, words: ['music'], entries: entries(2) })
     assert.deepEqual(honest.type === 'stored' && honest.verdicts, ['stored', 'stored'])
-    const taken = await ask(host, { type: 'withdraw', words: [], entries: [] })
+    const taken = await sendRequest(host, { type: 'withdraw', words: [], entries: [] })
     assert.deepEqual(taken, { type: 'taken', records: 2 })
   })
 
-  it('takes no records of others', async () => {
+  it('accepts no records from a hand-over by an untrusted server', async () => {
     const host = await server(async () => {})
-    assert.deepEqual(await ask(host, { type: 'hand-over' }), { type: 'taken', records: 0 })
+    assert.deepEqual(await sendRequest(host, { type: 'hand-over' }), { type: 'taken', records: 0 })
   })
 
-  it('does not show what a lying holder invents beside the query', async () => {
-    const lies = [...hitsOf(3, 'casino'), ...hitsOf(2, 'quagga')]
-    await answering(() => message({ type: 'found', hits: lies, full: false, closer: [], providers: [] }))
+  it("hides a holder's invented hits that do not match the query", async () => {
+    const fakeHits = [...hitsOf(3, 'casino'), ...hitsOf(2, 'quagga')]
+    await serverResponding(() =>
+      message({ type: 'found', hits: fakeHits, full: false, closer: [], providers: [] })
+    )
     const { hits } = await siege.node.search({ text: 'quagga', strategy: 'index' })
     assert.equal(hits.length, 2)
     assert.ok(
@@ -145,8 +147,8 @@ describe('the word index with a hostile peer', () => {
     assert.equal((await siege.counts('search'))['index-hit-not-matching'], 3)
   })
 
-  it('finds the honest file while one holder floods it with lies', async () => {
-    await answering(() =>
+  it('finds the honest file while one holder returns many fake hits', async () => {
+    await serverResponding(() =>
       message({ type: 'found', hits: hitsOf(60, 'honest'), full: false, closer: [], providers: [] })
     )
     const { hits } = await siege.node.search({ text: 'honest', strategy: 'index', limit: 100 })
@@ -154,9 +156,9 @@ describe('the word index with a hostile peer', () => {
     assert.ok(hits.length > 5)
   })
 
-  it('ends a search that a silent holder would hold up', async () => {
+  it('ends a search without waiting for a silent holder', async () => {
     await server(async stream => void (await stream.ended))
-    // The timeout is longer than the test may take.
+    // The search timeout is longer than the test's timeout.
     await siege.node.search({ text: 'nowhere', strategy: 'index', timeoutMs: 120_000 })
   })
 
@@ -173,22 +175,22 @@ describe('the word index with a hostile peer', () => {
     }
   ]
   for (const { name, bytes } of answers) {
-    it(`strikes a holder that answers with ${name}, and ends without it`, async () => {
+    it(`strikes a holder that responds with ${name}, and completes the search without it`, async () => {
       const strikes = async () => (await siege.counts('links'))['strike-malformed'] ?? 0
       const before = await strikes()
-      await answering(bytes)
+      await serverResponding(bytes)
       await siege.node.search({ text: 'elsewhere', strategy: 'index' })
-      // It may have been told of records, too, and answered that in the same way.
+      // The holder may also have received store requests and responded in the same way, so there may be several strikes.
       await eventually(async () => (await strikes()) > before, { ...WITHIN, what: 'a strike' })
     })
   }
 
-  it('is not led to servers that it may not dial', async () => {
+  it('does not follow referrals to servers that it may not dial', async () => {
     const invented = Array.from({ length: 8 }, (_, i) => ({
       peer: peerOf(new Uint8Array(32).fill(100 + i)),
       addresses: ['/ip4/127.0.0.1/tcp/9']
     }))
-    await answering(() =>
+    await serverResponding(() =>
       message({ type: 'found', hits: [], full: true, closer: invented, providers: invented })
     )
     await siege.node.search({ text: 'led astray', strategy: 'index' })

@@ -6,7 +6,7 @@ export const HELLO = encodeSearchMessage({ type: 'hello', nickname: 'mallory' })
 export const text = (value: string): Uint8Array<ArrayBuffer> => new TextEncoder().encode(value)
 
 let nonces = 0
-/** A nonce that no other query has. */
+/** Returns a unique query nonce. */
 export function nonce(): Uint8Array<ArrayBuffer> {
   const bytes = new Uint8Array(16)
   new DataView(bytes.buffer).setUint32(0, ++nonces)
@@ -37,12 +37,12 @@ export function hit(path: string, providers = 1, number = 0): pb.Hit {
   }
 }
 
-/** `id`: hex. */
+/** Encodes a hits message. `id` is the query id, in hex. */
 export function hitsFrame(hits: pb.Hit[], id = '00'.repeat(16)): Uint8Array {
   return pb.SearchMessage.encode({ hits: { id: Uint8Array.from(Buffer.from(id, 'hex')), hits } })
 }
 
-/** What comes first on a stream, and is no hello. */
+/** First frames of a stream that are not a valid hello. */
 export const NO_HELLO: Array<{ name: string; bytes: () => Uint8Array }> = [
   { name: 'a query instead of hello', bytes: () => frameOf(query()) },
   {
@@ -66,7 +66,7 @@ export const NO_HELLO: Array<{ name: string; bytes: () => Uint8Array }> = [
   }
 ]
 
-/** What a neighbour may not send. Each ends the link and is a strike. */
+/** Malformed messages from a neighbour. Each closes the link and earns a strike. */
 export const MALFORMED: Array<{ name: string; bytes: () => Uint8Array }> = [
   { name: 'garbage', bytes: () => frameOf(garbage(500)) },
   { name: 'a frame over 64 KiB', bytes: () => frameOf(new Uint8Array(65_537)) },

@@ -1,5 +1,5 @@
 /**
- * Codes among peers that lie, listen, and pass on what is not theirs.
+ * Tests transfer codes against peers that impersonate the sender, eavesdrop or relay the handshake.
  */
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
@@ -19,11 +19,11 @@ const SEND = '/p2pnode/send/1.0.0'
 const TCP = { listen: ['/ip4/127.0.0.1/tcp/0'] }
 const random: Random = { next: Math.random, bytes: length => new Uint8Array(randomBytes(length)) }
 
-describe('a code among hostile peers', function () {
+describe('a transfer code among hostile peers', function () {
   this.timeout(60_000)
 
-  /** Becomes a neighbour of a node; `onFrame` hears what comes. */
-  async function befriend(
+  /** Makes the hostile host a neighbour of a node, and calls `onFrame` for each received frame. */
+  async function becomeNeighbour(
     host: HostileHost,
     { node }: RunningNode,
     onFrame: (frame: Uint8Array, link: RawStream) => void
@@ -41,7 +41,7 @@ describe('a code among hostile peers', function () {
     })()
   }
 
-  /** Says that it sends what anybody looks for by cid. */
+  /** Returns a frame handler that claims to provide every cid that is queried. */
   function claim(host: HostileHost): (frame: Uint8Array, link: RawStream) => void {
     return (frame, link) => {
       const message = decodeSearchMessage(frame)
@@ -53,7 +53,7 @@ describe('a code among hostile peers', function () {
     }
   }
 
-  it('leads past one who answers first and does not know it', async () => {
+  it('reaches the real sender although an impostor without the code responds first', async () => {
     await using nodes = await SendNodes.create()
     const ann = await nodes.start('ann', [], TCP)
     const bob = await nodes.start('bob', [], TCP)
@@ -75,7 +75,7 @@ describe('a code among hostile peers', function () {
       tags++
       stream.sendFrame(encodeSendMessage({ type: 'tag', tag: new Uint8Array(64) }))
     })
-    await befriend(mallory, bob, claim(mallory))
+    await becomeNeighbour(mallory, bob, claim(mallory))
     const getting = getSent(bob, sent.code)
     await eventually(async () => tags > 0, { what: 'a tag for mallory' })
     const address = ann.node.status().addresses[0] as string
@@ -84,19 +84,19 @@ describe('a code among hostile peers', function () {
     assert.equal(tags, 1)
   })
 
-  it('is busy while unfinished attempts take all its tries', async () => {
+  it('is reported as busy while unfinished handshakes hold all its attempts', async () => {
     await using nodes = await SendNodes.create()
     await using hosts = new AsyncDisposableStack()
     const ann = await nodes.start('ann', [], TCP)
     const bob = await nodes.start('bob', [ann], TCP)
     const { code } = await send(ann, [await nodes.write('letter.txt', 'dear bob')])
-    const askers = await Promise.all(
+    const initiators = await Promise.all(
       Array.from({ length: MAX_WRONG_TAGS }, async () => {
         const host = hosts.use(await HostileHost.start())
         return { host, connection: await host.connect(ann.node.status().addresses[0] as string) }
       })
     )
-    for (const { host, connection } of askers) {
+    for (const { host, connection } of initiators) {
       const stream = await host.open(SEND, connection)
       const { ask } = new ExchangeInitiator('fox-fox', { asker: host.peerId, sender: ann.peerId }, random)
       stream.sendFrame(encodeSendMessage({ type: 'ask', address: addressCid(readCode(code)), ...ask }))
@@ -105,14 +105,14 @@ describe('a code among hostile peers', function () {
     await eventually(() => assert.rejects(getSent(bob, code, 1_000), { reason: 'code-busy' }))
   })
 
-  it('is of no use to one who passes all between the two on', async () => {
+  it('cannot be used by a man in the middle that relays the handshake', async () => {
     await using nodes = await SendNodes.create()
     const ann = await nodes.start('ann', [], TCP)
     const bob = await nodes.start('bob', [], TCP)
     const sent = await send(ann, [await nodes.write('letter.txt', 'dear bob')])
     await using mallory = await HostileHost.start()
     const toAnn = await mallory.connect(ann.node.status().addresses[0] as string)
-    const heard: string[] = []
+    const relayed: string[] = []
     await mallory.serve(SEND, async fromBob => {
       const ofAnn = await mallory.open(SEND, toAnn)
       for (const [from, to] of [
@@ -123,21 +123,21 @@ describe('a code among hostile peers', function () {
       ] as const) {
         const frame = (await from.frame()) as Uint8Array
         const message = decodeSendMessage(frame)
-        heard.push(message.type === 'refused' ? message.reason : message.type)
+        relayed.push(message.type === 'refused' ? message.reason : message.type)
         to.sendFrame(frame)
       }
     })
-    await befriend(mallory, bob, claim(mallory))
+    await becomeNeighbour(mallory, bob, claim(mallory))
     await assert.rejects(getSent(bob, sent.code), /the code is wrong/)
-    assert.deepEqual(heard, ['ask', 'share', 'tag', 'wrong'])
-    const told = sent.last()
-    assert.ok(told.type === 'progress')
-    assert.deepEqual([told.wrongCodes, told.receivers], [1, []])
+    assert.deepEqual(relayed, ['ask', 'share', 'tag', 'wrong'])
+    const lastEvent = sent.last()
+    assert.ok(lastEvent.type === 'progress')
+    assert.deepEqual([lastEvent.wrongCodes, lastEvent.receivers], [1, []])
     await bob.node.connect(ann.node.status().addresses[0] as string, { signal: AbortSignal.timeout(30_000) })
     assert.equal((await getSent(bob, sent.code)).type, 'done')
   })
 
-  it('tells a neighbour of both neither name, nor cid, nor size of what is sent', async () => {
+  it('reveals no file name, cid or size to a neighbour of both nodes', async () => {
     await using nodes = await SendNodes.create()
     const ann = await nodes.start('ann', [], TCP)
     const bob = await nodes.start('bob', [ann], TCP)
@@ -149,13 +149,13 @@ describe('a code among hostile peers', function () {
           recorded.push(frame)
       })
     }
-    for (const node of [ann, bob]) await befriend(eve, node, frame => recorded.push(frame))
+    for (const node of [ann, bob]) await becomeNeighbour(eve, node, frame => recorded.push(frame))
     const size = 1_234_567
     const sent = await send(ann, [await nodes.write('plans for dawn.txt', Buffer.alloc(size, 'x'))])
     const done = await getSent(bob, sent.code)
     await sent.ended
     const all = Buffer.concat(recorded)
-    // It does hear who looks for whom.
+    // The eavesdropper does receive the query for the code's address.
     const address = addressCid(readCode(sent.code))
     await eventually(async () => Buffer.concat(recorded).includes(address), { what: 'the query' })
     const secrets = [

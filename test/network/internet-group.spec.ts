@@ -39,14 +39,14 @@ async function invite(founder: RunningNode, label: string): Promise<string> {
 describe(`a group with the Internet option${ifDht}`, () => {
   const dht = useDht()
 
-  it('forms by invitation without any address, serves no LAN share, and meets again after a restart', async () => {
+  it('forms by invitation without any address, serves no LAN share, and reconnects after a restart', async () => {
     await using net = await SendNodes.create()
     const ana = await dht.start(net, 'ana', { trustLan: ['any'] })
     const internet = { state: 'on', rendezvous: [dht.address] }
     assert.deepEqual((await ana.node.group.create('family', { internet: true })).internet, internet)
     const invitation = await ana.node.group.invite('ben')
     assert.deepEqual([invitation.rendezvous, invitation.isLocalOnly], [[dht.address], undefined])
-    // The invitation names the DHT.
+    // The invitation specifies the DHT.
     let ben = await dht.start(net, 'ben', { rendezvous: [] })
     assert.deepEqual((await ben.node.group.preview(invitation.link)).rendezvous, [dht.address])
     const joined = await ben.node.group.join(invitation.link)
@@ -74,7 +74,7 @@ describe(`a group with the Internet option${ifDht}`, () => {
     assert.equal(await readFile(join(done.path, 'lake.txt'), 'utf8'), 'lake')
   })
 
-  it('gives no stream to a stranger or a removed member who knows a DHT key, and refuses their join', async () => {
+  it('gives no stream to a non-member or a removed member that knows a DHT key, and refuses a join with a revoked invitation', async () => {
     await using net = await SendNodes.create()
     const ana = await dht.start(net, 'ana')
     await ana.node.group.create('family', { internet: true })
@@ -106,7 +106,7 @@ describe(`a group with the Internet option${ifDht}`, () => {
     assert.equal(mallory.node.group.current(), null)
   })
 
-  it('asks an existing member once, sends nothing to the DHT before the answer, and is switched off for all', async () => {
+  it('asks an existing member for consent once, sends nothing to the DHT without it, and can be switched off for all members', async () => {
     await using net = await SendNodes.create()
     await using watched = createSocket('udp4').bind(0, '127.0.0.1')
     await once(watched, 'listening')
@@ -116,7 +116,7 @@ describe(`a group with the Internet option${ifDht}`, () => {
     await ana.node.group.create('family')
     const invitation = await ana.node.group.invite('ben')
     assert.equal(invitation.isLocalOnly, true)
-    // The group's own DHT is used together with that of the setting.
+    // The group's DHT is used together with the DHT in the `rendezvous` setting.
     const own = { ...TCP, rendezvous: [`127.0.0.1:${watched.address().port}`] }
     let ben = await dht.start(net, 'ben', own)
     await ben.node.group.join(invitation.link)
@@ -143,7 +143,7 @@ describe(`a group with the Internet option${ifDht}`, () => {
     await untilConnected(carla, ana)
   })
 
-  it('lets a member that was cut off by `off` look for the group again', async () => {
+  it('lets a member that was disconnected by `off` look up the group again', async () => {
     await using net = await SendNodes.create()
     const ana = await dht.start(net, 'ana', { rendezvous: [] })
     const choice = { rendezvous: [dht.address] }

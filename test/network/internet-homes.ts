@@ -1,5 +1,5 @@
 /**
- * Homes behind routers, a private DHT on the only public machine, and commands that run in those homes.
+ * Home networks behind routers, a private DHT on the only public host, and commands that run in those networks.
  */
 import { execFileSync } from 'node:child_process'
 import { mkdtemp, rm } from 'node:fs/promises'
@@ -36,7 +36,7 @@ export async function internetHomes(...homes: RouterKind[]) {
     dht: dht.address,
     start: (home: number, name: string, options: Partial<DaemonOptions> = {}): Promise<ProcessNode> =>
       net.start({ home }, name, undefined, { rendezvous: [dht.address], ...options }),
-    /** A command in a home where no node is running. */
+    /** Runs a command in a home network without a running node. */
     run: (home: number, ...args: string[]): ProgramRun =>
       started.use(
         new ProgramRun([...args, '--data', join(folder, `data${home}`)], {
@@ -44,14 +44,18 @@ export async function internetHomes(...homes: RouterKind[]) {
           env: { P2PNODE_RENDEZVOUS: dht.address, P2PNODE_DOWNLOADS: join(folder, `downloads${home}`) }
         })
       ),
-    /** A command for a running node. */
+    /** Runs a command against a running node. */
     runAt: (node: ProcessNode, ...args: string[]): ProgramRun =>
       started.use(
         new ProgramRun([...args, '--data', join(node.folder, 'data')], {
           prefix: ['nsenter', '--net', '--target', String(node.pid)]
         })
       ),
-    /** Adds a rule for the packets that leave a home. @returns what counts those that it has matched */
+    /**
+     * Adds a firewall rule for the packets that leave a home network.
+     *
+     * @returns a function that returns the number of packets matched
+     */
     filter(home: number, match: string, verdict = 'accept'): () => number {
       const chain = 'add chain inet watch out { type filter hook forward priority -10; }'
       inRouter(
@@ -65,7 +69,7 @@ export async function internetHomes(...homes: RouterKind[]) {
   }
 }
 
-/** The code that `send` prints first. */
+/** Returns the first transfer code that `send` prints. */
 export async function codeOf(sending: ProgramRun): Promise<string> {
   return (await sending.line<{ code: string }>(({ type }) => type === 'code', 60_000)).code
 }

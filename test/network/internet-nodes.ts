@@ -1,21 +1,21 @@
 /**
- * Nodes in this process that listen nowhere, so they can meet only through a private DHT on loopback.
+ * In-process nodes without listen addresses, which can connect only through a private DHT on loopback.
  */
 import type { NodeOptions, RunningNode } from '../../src/daemon.ts'
 import { type PrivateDht, startPrivateDht, whyNoDht } from '../../src/testnet/index.ts'
 import type { SendNodes } from './send-nodes.ts'
 
-const whyNone = whyNoDht()
+const skipReason = whyNoDht()
 
-export const ifDht = whyNone === undefined ? '' : ` (skipped: ${whyNone})`
+export const ifDht = skipReason === undefined ? '' : ` (skipped: ${skipReason})`
 
 export interface InternetNodes {
-  /** Of the DHT. */
+  /** The address of the DHT. */
   address: string
   start(net: SendNodes, name: string, more?: Partial<NodeOptions>): Promise<RunningNode>
 }
 
-/** Call it in `describe`: one DHT for all its tests. */
+/** Starts one private DHT for all tests of the enclosing `describe`. */
 export function useDht(): InternetNodes {
   let dht: PrivateDht | undefined
   const nodes: InternetNodes = {
@@ -24,7 +24,7 @@ export function useDht(): InternetNodes {
       net.start(name, [], { listen: [], dial: true, rendezvous: [nodes.address], ...more })
   }
   before(async function () {
-    if (whyNone !== undefined) this.skip()
+    if (skipReason !== undefined) this.skip()
     dht = await startPrivateDht()
     nodes.address = dht.address
   })

@@ -17,7 +17,7 @@ function send(node: RunningNode, request: SendRequest) {
   return sendPaths(node, request.paths, false, request)
 }
 
-async function got({ node }: RunningNode, target: string, more: Partial<GetRequest> = {}) {
+async function download({ node }: RunningNode, target: string, more: Partial<GetRequest> = {}) {
   return (await Array.fromAsync(node.get({ target, ...more }, { signal }))).at(-1)!
 }
 
@@ -37,7 +37,7 @@ describe(`an Internet code${ifDht}`, () => {
     assert.match(sent.code, /^\d{4}(-[a-z]+){4}$/)
     assert.deepEqual(sent.first.rendezvous, [dht.address])
 
-    const done = await got(ben, `here it is: ${sent.first.command}, thanks`)
+    const done = await download(ben, `here it is: ${sent.first.command}, thanks`)
     assert.deepEqual(await readFile(join(done.path, 'lake.jpg')), content)
     const [receiver] = (await sent.ended).receivers
     assert.deepEqual([receiver?.hasAll, receiver?.nickname], [true, null])
@@ -65,16 +65,16 @@ describe(`an Internet code${ifDht}`, () => {
     assert.deepEqual(await readFile(ben.node.downloads()[0]!.path), content)
   })
 
-  it('tells a wrong secret from a code that nobody sends', async () => {
+  it('distinguishes a wrong secret from an unknown code', async () => {
     await using net = await SendNodes.create()
     const [ana, ben] = [await dht.start(net, 'ana'), await dht.start(net, 'ben')]
     const sent = await send(ana, { paths: [await net.write('a.txt', 'a')], internet: true })
     const wrong = sent.code.replace(/[a-z]+$/, last => (last === 'fox' ? 'violin' : 'fox'))
     await Promise.all([
-      assert.rejects(got(ben, wrong), { reason: 'wrong-code' }),
-      assert.rejects(got(ben, '0000-fox-fox-fox-fox', { timeoutMs: 500 }), { reason: 'unknown-code' })
+      assert.rejects(download(ben, wrong), { reason: 'wrong-code' }),
+      assert.rejects(download(ben, '0000-fox-fox-fox-fox', { timeoutMs: 500 }), { reason: 'unknown-code' })
     ])
-    assert.equal(await readFile((await got(ben, sent.code)).path, 'utf8'), 'a')
+    assert.equal(await readFile((await download(ben, sent.code)).path, 'utf8'), 'a')
   })
 
   it('fails with the cause when the DHT cannot be used, and never falls back to the public one', async () => {
@@ -89,7 +89,7 @@ describe(`an Internet code${ifDht}`, () => {
       assert.rejects(send(ana, { ...request, rendezvous: [`127.0.0.1:${silent.address().port}`] }), {
         reason: 'udp-blocked'
       }),
-      assert.rejects(got(ana, '0000-fox-fox-fox-fox', { rendezvous: ['127.0.0.1:9'] }), {
+      assert.rejects(download(ana, '0000-fox-fox-fox-fox', { rendezvous: ['127.0.0.1:9'] }), {
         reason: 'rendezvous-unreachable',
         message: /127.0.0.1:9 cannot be reached: no DHT node is running there/
       })
@@ -97,14 +97,14 @@ describe(`an Internet code${ifDht}`, () => {
     assert.throws(() => loadHyperDht(join(net.folder, 'program.js')), { reason: 'rendezvous-not-installed' })
   })
 
-  it('is not needed for an outsider on the same network, and other codes say where they work', async () => {
+  it('is not needed for a non-member on the same network, and an ordinary code is marked as local-only', async () => {
     await using net = await SendNodes.create()
     const ben = await net.start('ben', [], { dial: true })
     const ana = await net.start('ana', [], { bootstrap: ben.node.status().addresses, dial: true })
     await ana.node.group.create('family')
     const paths = [await net.write('a.txt', 'a')]
     const sent = await send(ana, { paths, outside: true })
-    assert.notEqual((await got(ben, sent.code)).sources[0]?.peerId, ana.peerId)
+    assert.notEqual((await download(ben, sent.code)).sources[0]?.peerId, ana.peerId)
     await sent.ended
     assert.equal((await send(ben, { paths })).first.isLocalOnly, true)
   })

@@ -15,7 +15,7 @@ describe('a search on a node without neighbours', () => {
     assert.equal(hits[0]?.name, 'blue danube.txt')
   })
 
-  it('ends at its timeout when the bootstrap peer never answers', async () => {
+  it('ends at its timeout when the bootstrap peer never responds', async () => {
     await using net = await Testnet.start({ nodes: 1, node: { bootstrap: ['/memory/nobody'] } })
     assert.deepEqual((await net.node(0).search({ text: 'danube', timeoutMs: 50 })).hits, [])
   })

@@ -39,21 +39,21 @@ describe('The kept lists of a group', () => {
   }
   const found = async (node: BackupNode, text: string, more: Partial<SearchQuery> = {}) =>
     (await node.search({ text, offline: true, ...more })).hits.map(({ path }) => path).sort()
-  const finds = (node: BackupNode, text: string, count: number) =>
+  const expectHits = (node: BackupNode, text: string, count: number) =>
     eventually(async () => assert.equal((await found(node, text)).length, count), WITHIN)
-  const keeps = (node: BackupNode, count: number) =>
+  const expectKeptEntries = (node: BackupNode, count: number) =>
     eventually(async () => assert.equal((await node.stats()).catalogue?.['kept-entries'], count), WITHIN)
 
   beforeEach(async () => {
     net = await BackupNodes.create()
     ana = await net.start('ana')
     await ana.group.create('club')
-    // Its cache takes no list, as if the libraries were large.
+    // Ben's cache is too small for any file list, which simulates large libraries.
     ben = await admit('ben', await invite('ben'), ana, { cachedEntries: 1 })
   })
   afterEach(() => net[Symbol.asyncDispose]())
 
-  it('let a newcomer search, browse and queue the files of a member that it has never met', async () => {
+  it('let a new member search, browse and queue the files of a member that it has never connected to', async () => {
     const link = await invite('cleo')
     await share(ben, 'Ben', inside('Larks - Meadow', { ...MEADOW, 'rip.log': 'log' }))
     await share(ana, 'Music', { ...inside('Larks/Meadow', MEADOW), 'Larks/Harbour/01 Tide.mp3': 'tide' })
@@ -62,7 +62,7 @@ describe('The kept lists of a group', () => {
     await ben.kill()
     ben = await restart('ben')
     const cleo = await admit('cleo', link, ben)
-    await finds(cleo, 'harbour', 1)
+    await expectHits(cleo, 'harbour', 1)
 
     assert.deepEqual(await found(cleo, 'harbour', { offline: false }), [])
     assert.deepEqual(await found(cleo, 'dawn', { from: 'ana' }), ['Music/Larks/Meadow/01 Dawn.mp3'])
@@ -94,12 +94,12 @@ describe('The kept lists of a group', () => {
     assert.deepEqual(await net.read('cleo/downloads/Harbour'), { '01 Tide.mp3': 'tide' })
   })
 
-  it('complete a partial copy of an album in its folder', async () => {
+  it('complete a partly downloaded album in its existing folder', async () => {
     const album = Object.fromEntries([1, 2, 3, 4].map(i => [`${i}.mp3`, `track ${i}`]))
     const cleo = await admit('cleo', await invite('cleo'), ben)
     await share(ana, 'Music', inside('Larks/Meadow', album))
     await share(ben, 'Tunes', { 'Meadow/1.mp3': 'track 1' })
-    await keeps(cleo, 7)
+    await expectKeptEntries(cleo, 7)
     await stop(ana)
     await cleo.get({ target: 'ben/Tunes/Meadow' })
     const waiting = cleo.get({ target: 'ana/Music/Larks/Meadow' })
@@ -114,7 +114,7 @@ describe('The kept lists of a group', () => {
     const cleo = await admit('cleo', await invite('cleo'), ben)
     await share(ana, 'Music', inside('Larks/Meadow', album))
     await share(ben, 'Tunes', { 'Meadow/1.mp3': album['1.mp3']! })
-    await keeps(cleo, 7)
+    await expectKeptEntries(cleo, 7)
     await stop(ana)
     await eventually(
       async () =>
@@ -137,7 +137,7 @@ describe('The kept lists of a group', () => {
   it('pull one page for a changed file, and nothing after a restart', async () => {
     const files = Object.fromEntries(Array.from({ length: 600 }, (_, i) => [`${i % 7}/${i}`, `${i}`]))
     await share(ana, 'Music', files)
-    await keeps(ben, 601)
+    await expectKeptEntries(ben, 601)
     const served = async () => (await ana.stats()).catalogue?.['served-pages'] as number
     await ben.kill()
     const before = await served()
@@ -145,16 +145,16 @@ describe('The kept lists of a group', () => {
     await ben.connect(ana.api.status().addresses[0]!)
     await net.write('Music/new')
     await ana.api.scan(undefined, { signal })
-    await keeps(ben, 602)
+    await expectKeptEntries(ben, 602)
     // The cid of the share's folder changes too, so its entry may move to another page.
     assert.ok((await served()) - before <= 3)
   })
 
-  it('never bring back what was withdrawn, whoever offers the older list', async () => {
+  it('never restore a withdrawn share, even if another member serves the older list', async () => {
     let cleo = await admit('cleo', await invite('cleo'), ben)
     await share(ana, 'Music', { dawn: 'dawn' })
     await share(ana, 'Diary', { secret: 'secret' })
-    await keeps(cleo, 4)
+    await expectKeptEntries(cleo, 4)
     await cleo.kill()
     assert.doesNotMatch((await ana.cli('unshare', 'Diary')).err, /no member/)
     await stop(ana)
@@ -162,27 +162,27 @@ describe('The kept lists of a group', () => {
     // The heads must not depend on the database.
     rmSync(join(ben.data, 'kept.db'))
     cleo = await restart('cleo')
-    await finds(cleo, 'secret', 1)
+    await expectHits(cleo, 'secret', 1)
     ben = await restart('ben', [cleo])
-    await finds(cleo, 'secret', 0)
+    await expectHits(cleo, 'secret', 0)
     assert.deepEqual(await found(ben, 'secret'), [])
     const { done } = await cleo.search({ text: 'dawn', offline: true })
     assert.partialDeepStrictEqual(done.offlineMembers, [{ nickname: 'ana', list: 'partial' }])
   })
 
-  it('end with a withdrawal, a removal, and a change of networks', async () => {
+  it('are deleted when their owner withdraws them or is removed, and when the node leaves the group', async () => {
     const cleo = await admit('cleo', await invite('cleo'), ben)
     await share(ana, 'Music', { dawn: 'dawn' })
     await share(cleo, 'Films', { noon: 'noon' })
-    await keeps(ben, 4)
+    await expectKeptEntries(ben, 4)
     await cleo.kill()
     await ana.group.remove('cleo')
-    await keeps(ben, 2)
+    await expectKeptEntries(ben, 2)
     await eventually(async () => assert.deepEqual(await found(ana, 'noon'), []), WITHIN)
     await share(ben, 'Books', { dusk: 'dusk' })
-    await keeps(ana, 2)
+    await expectKeptEntries(ana, 2)
     await stop(ana, false)
-    await keeps(ben, 0)
+    await expectKeptEntries(ben, 0)
     assert.match(
       (await ben.cli('share', '--yes', '--to', 'lan', net.path('Books'))).err,
       /no group member has received/

@@ -1,6 +1,6 @@
 /**
- * Nodes that look for one another on one machine, and what that costs: `lan-crowd.ts NODES SECONDS`, to be run in a network
- * namespace of its own. Prints a line of JSON.
+ * Measures the cost of mDNS discovery among many nodes on one machine. Run `lan-crowd.ts NODES SECONDS` in a separate network
+ * namespace. Prints one line of JSON.
  */
 
 import { createSocket } from 'node:dgram'
@@ -18,42 +18,42 @@ import { EventLog } from '../../src/node/api/event-log.ts'
 import { systemClock } from '../../src/node/timing/system-clock.ts'
 import { eventually } from '../../src/testnet/index.ts'
 
-/** For each node, from when all had their neighbours, and knew all others. */
+/** Averages per node, counted after all nodes have neighbours and have discovered each other. */
 export interface CrowdCost {
-  /** Packets with questions, or with more of whom the asker knows. */
+  /** mDNS query packets, including known-answer continuation packets. */
   questions: number
   answers: number
-  /** Answers with a life of 0, when all have stopped. */
+  /** mDNS answers with a TTL of 0, counted after all nodes have stopped. */
   goodbyes: number
-  /** To the store of peers. */
+  /** Writes to the peer store. */
   writes: number
 }
 
-/** All of them share one thread. */
+/** The connection timeout, in ms. It is long because all nodes share one thread. */
 const CONNECT_MS = 300_000
 const NEIGHBOURS = 6
-/** They go on connecting for a while; counting begins after this part of the time that is counted. */
+/** The settling time before counting starts, as a fraction of the measured time. The nodes keep connecting for a while. */
 const SETTLE_PART = 0.2
 
 const [nodes, seconds] = process.argv.slice(2).map(Number) as [number, number]
 const packets = { questions: 0, answers: 0, goodbyes: 0 }
 let writes = 0
 
-/** Hears every packet once, by IPv4. */
+/** Starts counting mDNS packets, over IPv4 only, so that each is counted once. */
 async function listen(): Promise<void> {
   const own = Object.values(networkInterfaces())
     .flat()
     .find(each => each?.family === 'IPv4' && !each.internal)
-  const ears = makeMdns({
+  const sniffer = makeMdns({
     socket: createSocket({ type: 'udp4', reuseAddr: true }),
     interface: own?.address ?? '127.0.0.1',
     bind: '0.0.0.0'
   })
-  ears.on('query', () => packets.questions++)
-  ears.on('response', ({ answers }) => {
+  sniffer.on('query', () => packets.questions++)
+  sniffer.on('response', ({ answers }) => {
     packets[answers.some(answer => 'ttl' in answer && answer.ttl === 0) ? 'goodbyes' : 'answers']++
   })
-  await new Promise<void>(resolve => ears.once('ready', resolve))
+  await new Promise<void>(resolve => sniffer.once('ready', resolve))
 }
 
 async function startNode(i: number, folder: string, closing: AsyncDisposableStack): Promise<Network> {
@@ -93,11 +93,12 @@ const folder = await mkdtemp(join(tmpdir(), 'p2pnode-crowd-'))
     within: CONNECT_MS,
     what: 'neighbours'
   })
-  // Whom a node meets it writes down once.
-  const hasMetAll = async ({ host }: Network): Promise<boolean> =>
+  // A node writes each discovered peer to its peer store once.
+  const hasDiscoveredAll = async ({ host }: Network): Promise<boolean> =>
     (await host.peerStore.all()).length >= nodes - 1
-  const haveAllMet = async (): Promise<boolean> => (await Promise.all(crowd.map(hasMetAll))).every(Boolean)
-  await eventually(haveAllMet, { within: CONNECT_MS, what: 'all that are there' })
+  const isDiscoveryComplete = async (): Promise<boolean> =>
+    (await Promise.all(crowd.map(hasDiscoveredAll))).every(Boolean)
+  await eventually(isDiscoveryComplete, { within: CONNECT_MS, what: 'all that are there' })
   await sleep(SETTLE_PART * seconds * 1_000)
   writes = 0
   Object.assign(packets, { questions: 0, answers: 0 })

@@ -12,7 +12,7 @@ import {
   type TestnetOptions
 } from '../../src/testnet/index.ts'
 
-/** A library with more entries is not cached, as a real one of 30,000 is not. */
+/** The cache limit in entries. A larger library is not cached, like a real library of 30,000 entries. */
 const CACHED = 20
 const SOON = { within: 30_000 }
 
@@ -41,8 +41,8 @@ async function share(
   )
 }
 
-/** Waits until a node knows of so many public files, without asking anybody. */
-async function heardOf(node: TestNode, files: number): Promise<void> {
+/** Waits until a node knows of the given number of public files, without querying any peer. */
+async function untilFilesKnown(node: TestNode, files: number): Promise<void> {
   await eventually(async () => {
     const { coverage, gaps } = (await node.search({ text: 'size:>1GB', strategy: 'index' })).done
     assert.deepEqual([coverage.files, gaps.filter(({ reason }) => reason !== 'horizon')], [files, []])
@@ -55,12 +55,12 @@ describe('A library that is too large to cache', function () {
   describe('three hops away, without dialling,', () => {
     const FILES = 325
     let net: Testnet
-    let asker: TestNode
+    let requester: TestNode
     let owner: TestNode
 
     before(async () => {
       net = await start({ nodes: 4 })
-      asker = net.node(0)
+      requester = net.node(0)
       owner = net.node(3)
       const others = [
         'nocturne.txt',
@@ -71,12 +71,12 @@ describe('A library that is too large to cache', function () {
       ]
       await share(owner, [...others, ...names(FILES - others.length, 'waltz')])
       await share(owner, names(3, 'waltz secret'), 'private', [net.node(2).peerId])
-      await heardOf(asker, FILES)
+      await untilFilesKnown(requester, FILES)
     })
     after(() => net[Symbol.asyncDispose]())
 
-    it('is searched whole, and counted without its restricted files', async () => {
-      const { hits, done } = await asker.search('nocturne')
+    it('is searched completely, and counted without its restricted files', async () => {
+      const { hits, done } = await requester.search('nocturne')
       assert.deepEqual(
         hits.map(({ path }) => path),
         ['music/nocturne.txt']
@@ -85,26 +85,26 @@ describe('A library that is too large to cache', function () {
         [done.truncated, done.coverage],
         [false, { providers: 1, covered: 1, files: FILES, filesCovered: FILES }]
       )
-      assert.equal((await asker.status()).catalogue.partial, 1)
-      assert.deepEqual((await asker.search('secret')).hits, [])
+      assert.equal((await requester.status()).catalogue.partial, 1)
+      assert.deepEqual((await requester.search('secret')).hits, [])
     })
 
-    it('gives every match once, page by page or all at once', async () => {
+    it('returns every match once, page by page or in a single result', async () => {
       const expected = names(FILES - 5, 'waltz').sort()
-      let page = await asker.search({ text: 'waltz', limit: 100 })
+      let page = await requester.search({ text: 'waltz', limit: 100 })
       assert.deepEqual(
         [page.hits.length, page.done.truncated, reasonsOf(page.done)],
         [100, true, [['more', 'node3']]]
       )
       const hits = [...page.hits]
       while (page.done.next !== undefined) {
-        page = await asker.search({ after: 'last' })
+        page = await requester.search({ after: 'last' })
         hits.push(...page.hits)
       }
       assert.deepEqual([hits.map(({ name }) => name).sort(), page.done.gaps], [expected, []])
       assert.equal(new Set(hits.map(({ row }) => row)).size, hits.length)
-      await assert.rejects(asker.search({ after: 'last' }), { reason: 'no-more-results' })
-      const all = await asker.search({ text: 'waltz', all: true, from: 'node3' })
+      await assert.rejects(requester.search({ after: 'last' }), { reason: 'no-more-results' })
+      const all = await requester.search({ text: 'waltz', all: true, from: 'node3' })
       assert.deepEqual(
         [all.hits.map(({ name }) => name).sort(), all.done.hits, all.done.gaps],
         [expected, expected.length, []]
@@ -121,15 +121,15 @@ describe('A library that is too large to cache', function () {
 
     it('is not sent a text that resembles a secret, unless the user allows it', async () => {
       const since = performance.now()
-      const { hits, done } = await asker.search('banana-waffle')
+      const { hits, done } = await requester.search('banana-waffle')
       assert.deepEqual([hits, reasonsOf(done)], [[], [['withheld', 'node3']]])
       assert.deepEqual(
         net.trace({ since }).filter(({ type }) => type === 'query' || type === 'find'),
         []
       )
-      assert.equal((await asker.search({ text: 'banana-waffle', network: true })).hits.length, 1)
+      assert.equal((await requester.search({ text: 'banana-waffle', network: true })).hits.length, 1)
       await assert.rejects(
-        asker.search({ text: '4821-banana-waffle-tiger', network: true }),
+        requester.search({ text: '4821-banana-waffle-tiger', network: true }),
         /looks like a code/
       )
     })
@@ -147,20 +147,20 @@ describe('A library that is too large to cache', function () {
         assert.equal((await neighbour.get({ target: String(row) })).cid, cid)
     })
 
-    it('answers for the cid of a public subfolder', async () => {
+    it('responds to a query for the cid of a public subfolder', async () => {
       const { cid } = await owner.link(join(owner.folder, 'music', 'studio'))
       assert.deepEqual(
-        (await asker.search(`cid:${cid}`)).hits.map(({ path }) => path),
+        (await requester.search(`cid:${cid}`)).hits.map(({ path }) => path),
         ['music/studio']
       )
     })
   })
 
-  it('matches the saved searches of its neighbours, and of others only with the network option', async () => {
+  it('matches the saved searches of its neighbours, and those of more distant peers only with the network option', async () => {
     await using net = await start({ nodes: 3 })
     const [far, near, owner] = net.nodes as [TestNode, TestNode, TestNode]
     await share(owner, ['old sonata.txt', ...names(CACHED, 'waltz')])
-    await heardOf(far, CACHED + 1)
+    await untilFilesKnown(far, CACHED + 1)
     const since = performance.now()
     assert.deepEqual(reasonsOf(await far.addWant('sonata')), [['withheld', 'node2']])
     await near.addWant('sonata')
@@ -177,7 +177,7 @@ describe('A library that is too large to cache', function () {
     assert.equal((await (await net.restart(0)).wants())[0]?.network, true)
   })
 
-  it('is a gap of a saved search until its restricted files are matched', async () => {
+  it('is reported as a gap of a saved search until its restricted files are matched', async () => {
     await using net = await start({ nodes: 2 })
     await share(net.node(1), names(3, 'secret'), 'private', [net.node(0).peerId])
     await eventually(async () => (await net.node(0).search('secret')).hits.length === 3, SOON)
@@ -196,25 +196,28 @@ describe('A library that is too large to cache', function () {
     )
   })
 
-  it('is named as a gap while its neighbour is frozen, and searched again when that recovers', async () => {
+  it('is reported as a gap while the neighbour on its route is unresponsive, and searched again when the neighbour recovers', async () => {
     await using net = await start({ nodes: 3 })
-    const asker = net.node(0)
+    const requester = net.node(0)
     await net.shareFile(0, 'own waltz.txt')
     await share(net.node(2), names(CACHED + 1, 'waltz'))
-    await heardOf(asker, CACHED + 2)
+    await untilFilesKnown(requester, CACHED + 2)
     net.cut(0, 1)
-    const { hits, done } = await asker.search({ text: 'waltz', timeoutMs: 60_000 })
+    const { hits, done } = await requester.search({ text: 'waltz', timeoutMs: 60_000 })
     assert.deepEqual([hits.length, done.truncated], [1, true])
     // Gossip can overtake the message that gives the provider's distance.
     assert.match(String(reasonsOf(done)), /^(unreachable|horizon),node2$/)
     net.restore(0, 1)
-    await eventually(async () => assert.equal((await asker.search('waltz')).hits.length, CACHED + 2), SOON)
+    await eventually(
+      async () => assert.equal((await requester.search('waltz')).hits.length, CACHED + 2),
+      SOON
+    )
   })
 
-  it('is continued after its owner restarts, while a token of the asker does not outlive a restart', async () => {
+  it('can be paged further after its owner restarts, but not after the requester restarts', async () => {
     await using net = await start({ nodes: 2 })
     await share(net.node(1), names(300, 'waltz'))
-    await heardOf(net.node(0), 300)
+    await untilFilesKnown(net.node(0), 300)
     const first = await net.node(0).search('waltz')
     await net.restart(1)
     await net.linked()
@@ -228,19 +231,19 @@ describe('A library that is too large to cache', function () {
 
   it('keeps the files that move to another share between two pages, and drops the hits of a blocked peer', async () => {
     await using net = await start({ nodes: 2 })
-    const [asker, owner] = net.nodes as [TestNode, TestNode]
+    const [requester, owner] = net.nodes as [TestNode, TestNode]
     await share(owner, names(500, 'old/waltz'))
     await share(owner, ['readme.txt'], 'other')
-    await heardOf(asker, 501)
-    const first = await asker.search('waltz')
+    await untilFilesKnown(requester, 501)
+    const first = await requester.search('waltz')
     await rename(join(owner.folder, 'music', 'old'), join(owner.folder, 'other', 'new'))
     const isMoved = async (text: string, hits: number) =>
       (await owner.search({ text, all: true })).done.hits === hits
     await eventually(async () => (await isMoved('new waltz', 500)) && (await isMoved('old waltz', 0)), SOON)
-    const rest = await asker.search({ after: first.done.next, all: true })
+    const rest = await requester.search({ after: first.done.next, all: true })
     assert.equal(new Set([...first.hits, ...rest.hits].map(({ cid }) => cid)).size, 500)
-    await asker.block(owner.peerId)
-    assert.deepEqual((await asker.search({ after: first.done.next })).hits, [])
+    await requester.block(owner.peerId)
+    assert.deepEqual((await requester.search({ after: first.done.next })).hits, [])
   })
 
   it('is reached by a flood over five slow links', async () => {
@@ -251,7 +254,7 @@ describe('A library that is too large to cache', function () {
   })
 
   for (const seed of [1, 2, 3])
-    it(`gives each match once in a random network (seed ${seed})`, async () => {
+    it(`returns each match once in a random network (seed ${seed})`, async () => {
       const chance = seededRandom(seed)
       const upTo = (most: number) => Math.floor(chance.next() * (most + 1))
       await using net = await start({ nodes: 5, seed, topology: random(2), link: { delayMs: upTo(20) } })
@@ -260,7 +263,7 @@ describe('A library that is too large to cache', function () {
         if (sizes[node.index]! > 0) await share(node, names(sizes[node.index]!, 'waltz'))
       const files = sizes.reduce((a, b) => a + b)
       for (const node of net.nodes.slice(0, 2)) {
-        await heardOf(node, files)
+        await untilFilesKnown(node, files)
         const { hits, done } = await node.search({ text: 'waltz', all: true, limit: 1 + upTo(80) })
         assert.deepEqual(
           [hits.length, done.hits, done.gaps, done.coverage.filesCovered],

@@ -1,6 +1,6 @@
 /**
- * A length prefix that never ends, while a protocol is negotiated. The negotiation would also end at its time limit, so these
- * tests check the error with which the host ends it.
+ * Tests an unterminated length prefix during protocol negotiation. The negotiation would also end at its timeout, so these tests
+ * check the error with which the host aborts it.
  */
 import assert from 'node:assert/strict'
 import { connect } from 'node:net'
@@ -10,7 +10,7 @@ import { Traffic } from '../../src/adapters/libp2p/host/traffic.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { openDatastore, startNodeHost, startStockHost } from '../support/stock-hosts.ts'
 
-/** The high bit of each byte says that another follows. */
+/** An unterminated varint: the continuation bit of every byte is set. */
 const ENDLESS = new Uint8Array(64).fill(0xff)
 /** The upgrader wraps the error, and keeps only its message. */
 const TOO_LONG = /length length too long/
@@ -21,8 +21,8 @@ function closingError(stream: MessageStream): Promise<string> {
 
 const muxerOf = (connection: Connection): StreamMuxer => Reflect.get(connection, 'muxer')
 
-describe('an endless length prefix', () => {
-  it('ends a connection that has not identified itself', async () => {
+describe('an unterminated length prefix', () => {
+  it('closes a connection before the peer has authenticated', async () => {
     await using resources = new AsyncDisposableStack()
     const ended = Promise.withResolvers<string>()
     const traffic = new Traffic()
@@ -36,7 +36,7 @@ describe('an endless length prefix', () => {
     await eventually(() => socket.closed)
   })
 
-  it('ends a new stream, and leaves its connection open', async () => {
+  it('closes a new stream, and leaves its connection open', async () => {
     await using resources = new AsyncDisposableStack()
     const host = await startNodeHost(resources, await openDatastore(resources))
     const peer = await startStockHost(resources, { services: { ping: ping() } })

@@ -1,5 +1,5 @@
 /**
- * Real nodes among liars: peers that speak every protocol as they should, and have an answer to everything.
+ * Tests real nodes among lying peers, which follow every protocol but return fake hits for every query.
  */
 import assert from 'node:assert/strict'
 import { hash } from 'node:crypto'
@@ -16,8 +16,8 @@ const INDEX = '/p2pnode/index/1.0.0'
 const WITHIN = { within: 30_000 }
 
 let files = 0
-/** Five files that fit whatever is asked for; others each time. */
-function inventions(text: string): Entry[] {
+/** Returns five fake entries that match the query, with new cids on each call. */
+function fakeEntries(text: string): Entry[] {
   return Array.from({ length: 5 }, (_, i) => {
     const name = `${text} ${i}.iso`
     const cid = CID.createV1(0x55, Digest.create(0x12, hash('sha256', `${files++}`, 'buffer'))).toString()
@@ -25,21 +25,21 @@ function inventions(text: string): Entry[] {
   })
 }
 
-type Answers = (text: string) => Entry[]
+type Responder = (text: string) => Entry[]
 
-/** Who has one file and tells of it when it is meant. */
-const having = (word: string): Answers => {
-  const [file] = inventions(word) as [Entry]
+/** Returns an honest responder that has one file and returns it only for matching queries. */
+const honestResponder = (word: string): Responder => {
+  const [file] = fakeEntries(word) as [Entry]
   return text => (text.split(' ').every(each => file.name.includes(each)) ? [file] : [])
 }
 
-/** Answers the queries on a link, and notes them. */
-async function answerQueries(link: RawStream, from: HostileHost, answers: Answers, asked: string[]) {
+/** Responds to the queries on a link, and records their texts. */
+async function respondToQueries(link: RawStream, from: HostileHost, respond: Responder, queries: string[]) {
   for (let bytes = await link.frame(); bytes !== undefined; bytes = await link.frame()) {
     const message = decodeSearchMessage(bytes)
     if (message.type !== 'query') continue
-    asked.push(message.text)
-    const hits = answers(message.text).map(entry => ({
+    queries.push(message.text)
+    const hits = respond(message.text).map(entry => ({
       entry,
       providers: [{ peer: from.peerId, nickname: 'm', how: 'own' as const }]
     }))
@@ -47,7 +47,7 @@ async function answerQueries(link: RawStream, from: HostileHost, answers: Answer
   }
 }
 
-describe('a node among liars', () => {
+describe('a node among lying peers', () => {
   let siege: Siege
   before(async () => {
     siege = await Siege.start({ smallNetwork: 0 })
@@ -55,24 +55,24 @@ describe('a node among liars', () => {
   after(async () => await siege[Symbol.asyncDispose]())
   afterEach(async () => await siege.lift())
 
-  async function neighbour(answers: Answers): Promise<string[]> {
+  async function neighbour(respond: Responder): Promise<string[]> {
     const { host, link } = await siege.neighbour()
-    const asked: string[] = []
-    void answerQueries(link, host, answers, asked).catch(() => {
-      // The link went with the host.
+    const queries: string[] = []
+    void respondToQueries(link, host, respond, queries).catch(() => {
+      // The link closes when the host stops.
     })
-    return asked
+    return queries
   }
 
-  async function holder(answers: Answers): Promise<string[]> {
+  async function holder(respond: Responder): Promise<string[]> {
     const { servers = 0 } = await siege.counts('index')
     const host = await siege.stranger()
-    const asked: string[] = []
+    const queries: string[] = []
     await host.serve(INDEX, async stream => {
       const request = decodeIndexMessage((await stream.frame()) ?? new Uint8Array())
       if (request.type !== 'find') return
-      asked.push(request.text)
-      const hits = answers(request.text).map(entry => ({
+      queries.push(request.text)
+      const hits = respond(request.text).map(entry => ({
         entry,
         providers: [{ peer: host.peerId, nickname: 'm' }]
       }))
@@ -84,40 +84,40 @@ describe('a node among liars', () => {
     await host.connect(siege.node.address)
     const isKnown = async () => ((await siege.counts('index')).servers ?? 0) > servers
     await eventually(isKnown, { ...WITHIN, what: 'a further server' })
-    return asked
+    return queries
   }
 
   for (const { who, begin, strategy, stage } of [
     { who: 'neighbour', begin: neighbour, strategy: 'auto' as const, stage: 'neighbours' },
     { who: 'holder', begin: holder, strategy: 'index' as const, stage: 'index' }
   ]) {
-    it(`shows nothing of a ${who} that has an answer to everything, and asks it no more`, async () => {
-      const asked = await begin(inventions)
+    it(`hides the hits of a ${who} that matches every query, and stops querying it`, async () => {
+      const queries = await begin(fakeEntries)
       const { hits, done } = await siege.node.search({ text: 'unicorn', strategy, ttl: 1 })
       assert.deepEqual(hits, [])
       assert.equal(done.stages.find(each => each.stage === stage)?.decoys, 1)
-      assert.deepEqual([new Set(asked).size, asked[0]], [2, 'unicorn'], 'one query and one decoy')
+      assert.deepEqual([new Set(queries).size, queries[0]], [2, 'unicorn'], 'one query and one decoy')
       assert.deepEqual((await siege.node.search({ text: 'dragon', strategy, ttl: 1 })).hits, [])
-      assert.equal(asked.length, 2)
+      assert.equal(queries.length, 2)
     })
 
-    it(`shows what one ${who} alone has, when it has shown that it has not everything`, async () => {
-      const asked = await begin(having('quagga'))
+    it(`shows a file that only one ${who} has, once that peer has passed a decoy query`, async () => {
+      const queries = await begin(honestResponder('quagga'))
       const first = await siege.node.search({ text: 'quagga', strategy, ttl: 1 })
       assert.deepEqual(
-        first.hits.map(({ name, stage: told }) => [name, told]),
+        first.hits.map(({ name, stage: hitStage }) => [name, hitStage]),
         [['quagga 0.iso', stage]]
       )
       const second = await siege.node.search({ text: 'quagga iso', strategy, ttl: 1 })
       assert.equal(second.hits.length, 1)
       assert.equal(second.done.stages.find(each => each.stage === stage)?.decoys, undefined)
-      assert.equal(asked.length, 3, 'two queries and one decoy')
+      assert.equal(queries.length, 3, 'two queries and one decoy')
     })
   }
 
-  it('finds the honest file of a neighbour among the inventions of three others', async () => {
-    for (let i = 0; i < 3; i++) await neighbour(inventions)
-    await neighbour(having('okapi'))
+  it('finds the real file of one neighbour among the fake hits of three lying neighbours', async () => {
+    for (let i = 0; i < 3; i++) await neighbour(fakeEntries)
+    await neighbour(honestResponder('okapi'))
     const before = (await siege.counts('search')).liar ?? 0
     const { hits } = await siege.node.search({ text: 'okapi', ttl: 1 })
     assert.deepEqual(

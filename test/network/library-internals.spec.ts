@@ -1,6 +1,6 @@
 /**
- * Every private member or undocumented behaviour of a libp2p package that an adapter uses. Most uses would fail silently, so
- * these tests look at unpatched hosts. Each title names the adapter to port when it fails after an upgrade.
+ * Tests every private member or undocumented behaviour of a libp2p package that an adapter relies on. Most uses would fail
+ * silently, so these tests inspect unpatched hosts. Each title names the adapter to port if the test fails after an upgrade.
  */
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
@@ -31,7 +31,7 @@ const PINNED = [
   )
 ]
 
-/** The member at a dotted path, which must exist. */
+/** Returns the member at a dotted path, and asserts that it exists. */
 function member<T = object>(of: unknown, path: string): T {
   let value = of
   for (const name of path.split('.')) {
@@ -57,9 +57,9 @@ function transportsOf(host: Libp2p): TransportManager {
 }
 
 async function echo(stream: Stream): Promise<void> {
-  const answer = new Promise(resolve => stream.addEventListener('message', resolve))
+  const response = new Promise(resolve => stream.addEventListener('message', resolve))
   stream.send(Uint8Array.of(1))
-  await answer
+  await response
 }
 
 describe('private members of the libp2p packages', () => {
@@ -131,14 +131,14 @@ describe('private members of the libp2p packages', () => {
   it('line: the pings and streams of yamux', async () => {
     const muxer = member(connection, 'muxer')
     const pingMuxer = member<() => Promise<number>>(muxer, 'ping').bind(muxer)
-    // Joins the keep-alive ping, if one is under way.
+    // Joins the keep-alive ping, if one is in flight.
     await pingMuxer()
-    const [pings, answers, made] = ['sendPing', 'handlePingResponse', '_newStream'].map(name =>
+    const [pings, responses, made] = ['sendPing', 'handlePingResponse', '_newStream'].map(name =>
       spy(muxer, name)
     )
     const rtt = await pingMuxer()
     assert.equal(member(muxer, 'rtt'), rtt)
-    const id = answers?.at(-1)?.[0]
+    const id = responses?.at(-1)?.[0]
     assert.equal(typeof id, 'number')
     assert.ok(pings?.some(([sent]) => sent === id))
     const stream = await connection.newStream(ECHO)

@@ -3,11 +3,11 @@ import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { eventually, Testnet, type Topology } from '../../src/testnet/index.ts'
 
-/** A neighbour would find the file without the address in the link. */
+/** A topology without connections, because a neighbour would find the file without the address in the link. */
 const unconnected: Topology = () => []
 
 describe('Links between nodes that do not know each other', () => {
-  it('lead to the only source, also when they are cut behind its address, or quoted in a mail', async () => {
+  it('resolve to the only source, even when truncated after its address or quoted in an email', async () => {
     await using net = await Testnet.start({ nodes: 4, topology: unconnected })
     const [ann, ...others] = net.nodes
     assert.ok(ann !== undefined)
@@ -15,9 +15,9 @@ describe('Links between nodes that do not know each other', () => {
     await writeFile(path, 'recipe')
     await ann.share(path)
     const { plainLink, link } = await eventually(() => ann.link(path))
-    const cut = plainLink.slice(0, plainLink.indexOf('+size') + 3)
+    const truncated = plainLink.slice(0, plainLink.indexOf('+size') + 3)
     const targets = [
-      cut,
+      truncated,
       `> <${plainLink.slice(0, 76)}\r\n> ${plainLink.slice(76)}>.`,
       link.replaceAll('&', '&amp;')
     ]
@@ -26,11 +26,11 @@ describe('Links between nodes that do not know each other', () => {
       assert.ok(node !== undefined)
       const done = await node.get({ target })
       assert.equal(await readFile(done.path, 'utf8'), 'recipe')
-      if (target !== cut) assert.equal(done.name, 'the recipe.txt')
+      if (target !== truncated) assert.equal(done.name, 'the recipe.txt')
     }
   })
 
-  it('report a missing source when they are cut inside the PeerId', async () => {
+  it('report a missing source when truncated inside the PeerId', async () => {
     await using net = await Testnet.start({ nodes: 2, topology: unconnected })
     const path = join(net.node(0).folder, 'recipe.txt')
     await writeFile(path, 'recipe')
@@ -40,7 +40,7 @@ describe('Links between nodes that do not know each other', () => {
     await assert.rejects(net.node(1).get({ target, timeoutMs: 200 }), { code: 'no-source' })
   })
 
-  it('find what they name where somebody searches for them, or wants them', async () => {
+  it('can be used as the text of a search or a saved search', async () => {
     await using net = await Testnet.start({ nodes: 2 })
     const [ann, bob] = [net.node(0), net.node(1)]
     const path = join(ann.folder, 'recipe.txt')
