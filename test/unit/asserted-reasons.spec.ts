@@ -15,11 +15,11 @@ const TESTS = join(import.meta.dirname, '..')
 /** These tests construct the errors that they check. */
 const SAMPLE_TESTS = /^unit\/(page\/|cli\/|base\/reasons|node\/node\.|node\/download\/download-item)/
 const POSITIVE_ASSERTION = /^assert\.(equal|deepEqual|partialDeepStrictEqual|rejects|throws)$/
-/** In minified code: a string, a regular expression, a dotted name, or one character. */
+/** Matches one token of minified code: a string, a regular expression, a dotted name, or one character. */
 const TOKEN =
   /"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'|(?<=[(,:=[!&|?>]|return)\/(?:\\.|\[(?:\\.|[^\]\\])*\]|[^/\\[])+\/|[\w.$]+|./g
 
-/** The tokens of each argument of the call whose parenthesis is at `open`. */
+/** Returns the tokens of each argument of the call whose opening parenthesis is at `open`. */
 function argumentsAt(tokens: string[], open: number): string[][] {
   const found: string[][] = [[]]
   let depth = 0

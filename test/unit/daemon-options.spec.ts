@@ -5,7 +5,7 @@ import { parseOptions } from '../../src/daemon/core/library-options.ts'
 
 const FOLDERS = { data: 'data', downloads: 'got' }
 
-describe('the options of the library', () => {
+describe('the library options', () => {
   it('accept the same text as the flags', () => {
     const options = parseOptions({
       ...FOLDERS,
@@ -41,7 +41,7 @@ describe('the options of the library', () => {
     )
   })
 
-  it('name the one that is wrong', () => {
+  it('accept host names, and name the invalid field in errors', () => {
     assert.deepEqual(
       parseOptions({ ...FOLDERS, bootstrap: ['my_nas', 'león.example', 'wss://nas'] }).bootstrap,
       ['/dns/my_nas/tcp/4801', '/dns/xn--len-hna.example/tcp/4801', '/dns/nas/tcp/443/tls/ws']

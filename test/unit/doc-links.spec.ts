@@ -5,12 +5,12 @@ import { dirname, join, resolve } from 'node:path'
 const ROOT = resolve(import.meta.dirname, '../..')
 const PAGES = globSync(['README.md', 'CONTRIBUTING.md', 'src/wire/SPEC.md', 'docs/**/*.md'], { cwd: ROOT })
 
-/** The text of a page without its fenced code blocks. */
+/** Returns the text of a page without its fenced code blocks. */
 function prose(path: string): string {
   return readFileSync(path, 'utf8').replace(/^ *```[\s\S]*?^ *```/gm, '')
 }
 
-/** The anchors that GitHub gives to the headings of a page. */
+/** Returns the anchors that GitHub generates for the headings of a page. */
 function anchors(path: string): Set<string> {
   const found = new Set<string>()
   for (const [, heading = ''] of prose(path).matchAll(/^#+ (.*)$/gm)) {
@@ -25,7 +25,7 @@ function anchors(path: string): Set<string> {
   return found
 }
 
-/** The relative links of a page, with their absolute targets. */
+/** Returns the relative links of a page, with their absolute targets. */
 function links(page: string): { text: string; path: string; anchor: string | undefined }[] {
   const from = join(ROOT, page)
   const withoutCode = prose(from).replace(/`[^`\n]*`/g, '')

@@ -1,5 +1,5 @@
 /**
- * The layers of docs/internals/architecture.md, checked: who may import whom, and that what is pure stays pure.
+ * Enforces the layers of docs/internals/architecture.md: which folders may import which, and that pure folders stay pure.
  */
 import assert from 'node:assert/strict'
 import { readdirSync, readFileSync } from 'node:fs'
@@ -87,7 +87,7 @@ const PURE = [
   'encryption',
   'sim'
 ]
-/** Packages that pure code may use: they compute, and touch nothing outside. */
+/** Packages that pure code may import, because they only compute and do no I/O. */
 const PURE_PACKAGES =
   /^(node:crypto|multiformats(\/.*)?|@ipld\/dag-pb|@multiformats\/murmur3|@noble\/curves\/ed25519\.js|uint8arraylist|protons-runtime|uint8arrays(\/.*)?)$/
 const IMPURE_GLOBALS =
@@ -113,7 +113,8 @@ function modules(): Module[] {
         ].map(match => match[1] as string)
         return { path, folder: folderOf(path), code: withoutComments(source), imports }
       }
-      // Types go first: the lexer reads JavaScript, and `import type` creates no dependency at run time but one in the mind.
+      // Strip types first, because the lexer reads only JavaScript. An `import type` still counts as a dependency, although it
+      // has no effect at run time.
       const typed = path.endsWith('.ts')
         ? [...source.matchAll(/^(?:import|export) type [^'"]*from '([^']+)'/gm)]
         : []
@@ -136,37 +137,37 @@ function withoutComments(code: string): string {
   return code.replace(/\/\*[\s\S]*?\*\//g, '').replace(/^\s*\/\/.*$/gm, '')
 }
 
-/** Path inside src/ of a relative import, or undefined for a package. */
+/** Returns the path of a relative import within src/, or undefined for a package. */
 function inside(module: Module, specifier: string): string | undefined {
   if (!specifier.startsWith('.')) return undefined
   return relative(SRC, resolve(SRC, dirname(module.path), specifier))
 }
 
-/** Where `path` and `target` part: the folder that both are in, and the folders in it that lead to them. */
+/** Returns where `path` and `target` diverge: their common parent folder, and the subfolder of each. */
 function crossing(path: string, target: string): { parent: string; from: string; to: string } | undefined {
   const [a, b] = [path.split(sep), target.split(sep)]
   const at = a.findIndex((part, i) => part !== b[i])
-  // A file beside the folder of the other one is their façade, or what they share.
+  // A file directly in the common parent is a façade or shared code, so it does not count.
   if (at === a.length - 1 || at === b.length - 1) return undefined
   return { parent: a.slice(0, at).join('/'), from: a[at] as string, to: b[at] as string }
 }
 
-/** Folders that lead back to themselves, one after the other; undefined: none. */
-function circleIn(next: ReadonlyMap<string, ReadonlySet<string>>): string[] | undefined {
+/** Returns a cycle in the dependency graph `next`, or undefined if it has none. */
+function findCycle(next: ReadonlyMap<string, ReadonlySet<string>>): string[] | undefined {
   const done = new Set<string>()
-  const from = (folder: string, way: readonly string[]): string[] | undefined => {
-    if (way.includes(folder)) return [...way.slice(way.indexOf(folder)), folder]
+  const from = (folder: string, trail: readonly string[]): string[] | undefined => {
+    if (trail.includes(folder)) return [...trail.slice(trail.indexOf(folder)), folder]
     if (done.has(folder)) return undefined
     for (const other of next.get(folder) ?? []) {
-      const circle = from(other, [...way, folder])
-      if (circle !== undefined) return circle
+      const cycle = from(other, [...trail, folder])
+      if (cycle !== undefined) return cycle
     }
     done.add(folder)
     return undefined
   }
   for (const folder of next.keys()) {
-    const circle = from(folder, [])
-    if (circle !== undefined) return circle
+    const cycle = from(folder, [])
+    if (cycle !== undefined) return cycle
   }
   return undefined
 }
@@ -181,7 +182,7 @@ describe('the layers', () => {
   const using = (pattern: RegExp): string[] =>
     all.filter(({ code }) => pattern.test(code)).map(({ path }) => path.replaceAll(sep, '/'))
 
-  it('know every folder', () => {
+  it('include every folder of src', () => {
     for (const { folder } of all) assert.ok(folder in MAY_IMPORT, `src/${folder} has no place in the layers`)
   })
 
@@ -198,7 +199,7 @@ describe('the layers', () => {
     }
   })
 
-  it('have no circles, at any depth @slow', () => {
+  it('have no import cycles between folders, at any depth @slow', () => {
     const parents = new Map<string, Map<string, Set<string>>>()
     for (const module of all) {
       for (const specifier of module.imports) {
@@ -212,8 +213,8 @@ describe('the layers', () => {
     }
     assert.ok(parents.has('node') && parents.has('adapters/libp2p'))
     for (const [parent, next] of parents) {
-      const circle = circleIn(next)
-      assert.equal(circle, undefined, `src/${parent}: ${circle?.join(' -> ')}`)
+      const cycle = findCycle(next)
+      assert.equal(cycle, undefined, `src/${parent}: ${cycle?.join(' -> ')}`)
     }
   })
 
@@ -233,10 +234,10 @@ describe('the layers', () => {
     assert.ok(files.length > 0)
     const importsOf = (file: Module): Set<string> =>
       new Set(file.imports.flatMap(name => inside(file, name) ?? []))
-    assert.equal(circleIn(new Map(files.map(file => [file.path, importsOf(file)])))?.join(' -> '), undefined)
+    assert.equal(findCycle(new Map(files.map(file => [file.path, importsOf(file)])))?.join(' -> '), undefined)
   })
 
-  it('let the page know the node by the types of its API only, and use what is in base and typed', () => {
+  it('let the page import only the API types of the node, base and typed', () => {
     const page = join(SRC, 'page')
     const files = readdirSync(page, { recursive: true, encoding: 'utf8' }).filter(path =>
       /\.tsx?$/.test(path)
@@ -288,11 +289,11 @@ describe('the layers', () => {
         assert.match(specifier, /^(node:|\.\/)/, `${module.path} must not import ${specifier}`)
   })
 
-  it('start programs in one place, which never searches the current folder', () => {
+  it('spawn programs from a single module, which never searches the current folder', () => {
     assert.deepEqual(using(/child_process|node:cluster|\bexecve\b/), ['adapters/os/programs.ts'])
   })
 
-  it('let the launchers, which cannot load that module, start only a Node from an absolute folder', () => {
+  it('let the launchers, which cannot load programs.ts, spawn only Node from an absolute path', () => {
     const launcher = (name: string): string => readFileSync(join(SRC, '..', 'bin', name), 'utf8')
     assert.deepEqual(readdirSync(join(SRC, '..', 'bin')).sort(), [
       'icon.png',
@@ -307,7 +308,7 @@ describe('the layers', () => {
     assert.doesNotMatch(launcher('p2pnode.cmd'), /^@?node\b/m)
   })
 
-  it('start worker threads in one place, which drops the flags of the host program', () => {
+  it('start worker threads from a single module, which drops the flags of the host program', () => {
     assert.deepEqual(using(/\bnew (\w+\.)?Worker\(/), ['adapters/os/workers.ts'])
   })
 
@@ -320,7 +321,7 @@ describe('the layers', () => {
     )
   })
 
-  it('let the node use no time but its clock, except to measure work and to yield', () => {
+  it('let the node read time only through its clock, except to measure work and to yield', () => {
     const realTime =
       /\b(set(Timeout|Interval)|performance\.|Date\.now|new Date\(\)|AbortSignal\.timeout|hrtime|system-clock)/
     assert.deepEqual(
@@ -331,7 +332,7 @@ describe('the layers', () => {
     )
   })
 
-  it('keep pure folders free of packages that touch the world', () => {
+  it('keep pure folders free of packages that do I/O', () => {
     for (const module of all.filter(({ folder }) => PURE.includes(folder))) {
       for (const specifier of module.imports.filter(name => !name.startsWith('.'))) {
         assert.match(specifier, PURE_PACKAGES, `${module.path} must not import ${specifier}`)
@@ -339,7 +340,7 @@ describe('the layers', () => {
     }
   })
 
-  it('keep pure folders free of clocks, chance, timers and the process', () => {
+  it('keep pure folders free of clocks, randomness, timers and the process object', () => {
     for (const module of all.filter(
       ({ folder, path }) => PURE.includes(folder) && !path.includes('generated')
     )) {

@@ -11,7 +11,7 @@ import {
 describe('EnvelopeSeal', () => {
   const payload = new Uint8Array([1, 2, 3])
 
-  it('opens what it sealed, and says who signed it', async () => {
+  it('opens an envelope that it sealed, and returns the signer', async () => {
     const key = await generateKeyPair('Ed25519')
     const seal = new EnvelopeSeal(key)
     const opened = await seal.open(await seal.seal(payload))
@@ -19,7 +19,7 @@ describe('EnvelopeSeal', () => {
     assert.deepEqual(new Uint8Array(opened?.payload ?? []), payload)
   })
 
-  it('opens nothing in which a single byte was changed', async () => {
+  it('rejects an envelope in which any single byte was changed', async () => {
     const seal = new EnvelopeSeal(await generateKeyPair('Ed25519'))
     const envelope = await seal.seal(payload)
     for (let i = 0; i < envelope.length; i++) {
@@ -29,19 +29,19 @@ describe('EnvelopeSeal', () => {
     }
   })
 
-  it('opens no other form of the same envelope', async () => {
+  it('rejects a non-canonical encoding of a valid envelope', async () => {
     const seal = new EnvelopeSeal(await generateKeyPair('Ed25519'))
     const envelope = await seal.seal(payload)
     const unknownField = Uint8Array.of(0xa0, 0x06, 0x01)
     assert.equal(await seal.open(Buffer.concat([envelope, unknownField])), undefined)
   })
 
-  const others = [
+  const foreignRecords = [
     { name: 'of another domain', domain: 'libp2p-peer-record', codec: HEAD_PAYLOAD_TYPE },
     { name: 'with another kind of payload', domain: HEAD_DOMAIN, codec: Uint8Array.of(3, 1) }
   ]
-  for (const { name, domain, codec } of others) {
-    it(`opens no envelope ${name}`, async () => {
+  for (const { name, domain, codec } of foreignRecords) {
+    it(`rejects an envelope ${name}`, async () => {
       const key = await generateKeyPair('Ed25519')
       const record = { domain, codec, marshal: () => payload, equals: () => false }
       const envelope = (await RecordEnvelope.seal(record, key)).marshal()
@@ -49,7 +49,7 @@ describe('EnvelopeSeal', () => {
     })
   }
 
-  it('opens neither nothing nor noise', async () => {
+  it('rejects empty and malformed input', async () => {
     const seal = new EnvelopeSeal(await generateKeyPair('Ed25519'))
     assert.equal(await seal.open(new Uint8Array()), undefined)
     assert.equal(await seal.open(new Uint8Array(100).fill(7)), undefined)

@@ -4,12 +4,12 @@ import { type AddressInfo, connect, createServer, type Server, type Socket } fro
 import type { MessageStream } from '@libp2p/interface'
 import { takeSocket } from '../../../src/adapters/tls/plain-socket.ts'
 
-describe('taking the socket of a connection', () => {
+describe('takeSocket', () => {
   let server: Server
   let socket: Socket
 
   beforeEach(async () => {
-    server = createServer(near => near.on('error', () => undefined)).listen(0, '127.0.0.1')
+    server = createServer(accepted => accepted.on('error', () => undefined)).listen(0, '127.0.0.1')
     await once(server, 'listening')
     socket = connect((server.address() as AddressInfo).port, '127.0.0.1')
     await once(socket, 'connect')
@@ -24,7 +24,7 @@ describe('taking the socket of a connection', () => {
   const connection = (given: object = {}): MessageStream =>
     ({ status: 'open', readBufferLength: 0, writeBufferLength: 0, socket, ...given }) as never
 
-  it('stops its reading and hands it out', () => {
+  it('pauses the socket, removes its data listeners and returns it', () => {
     assert.equal(takeSocket(connection()), socket)
     assert.equal(socket.listenerCount('data'), 0)
     assert.ok(socket.isPaused())
@@ -38,14 +38,14 @@ describe('taking the socket of a connection', () => {
     ['has ended', { status: 'closed' }]
   ]
   for (const [what, given] of refusals) {
-    it(`leaves alone a connection that ${what}`, () => {
+    it(`leaves a connection untouched if it ${what}`, () => {
       assert.equal(takeSocket(connection(given)), undefined)
       assert.equal(socket.listenerCount('data'), 1)
       assert.equal(socket.isPaused(), false)
     })
   }
 
-  it('leaves alone a socket that is gone', () => {
+  it('returns undefined for a destroyed socket', () => {
     socket.destroy()
     assert.equal(takeSocket(connection()), undefined)
   })

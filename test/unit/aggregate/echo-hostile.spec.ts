@@ -19,15 +19,15 @@ import { MAX_COUNTED_NODES } from '../../../src/wire/limits.ts'
 import { line, peerId, ring, star } from '../search/flood/virtual-network.ts'
 import { EchoNetwork, signature } from './echo-network.ts'
 
-const figure = (text: string): ValueSummary => {
+const summaryOf = (text: string): ValueSummary => {
   const value = parseDecimal(text)
   return { values: 1, sum: value, min: value, max: value }
 }
 const sumOf = ({ figures }: { figures: ValueSummary[] }) => formatDecimal((figures[0] as ValueSummary).sum)
 
-/** What `peer` would say, signed by it for `id` unless told otherwise. */
+/** Builds a contribution of `peer` to question `id`, signed by `signer`. */
 function contribution(peer: string, id: string, text: string, signer = peer): Contribution {
-  const statement = encodeStatement([figure(text)])
+  const statement = encodeStatement([summaryOf(text)])
   return { peer, statement, signature: signature(signer, bytesToSign(id, statement)) }
 }
 
@@ -53,17 +53,17 @@ function aQuestion(
   }
 }
 
-/** A line 0 - 1 - 2 - 3 whose node 2 answers as `lie` makes it; what it sent by the rules comes in. */
-function lied(lie: (answer: SubtreeAnswer, net: EchoNetwork) => AggregateMessage | undefined) {
+/** Runs a question on the chain 0 - 1 - 2 - 3, where `forge` replaces the honest answer of node 2. */
+function runWithForgery(forge: (answer: SubtreeAnswer, net: EchoNetwork) => AggregateMessage | undefined) {
   const net: EchoNetwork = new EchoNetwork({
     nodes: 4,
     edges: line(4),
-    tamper: (from, _to, message) => (from === 2 && message.type === 'answer' ? lie(message, net) : message)
+    tamper: (from, _to, message) => (from === 2 && message.type === 'answer' ? forge(message, net) : message)
   })
   return { net, outcome: net.asked(0, ['value'], 2_000) }
 }
 
-describe('an echo among liars', () => {
+describe('an echo with malicious nodes', () => {
   const refused: [
     name: string,
     reason: string,
@@ -104,7 +104,7 @@ describe('an echo among liars', () => {
         anAnswer(answer.id, {
           contributions: answer.contributions.map(one => ({
             ...one,
-            statement: encodeStatement([figure('1000')])
+            statement: encodeStatement([summaryOf('1000')])
           }))
         })
     ],
@@ -128,7 +128,7 @@ describe('an echo among liars', () => {
       'with figures for other names than were asked for',
       'bad-answer',
       ({ id }, { keys }) => {
-        const statement = encodeStatement([figure('2'), figure('2')])
+        const statement = encodeStatement([summaryOf('2'), summaryOf('2')])
         const peer = keys[2] as string
         return anAnswer(id, {
           contributions: [{ peer, statement, signature: signature(peer, bytesToSign(id, statement)) }]
@@ -152,18 +152,18 @@ describe('an echo among liars', () => {
       ({ id }) => anAnswer(id, { subtotal: { nodes: 2, figures: [NO_VALUES, NO_VALUES] } })
     ]
   ]
-  for (const [name, reason, lie] of refused) {
-    it(`refuses a contribution ${name}, strikes its bearer and names the link`, () => {
-      const { net, outcome } = lied(lie)
+  for (const [name, reason, forge] of refused) {
+    it(`refuses a contribution ${name}, strikes the sender and reports the link`, () => {
+      const { net, outcome } = runWithForgery(forge)
       assert.deepEqual([outcome.nodes, sumOf(outcome)], [2, '1'])
       assert.deepEqual(net.failures(outcome), [[1, 2, 'bad']])
       assert.deepEqual(net.strikes, [{ node: 1, peer: 2, reason }])
     })
   }
 
-  it('says how many nodes it only has the word of one for', () => {
-    const { net, outcome } = lied(({ id }) =>
-      anAnswer(id, { subtotal: { nodes: MAX_COUNTED_NODES - 2, figures: [figure('7')] } })
+  it('reports how many nodes it counted from an unverified subtotal', () => {
+    const { net, outcome } = runWithForgery(({ id }) =>
+      anAnswer(id, { subtotal: { nodes: MAX_COUNTED_NODES - 2, figures: [summaryOf('7')] } })
     )
     assert.deepEqual(
       [outcome.nodes, outcome.trusted, sumOf(outcome)],
@@ -172,7 +172,7 @@ describe('an echo among liars', () => {
     assert.deepEqual(net.strikes, [])
   })
 
-  it('refuses counts that together cannot be', () => {
+  it('refuses subtotals whose node counts together exceed the limit', () => {
     const net: EchoNetwork = new EchoNetwork({
       nodes: 4,
       edges: star(4),
@@ -190,8 +190,8 @@ describe('an echo among liars', () => {
     assert.deepEqual(net.strikes, [], 'who brings it may have been told so')
   })
 
-  it('counts a node once that answers twice', () => {
-    const { net, outcome } = lied((answer, net) => {
+  it('ignores a duplicate answer from a node', () => {
+    const { net, outcome } = runWithForgery((answer, net) => {
       net.at(net.now, () => net.inject(2, 1, { type: 'answer', ...answer }))
       return { type: 'answer', ...answer }
     })
@@ -199,8 +199,8 @@ describe('an echo among liars', () => {
     assert.equal(net.engine(1).drops.get('late-answer'), 1)
   })
 
-  it('counts a node once whose contribution comes by two ways, with one value of them', () => {
-    // 1 and 3 are both asked by 0, and both bring what 2 has signed.
+  it('counts a node once, with one of its values, if its contribution arrives by several routes', () => {
+    // Nodes 1 and 3 are both queried by node 0, and both add a contribution signed by node 2.
     const net: EchoNetwork = new EchoNetwork({
       nodes: 4,
       edges: star(4),
@@ -218,8 +218,8 @@ describe('an echo among liars', () => {
     assert.ok(['6', '104'].includes(sumOf(outcome)))
   })
 
-  it('takes no answer after it has given its own', () => {
-    const { net, outcome } = lied((answer, net) => {
+  it('ignores an answer that arrives after it has sent its own', () => {
+    const { net, outcome } = runWithForgery((answer, net) => {
       net.at(3_000, () => net.inject(2, 1, { type: 'answer', ...answer }))
       return undefined
     })
@@ -227,7 +227,7 @@ describe('an echo among liars', () => {
     assert.equal(net.engine(1).drops.get('late-answer'), 1)
   })
 
-  it('takes no answer from a neighbour that was not asked, or to a question that nobody asked', () => {
+  it('ignores an answer from a neighbour that it did not query, or to an unknown question', () => {
     const net = new EchoNetwork({ nodes: 3, edges: line(3) })
     const id = net.ask(0)
     net.join(0, 2)
@@ -239,8 +239,8 @@ describe('an echo among liars', () => {
     assert.deepEqual(net.engine(0).drops.toJSON(), { 'unasked-answer': 1, 'unknown-question': 1 })
   })
 
-  it('believes failed links only of nodes that it has not counted', () => {
-    const { net, outcome } = lied((answer, { keys }) => {
+  it('ignores reported link failures that lead to counted nodes', () => {
+    const { net, outcome } = runWithForgery((answer, { keys }) => {
       const [a, b, c] = [keys[0], keys[1], keys[3]] as [string, string, string]
       const failed = [
         { from: b, to: a, reason: 'gone' as const },
@@ -253,16 +253,16 @@ describe('an echo among liars', () => {
     assert.deepEqual(net.strikes, [])
   })
 
-  it('names no more failed links than it may, and counts the others', () => {
-    const strangers = Array.from({ length: 64 }, (_, i) => peerId(1_000 + i))
-    const { outcome } = lied((answer, { keys }) => {
-      const failed = strangers.map(to => ({ from: keys[2] as string, to, reason: 'silent' as const }))
+  it('lists a limited number of failed links, and counts the rest', () => {
+    const unknownPeers = Array.from({ length: 64 }, (_, i) => peerId(1_000 + i))
+    const { outcome } = runWithForgery((answer, { keys }) => {
+      const failed = unknownPeers.map(to => ({ from: keys[2] as string, to, reason: 'silent' as const }))
       return { type: 'answer', ...answer, failed, moreFailed: 7 }
     })
     assert.deepEqual([outcome.failed.length, outcome.moreFailed], [64, 7])
   })
 
-  it('says once that it is counted, and strikes who goes on asking', () => {
+  it('does not respond to a repeated question, and strikes a neighbour that keeps repeating it', () => {
     const net = new EchoNetwork({ nodes: 3, edges: line(3) })
     const question = aQuestion()
     net.inject(0, 1, question)
@@ -273,7 +273,7 @@ describe('an echo among liars', () => {
     assert.deepEqual(net.strikes, [{ node: 1, peer: 0, reason: 'flooding' }])
   })
 
-  it('ends a loop: a question that comes back is nobody’s child', () => {
+  it('drops a question that loops back to its initiator', () => {
     const net = new EchoNetwork({ nodes: 3, edges: ring(3) })
     const id = net.ask(0)
     net.run()
@@ -287,7 +287,7 @@ describe('an echo among liars', () => {
     assert.equal(net.engine(0).drops.get('repeated'), 2)
   })
 
-  it('declines what is over the rate, at once, and takes questions again a second later', () => {
+  it('immediately declines questions over the rate limit, and accepts questions again a second later', () => {
     const net = new EchoNetwork({ nodes: 2, edges: line(2) })
     for (let i = 0; i < 55; i++) net.inject(0, 1, aQuestion())
     const declined = net.sent.filter(
@@ -301,7 +301,7 @@ describe('an echo among liars', () => {
     assert.equal(net.sent[before]?.message.type, 'answer')
   })
 
-  it('fills no bucket for a neighbour that leaves and comes again', () => {
+  it('does not reset the rate limit of a neighbour that reconnects', () => {
     const net = new EchoNetwork({ nodes: 2, edges: line(2) })
     for (let i = 0; i < 50; i++) net.inject(0, 1, aQuestion())
     net.run(DEPARTED_PEER_MS / 100)
@@ -311,27 +311,27 @@ describe('an echo among liars', () => {
     assert.equal(net.engine(1).drops.get('over-rate'), 1)
   })
 
-  it('declines questions when too many are at work @slow', () => {
-    const askers = 8
-    const net = new EchoNetwork({ nodes: 20, edges: star(askers + 1) })
+  it('declines questions while too many are open @slow', () => {
+    const initiators = 8
+    const net = new EchoNetwork({ nodes: 20, edges: star(initiators + 1) })
     for (let i = 0; i < MAX_OPEN_QUESTIONS + 1; i++) {
-      // A new neighbour has not been asked anything yet, so that every question has somebody to wait for.
-      if (i % 40 === 0) net.join(0, askers + 1 + i / 40)
-      net.inject(1 + (i % askers), 0, aQuestion())
+      // Add a neighbour with an unused rate limit, so that every question is forwarded and stays open.
+      if (i % 40 === 0) net.join(0, initiators + 1 + i / 40)
+      net.inject(1 + (i % initiators), 0, aQuestion())
     }
     assert.equal(net.engine(0).drops.get('busy'), 1)
     net.run()
     assert.equal(net.engine(0).nextDeadline, undefined)
   })
 
-  it('hears nothing from who is no neighbour', () => {
+  it('ignores messages from a peer that is not a neighbour', () => {
     const net = new EchoNetwork({ nodes: 3, edges: line(3) })
     net.inject(2, 0, aQuestion())
     assert.equal(net.sent.length, 0)
     assert.equal(net.engine(0).drops.get('not-neighbour'), 1)
   })
 
-  it('says who declined', () => {
+  it('reports the link to a node that declined', () => {
     const net: EchoNetwork = new EchoNetwork({
       nodes: 3,
       edges: line(3),
@@ -344,7 +344,7 @@ describe('an echo among liars', () => {
     assert.deepEqual([outcome.nodes, net.failures(outcome)], [2, [[1, 2, 'declined']]])
   })
 
-  it('is not fooled by a neighbour that says it is counted elsewhere: it is simply not in the count', () => {
+  it('omits a neighbour that falsely claims to be counted elsewhere', () => {
     const net: EchoNetwork = new EchoNetwork({
       nodes: 3,
       edges: line(3),
@@ -357,14 +357,14 @@ describe('an echo among liars', () => {
     assert.deepEqual([outcome.nodes, sumOf(outcome)], [2, '1'])
   })
 
-  it('waits for signatures that take long no longer than it may', () => {
+  it('does not wait for slow signature checks beyond the deadline', () => {
     const net = new EchoNetwork({ nodes: 3, edges: line(3), checkMs: 5_000 })
     const outcome = net.asked(0, ['value'], 1_000)
     assert.deepEqual([outcome.nodes, outcome.at], [1, 1_000])
     assert.deepEqual(net.failures(outcome), [[0, 1, 'silent']])
   })
 
-  it('gives up on a neighbour whose link cannot take the question', () => {
+  it('reports a link as failed if sending the question fails', () => {
     const net = new EchoNetwork({ nodes: 3, edges: line(3) })
     const { id, actions } = net.engine(0).ask({ names: ['value'], timeMs: 1_000 }, 0)
     for (const action of actions) {

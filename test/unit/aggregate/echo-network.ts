@@ -1,6 +1,5 @@
 /**
- * Engines joined by links in virtual time. Messages go through the codec; those of one link keep
- * their order.
+ * Simulates echo engines joined by links, in virtual time. Messages pass through the codec, and each link preserves their order.
  */
 
 import {
@@ -24,17 +23,17 @@ export interface EchoOptions {
   nodes: number
   edges: readonly Edge[]
   seed?: number
-  /** One way, ms; may change from call to call. Without it every link takes 10. */
+  /** The one-way latency of a link, in ms; may vary between calls. Default: 10. */
   latency?: (a: number, b: number) => number
-  /** What the engines believe a round trip takes, ms. Default: twice `latency`. */
+  /** The round-trip time reported to the engines, in ms. Default: twice `latency`. */
   rttMs?: (a: number, b: number) => number | null
-  /** What a node holds under a name. Default: its own number. */
+  /** The values that a node holds under a name. Default: the node's index. */
   values?: (node: number, name: string) => readonly string[]
-  /** Changes a message on its way, or loses it. */
+  /** Modifies a message in flight, or drops it by returning undefined. */
   tamper?: (from: number, to: number, message: AggregateMessage) => AggregateMessage | undefined
-  /** Hands messages over as they are: for many nodes, whose PeerIds in base 58 would take most of the time. */
+  /** Skips the codec. Meant for large networks, where base58 conversion of PeerIds would take most of the time. */
   withoutCodec?: boolean
-  /** Time that the signatures of one answer take, ms. */
+  /** The time to verify the signatures of one answer, in ms. */
   checkMs?: number
 }
 
@@ -73,7 +72,7 @@ export class EchoNetwork {
     this.keys = Array.from({ length: options.nodes }, (_, node) => peerId(node))
     this.#deadlines = Array(options.nodes).fill(Number.POSITIVE_INFINITY)
     this.engines = this.keys.map((self, node) => {
-      const facts = {
+      const context = {
         self,
         keyOf: (peer: number) => this.keys[peer] as string,
         rttMs: (peer: number) => this.#rttMs(node, peer),
@@ -81,7 +80,7 @@ export class EchoNetwork {
         sign: (bytes: Uint8Array) => signature(self, bytes),
         random: seededRandom((options.seed ?? 1) * 1_000_003 + node)
       }
-      return new EchoEngine<number>(facts, 0)
+      return new EchoEngine<number>(context, 0)
     })
     for (const [a, b] of options.edges) this.join(a, b)
   }
@@ -95,7 +94,7 @@ export class EchoNetwork {
     this.engine(b).addNeighbour(a, this.now)
   }
 
-  /** Asks without running; `answer` gives what came of it. */
+  /** Starts a question without running the network, and returns its id for `outcomeOf`. */
   ask(node: number, names: readonly string[] = ['value'], timeMs = 10_000): string {
     const { id, actions } = this.engine(node).ask({ names, timeMs }, this.now)
     this.apply(node, actions)
@@ -106,7 +105,7 @@ export class EchoNetwork {
     return this.#outcomes.get(id)
   }
 
-  /** Asks, runs until nothing is left to happen, and gives the answer. */
+  /** Starts a question, runs the network until it is idle, and returns the outcome. */
   asked(node: number, names?: readonly string[], timeMs?: number): AggregateOutcome & { at: number } {
     const id = this.ask(node, names, timeMs)
     this.run()
@@ -115,12 +114,12 @@ export class EchoNetwork {
     return outcome
   }
 
-  /** Runs `task` at a time to come. */
+  /** Schedules `task` for the virtual time `ms`. */
   at(ms: number, task: () => void): void {
     this.#tasks.push({ at: ms, order: this.#order++, run: task })
   }
 
-  /** The link breaks; what is under way on it is lost, and both sides notice. */
+  /** Breaks a link. Messages in flight are lost, and both ends are notified. */
   cut(a: number, b: number): void {
     this.#down.add(`${a} ${b}`).add(`${b} ${a}`)
     this.apply(a, this.engine(a).removeNeighbour(b, this.now))
@@ -131,7 +130,7 @@ export class EchoNetwork {
     for (const [a, b] of this.#options.edges) if (a === node || b === node) this.cut(a, b)
   }
 
-  /** From here on nothing comes out of the node, and nobody notices. */
+  /** Silently drops all further messages from `node`. */
   mute(node: number): void {
     for (const [a, b] of this.#options.edges) {
       if (a === node) this.#down.add(`${a} ${b}`)
@@ -139,7 +138,7 @@ export class EchoNetwork {
     }
   }
 
-  /** A message as if `from` had sent it now. */
+  /** Delivers a message immediately, as if `from` had sent it. */
   inject(from: number, to: number, message: AggregateMessage): void {
     this.apply(to, this.engine(to).onMessage(from, message, this.now))
   }
@@ -163,18 +162,18 @@ export class EchoNetwork {
       else if (action.kind === 'strike') this.strikes.push({ node, peer: action.peer, reason: action.reason })
       else {
         const { id, from, contributions } = action
-        const areRight = contributions.every(({ peer, statement, signature: given }) =>
+        const areValid = contributions.every(({ peer, statement, signature: given }) =>
           Buffer.from(given).equals(signature(peer, bytesToSign(id, statement)))
         )
         this.at(this.now + (this.#options.checkMs ?? 0), () =>
-          this.apply(node, this.engine(node).onChecked(id, from, areRight))
+          this.apply(node, this.engine(node).onChecked(id, from, areValid))
         )
       }
     }
-    this.#watch(node)
+    this.#scheduleTick(node)
   }
 
-  /** Messages that went over the busiest link. */
+  /** The number of messages on the busiest link. */
   get mostPerLink(): number {
     const counts = new Map<string, number>()
     for (const { from, to } of this.sent) {
@@ -184,7 +183,7 @@ export class EchoNetwork {
     return Math.max(0, ...counts.values())
   }
 
-  /** Numbers of the nodes that failed links lead from and to. */
+  /** Returns the failed links with node indexes instead of PeerIds, sorted. */
   failures({ failed }: { failed: readonly FailedLink[] }): Array<[from: number, to: number, reason: string]> {
     return failed
       .map(({ from, to, reason }): [number, number, string] => [
@@ -222,8 +221,8 @@ export class EchoNetwork {
     })
   }
 
-  /** Wakes the engine when its next deadline comes. */
-  #watch(node: number): void {
+  /** Schedules a tick of the engine for its next deadline. */
+  #scheduleTick(node: number): void {
     const next = this.engine(node).nextDeadline
     if (next === undefined || next >= (this.#deadlines[node] as number)) return
     this.#deadlines[node] = next
@@ -234,7 +233,7 @@ export class EchoNetwork {
   }
 }
 
-/** As good as a signature where nobody breaks the rules on purpose, and a thousand times as quick. */
+/** Returns a fake signature (an FNV-1a hash). It is not secure, but much faster than a real one. */
 export function signature(peer: string, bytes: Uint8Array): Uint8Array<ArrayBuffer> {
   let state = 0x811c9dc5
   for (let i = 0; i < peer.length; i++) state = Math.imul(state ^ peer.charCodeAt(i), 0x01000193)

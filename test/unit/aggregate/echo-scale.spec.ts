@@ -7,8 +7,8 @@ import { EchoNetwork } from './echo-network.ts'
 const NODES = 10_000
 const LINKS_EACH = 4
 
-/** Each node has links to some of those before it, as nodes that join one after the other have. */
-function grown(nodes: number, linksEach: number, seed: number): Edge[] {
+/** Builds a graph in which each node links to some earlier nodes, as if the nodes had joined one by one. */
+function grownGraph(nodes: number, linksEach: number, seed: number): Edge[] {
   const random = seededRandom(seed)
   const edges: Edge[] = []
   for (let node = 1; node < nodes; node++) {
@@ -19,9 +19,9 @@ function grown(nodes: number, linksEach: number, seed: number): Edge[] {
 }
 
 describe('an echo through 10,000 nodes', () => {
-  it('is exact, with two messages a link @slow', () => {
+  it('is exact, with two messages per link @slow', () => {
     const start = performance.now()
-    const edges = grown(NODES, LINKS_EACH, 7)
+    const edges = grownGraph(NODES, LINKS_EACH, 7)
     const random = seededRandom(8)
     const held = Array.from({ length: NODES }, (_, node) => [
       `${node % 7 === 0 ? '-' : ''}${node}.${node % 100}1`,
@@ -37,14 +37,14 @@ describe('an echo through 10,000 nodes', () => {
       values: node => held[node] as string[]
     })
     const outcome = net.asked(4_321)
-    const [figure] = outcome.figures
+    const [summary] = outcome.figures
     const all = held.flat().map(text => parseDecimal(text))
-    assert.deepEqual([outcome.nodes, figure?.values], [NODES, 2 * NODES])
-    assert.deepEqual(figure?.sum, all.reduce(addDecimals, ZERO))
+    assert.deepEqual([outcome.nodes, summary?.values], [NODES, 2 * NODES])
+    assert.deepEqual(summary?.sum, all.reduce(addDecimals, ZERO))
     assert.deepEqual([outcome.failed, outcome.moreFailed], [[], 0])
     assert.equal(net.sent.length, 2 * edges.length)
     assert.equal(net.mostPerLink, 2)
-    const sum = formatDecimal(figure?.sum ?? ZERO)
+    const sum = formatDecimal(summary?.sum ?? ZERO)
     const took = ((performance.now() - start) / 1_000).toFixed(1)
     const counts = `${edges.length} links, ${net.sent.length} messages`
     console.log(

@@ -11,23 +11,23 @@ const complete = (nodes: number): Edge[] =>
 const tree = (nodes: number): Edge[] =>
   Array.from({ length: nodes - 1 }, (_, i) => [Math.floor(i / 2), i + 1] as const)
 
-/** A random tree with up to `extra` further links, as many as there can be. */
+/** Builds a random tree with `extra` additional links, or as many as fit. */
 const someGraph = (nodes: number, extra: number, random: Random): Edge[] =>
   randomGraph(nodes, Math.min(extra, ((nodes - 1) * (nodes - 2)) / 2), random)
 
-/** Nodes that can be reached from `start` without `gone`. */
-function reachable(start: number, edges: readonly Edge[], gone: number): number[] {
+/** Returns the nodes that are reachable from `start` without passing through `removed`. */
+function reachable(start: number, edges: readonly Edge[], removed: number): number[] {
   const found = new Set([start])
   for (const node of found) {
     for (const [a, b] of edges) {
-      if (a === node && b !== gone) found.add(b)
-      if (b === node && a !== gone) found.add(a)
+      if (a === node && b !== removed) found.add(b)
+      if (b === node && a !== removed) found.add(a)
     }
   }
   return [...found]
 }
 
-/** Each link has a latency of its own, and each message some more. */
+/** Returns a latency function with a fixed base latency per link, plus jitter per message. */
 function jittery(seed: number): (a: number, b: number) => number {
   const random = seededRandom(seed)
   const links = new Map<string, number>()
@@ -53,15 +53,15 @@ describe('an echo', () => {
   ]
   for (const [name, edges] of topologies) {
     for (const nodes of [3, 4, 10, 31]) {
-      it(`counts each of ${nodes} nodes of ${name} once, from wherever it is asked`, () => {
-        for (const asker of [0, 1, nodes - 1]) {
+      it(`counts each of ${nodes} nodes of ${name} once, from any initiator`, () => {
+        for (const initiator of [0, 1, nodes - 1]) {
           const net = new EchoNetwork({
             nodes,
             edges: edges(nodes),
-            latency: jittery(asker + 1),
+            latency: jittery(initiator + 1),
             rttMs: () => 200
           })
-          const outcome = net.asked(asker)
+          const outcome = net.asked(initiator)
           assert.equal(outcome.nodes, nodes)
           assert.equal(sumOf(outcome), `${(nodes * (nodes - 1)) / 2}`)
           assert.deepEqual([outcome.trusted, outcome.failed, outcome.moreFailed], [0, [], 0])
@@ -73,7 +73,7 @@ describe('an echo', () => {
     }
   }
 
-  it('is exact for any values in any network, with two messages a link @slow', () => {
+  it('is exact for any values in any network, with two messages per link @slow', () => {
     const values = fc.array(
       fc
         .tuple(fc.constantFrom('', '-'), fc.nat(), fc.nat())
@@ -108,7 +108,7 @@ describe('an echo', () => {
     )
   })
 
-  it('brings count, minimum and maximum of several names in the same messages', () => {
+  it('aggregates count, sum, minimum and maximum of several names without extra messages', () => {
     const values = (node: number, name: string) =>
       name === 'a' ? ['1.5', `${-node}`] : name === 'b' && node === 3 ? ['7'] : []
     const net = new EchoNetwork({ nodes: 5, edges: ring(5), values })
@@ -122,7 +122,7 @@ describe('an echo', () => {
     assert.equal(net.sent.length, 10)
   })
 
-  it('tells what each node holds, with its name', () => {
+  it('lists the contribution of each node with its peer id', () => {
     const net = new EchoNetwork({ nodes: 6, edges: ring(6) })
     const { contributions } = net.asked(2)
     assert.deepEqual(
@@ -132,12 +132,12 @@ describe('an echo', () => {
     assert.equal(contributions[0]?.peer, net.keys[2])
   })
 
-  it('needs nobody else', () => {
+  it('completes immediately on a single node', () => {
     const outcome = new EchoNetwork({ nodes: 1, edges: [] }).asked(0)
     assert.deepEqual([outcome.nodes, outcome.at, outcome.failed], [1, 0, []])
   })
 
-  it('takes several questions of several askers at once, each exact @slow', () => {
+  it('gives exact results for concurrent questions from several initiators @slow', () => {
     const edges = randomGraph(20, 15, seededRandom(5))
     const net = new EchoNetwork({ nodes: 20, edges, latency: jittery(5), rttMs: () => 200 })
     const ids = Array.from({ length: 50 }, (_, i) => net.ask(i % 20, [`name ${i}`]))
@@ -151,7 +151,7 @@ describe('an echo', () => {
     assert.equal(net.sent.length, 50 * 2 * edges.length)
   })
 
-  it('answers 50 questions at once of one asker, and says of the 51st that it was not sent', () => {
+  it('answers 50 concurrent questions from one initiator, and reports the 51st as unsent', () => {
     const net = new EchoNetwork({ nodes: 3, edges: line(3) })
     const ids = Array.from({ length: 51 }, (_, i) => {
       assert.equal(net.engine(0).waitMs(0) > 0, i === 50)
@@ -164,26 +164,26 @@ describe('an echo', () => {
     assert.deepEqual(net.failures(outcomes[50] as never), [[0, 1, 'unsent']])
   })
 
-  it('is over as soon as the last has answered, and waits for nobody', () => {
+  it('completes as soon as the last answer arrives', () => {
     const net = new EchoNetwork({ nodes: 9, edges: ring(9), latency: () => 10 })
-    // The far end is 4 links away; the two ends there have met after one more.
+    // The farthest nodes are 4 links away. Their questions cross on the link between them, and the answers take 4 links back.
     assert.equal(net.asked(0).at, 90)
   })
 
-  it('makes at most 64 hops, and says where it ended @slow', () => {
+  it('travels at most 64 hops, and reports the link where it stopped @slow', () => {
     const net = new EchoNetwork({ nodes: 70, edges: line(70), latency: () => 1 })
     const outcome = net.asked(0, ['value'], 60_000)
     assert.equal(outcome.nodes, 65)
     assert.deepEqual(net.failures(outcome), [[64, 65, 'too-far']])
   })
 
-  it('forgives a link that was too far when its end is counted from the other side @slow', () => {
+  it('does not report a link beyond the hop limit if its far node is counted by another route @slow', () => {
     const net = new EchoNetwork({ nodes: 129, edges: ring(129), latency: () => 1 })
     const outcome = net.asked(0, ['value'], 60_000)
     assert.deepEqual([outcome.nodes, outcome.failed], [129, []])
   })
 
-  it('adds up what more than 256 nodes hold, and says how many it trusts @slow', () => {
+  it('uses subtotals above 256 nodes, and reports how many nodes are unverified @slow', () => {
     const run = (nodes: number, options: Partial<EchoOptions> = {}) =>
       new EchoNetwork({ nodes, edges: tree(nodes), ...options }).asked(0)
     const all = run(256)
@@ -198,7 +198,7 @@ describe('an echo', () => {
     assert.ok(many.trusted > 700)
   })
 
-  it('adds up, too, what is too long for a frame @slow', () => {
+  it('uses a subtotal when the contributions do not fit in a frame @slow', () => {
     const long = (node: number) => `${node + 1}${'0'.repeat(998)}`
     const net = new EchoNetwork({
       nodes: 60,
@@ -212,12 +212,12 @@ describe('an echo', () => {
     assert.ok(outcome.trusted > 0)
   })
 
-  it('forgives a link over which it did not ask when the question comes over it', () => {
+  it('does not report a link as unsent if the same question later arrives over it', () => {
     const names = Array.from({ length: 8 }, (_, i) => `name ${i}`)
-    // So long that three of them are added up; then 2 is not known by name.
+    // The values are so long that three contributions become a subtotal, which hides the identity of node 2.
     const values = () => ['9'.repeat(1_000)]
     const net = new EchoNetwork({ nodes: 6, edges: [...ring(3), [2, 4], [2, 5]], values })
-    // Node 1 has asked 0 and 2 as often as it may.
+    // Node 1 exhausts its rate limit towards nodes 0 and 2.
     for (let i = 0; i < 50; i++) net.engine(1).ask({ names: [`${i}`], timeMs: 5_000 }, 0)
     net.join(1, 3)
     net.run(10)
@@ -226,7 +226,7 @@ describe('an echo', () => {
     assert.deepEqual([outcome.nodes, outcome.failed], [6, []])
   })
 
-  it('counts nobody who joins on the way, and everybody the next time', () => {
+  it('omits a node that joins during a question, and counts it in the next question', () => {
     const net = new EchoNetwork({ nodes: 5, edges: line(4) })
     const first = net.ask(0)
     net.run(15)
@@ -236,7 +236,7 @@ describe('an echo', () => {
     assert.equal(net.asked(0).nodes, 5)
   })
 
-  it('is over at the deadline of the one who asked, whoever is silent', () => {
+  it("completes by the initiator's deadline if a node is silent", () => {
     const net = new EchoNetwork({ nodes: 8, edges: line(8), rttMs: () => 20 })
     net.mute(6)
     const outcome = net.asked(0, ['value'], 2_000)
@@ -244,7 +244,7 @@ describe('an echo', () => {
     assert.ok(outcome.at > 1_500 && outcome.at < 2_000, `${outcome.at}`)
   })
 
-  it('leaves each on the way enough time to tell who was silent behind it', () => {
+  it('leaves each hop enough time to report its silent neighbours', () => {
     for (const seed of [1, 2, 3]) {
       const random = seededRandom(seed)
       const edges = randomGraph(40, 20, random)
@@ -268,7 +268,7 @@ describe('an echo', () => {
     }
   })
 
-  it('does not ask where no time is left, and says so', () => {
+  it('does not forward a question with no time left, and reports that link', () => {
     const net = new EchoNetwork({ nodes: 4, edges: line(4), latency: () => 100 })
     const outcome = net.asked(0, ['value'], 600)
     assert.deepEqual([outcome.nodes, net.failures(outcome)], [3, [[2, 3, 'no-time']]])
@@ -276,7 +276,7 @@ describe('an echo', () => {
 })
 
 describe('an echo when nodes die', () => {
-  it('names both links of a node of a ring that dies, and has all the others', () => {
+  it('reports both links of a dead node in a ring, and counts all other nodes', () => {
     const net = new EchoNetwork({ nodes: 6, edges: ring(6), latency: () => 10 })
     const id = net.ask(0)
     net.at(25, () => net.kill(3))
@@ -291,7 +291,7 @@ describe('an echo when nodes die', () => {
     assert.ok((outcome?.at ?? 0) < 200, 'nobody waits for the dead')
   })
 
-  it('names the first broken link of a line, since who is behind it is not known', () => {
+  it('reports only the first broken link of a chain, because the nodes behind it are unknown', () => {
     const net = new EchoNetwork({ nodes: 6, edges: line(6), latency: () => 10 })
     const id = net.ask(0)
     net.at(35, () => net.kill(2))
@@ -300,21 +300,21 @@ describe('an echo when nodes die', () => {
     assert.equal(net.answer(id)?.nodes, 2)
   })
 
-  it('is complete when a link breaks between two who are counted', () => {
+  it('is complete when a link breaks between two counted nodes', () => {
     const net = new EchoNetwork({
       nodes: 4,
       edges: ring(4),
       latency: (a, b) => (a + b === 5 ? 30 : 10)
     })
     const id = net.ask(0)
-    // 2 and 3 have asked each other by then; neither will have the other's answer.
+    // By then nodes 2 and 3 have sent each other the question, and neither message will arrive.
     net.at(25, () => net.cut(2, 3))
     net.run()
     const outcome = net.answer(id)
     assert.deepEqual([outcome?.nodes, outcome?.failed], [4, []])
   })
 
-  it('never counts wrongly: what it has is exact, and what it lacks is named @slow', () => {
+  it('sums exactly the counted nodes, and reports a failed link if any node is missing @slow', () => {
     fc.assert(
       fc.property(
         fc.integer({ min: 4, max: 20 }),
@@ -334,10 +334,10 @@ describe('an echo when nodes die', () => {
           const counted = outcome.contributions.map(({ peer }) => net.keys.indexOf(peer))
           assert.equal(outcome.nodes, new Set(counted).size)
           assert.equal(sumOf(outcome), `${counted.reduce((sum, node) => sum + node, 0)}`)
-          // Who was gone before the question came near is no part of the network any more.
+          // Nodes that are reachable only through the victim need not be counted or reported.
           const left = reachable(0, edges, victim)
-          const isWhole = left.every(node => counted.includes(node))
-          assert.ok(isWhole || outcome.failed.length > 0, 'something is missing and nobody says so')
+          const isComplete = left.every(node => counted.includes(node))
+          assert.ok(isComplete || outcome.failed.length > 0, 'something is missing and nobody says so')
           assert.ok(net.mostPerLink <= 2)
         }
       ),
@@ -345,7 +345,7 @@ describe('an echo when nodes die', () => {
     )
   })
 
-  it('forgets a question whose asker is gone', () => {
+  it('drops a question whose initiator has disconnected', () => {
     const net = new EchoNetwork({ nodes: 4, edges: line(4), latency: () => 10 })
     net.ask(0)
     net.at(15, () => net.kill(0))
@@ -354,9 +354,9 @@ describe('an echo when nodes die', () => {
     assert.ok(net.engines.every(engine => engine.nextDeadline === undefined))
   })
 
-  it('takes part again when a question that it had no room for comes from somebody else', () => {
+  it('joins a question that it declined over the rate limit when another neighbour forwards it', () => {
     const net = new EchoNetwork({ nodes: 3, edges: ring(3), latency: (a, b) => (a + b === 1 ? 1 : 30) })
-    // 1 has let 0 ask as often as it may.
+    // Node 0 exhausts its rate limit at node 1.
     for (let i = 0; i < 50; i++) {
       net.inject(0, 1, {
         type: 'question',

@@ -3,7 +3,7 @@ import fc from 'fast-check'
 import { Bitset } from '../../../src/base/bitset.ts'
 
 describe('Bitset', () => {
-  it('is what a set of numbers is, and survives its bytes', () => {
+  it('behaves like a Set of numbers, and round-trips through bytes', () => {
     fc.assert(
       fc.property(fc.array(fc.record({ i: fc.nat(99), add: fc.boolean() })), steps => {
         const model = new Set<number>()
@@ -22,7 +22,7 @@ describe('Bitset', () => {
     )
   })
 
-  it('refuses bytes of another length, and flags out of range', () => {
+  it('refuses bytes of the wrong length, and indexes out of range', () => {
     assert.throws(() => Bitset.fromBytes(new Uint8Array(2), 17), RangeError)
     assert.throws(() => new Bitset(8).add(8), RangeError)
     assert.equal(new Bitset(8).has(8), false)

@@ -39,7 +39,7 @@ describe('the cover of a folder', () => {
 })
 
 describe('the kind of a folder', () => {
-  it('follows its files and discs', () => {
+  it('is derived from its files and disc subfolders', () => {
     const kindOf = (files: string) =>
       folderKind(
         'A',

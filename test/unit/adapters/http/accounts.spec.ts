@@ -12,9 +12,9 @@ import { FakeNode } from '../../../support/fake-node.ts'
 
 const TOKEN = 'a-token'
 const PASSWORD = 'blue danube 1867'
-/** Of the same construction as the real one, and quick. */
+/** Cheap scrypt parameters, to keep the tests fast. */
 const LIGHT = { N: 2, r: 1, p: 1 }
-const nowhere = { load: async () => [], save: async () => undefined }
+const nullStore = { load: async () => [], save: async () => undefined }
 
 describe('accounts', () => {
   let now: number
@@ -22,12 +22,12 @@ describe('accounts', () => {
 
   beforeEach(() => {
     now = 1_000
-    const accounts = new Accounts(nowhere, [], new Passwords(LIGHT), () => now)
+    const accounts = new Accounts(nullStore, [], new Passwords(LIGHT), () => now)
     api = buildApi({
       node: new FakeNode(),
       token: TOKEN,
       accounts,
-      sessions: new Sessions(nowhere),
+      sessions: new Sessions(nullStore),
       trustedProxies: ['172.17.0.0/16']
     })
   })
@@ -56,14 +56,14 @@ describe('accounts', () => {
   const status = async (token: string) =>
     (await api.inject({ url: '/api/v1/status', headers: { authorization: `Bearer ${token}` } })).statusCode
 
-  it('give a session for the right password', async () => {
+  it('grant a session for the correct password', async () => {
     await add('ana', 'viewer')
     const { token, role } = (await login('ana', PASSWORD)).json()
     assert.equal(role, 'viewer')
     assert.equal(await status(token), 200)
   })
 
-  it('lose their sessions with their password, and when they are removed', async () => {
+  it('lose their sessions when the password changes or the account is removed', async () => {
     await add('ana', 'user')
     await add('bob', 'user')
     const [first, other] = [
@@ -84,18 +84,18 @@ describe('accounts', () => {
     )
   })
 
-  it('test a wrong password five times, of a hundred, and then the right one a minute later', async () => {
+  it('check only five of a hundred wrong passwords, and accept the correct one a minute later', async () => {
     await add('ana', 'user')
-    const answers: number[] = []
-    for (let i = 0; i < 100; i++) answers.push((await login('ana', `guess ${i}`, `10.0.0.${i}`)).statusCode)
-    assert.equal(answers.filter(code => code === 401).length, MAX_TRIES)
-    assert.equal(answers.filter(code => code === 429).length, 100 - MAX_TRIES)
+    const statuses: number[] = []
+    for (let i = 0; i < 100; i++) statuses.push((await login('ana', `guess ${i}`, `10.0.0.${i}`)).statusCode)
+    assert.equal(statuses.filter(code => code === 401).length, MAX_TRIES)
+    assert.equal(statuses.filter(code => code === 429).length, 100 - MAX_TRIES)
     assert.equal((await login('ana', PASSWORD)).statusCode, 429)
     now += 60_000
     assert.equal((await login('ana', PASSWORD)).statusCode, 200)
   })
 
-  it('test as many from one network, whatever the names', async () => {
+  it('limit login attempts per network, regardless of the user name', async () => {
     const codes: number[] = []
     for (let i = 0; i <= MAX_TRIES; i++)
       codes.push((await login(`name${i}`, 'guess', `2001:db8:1:2::${i + 1}`)).statusCode)
@@ -103,7 +103,7 @@ describe('accounts', () => {
     assert.equal((await login('name', 'guess', '2001:db8:1:3::1')).statusCode, 401)
   })
 
-  it('give an admin no more than a user may do where others can read the password', async () => {
+  it('downgrade an admin to the user role if the password was sent in clear text over a network', async () => {
     await add('ana', 'admin')
     const proxy = (protocol: string) => ({ 'x-forwarded-for': '203.0.113.5', 'x-forwarded-proto': protocol })
     const roles = [
@@ -112,7 +112,7 @@ describe('accounts', () => {
       await login('ana', PASSWORD, '127.0.0.1', proxy('http')),
       await login('ana', PASSWORD, '127.0.0.1', proxy('https')),
       await login('ana', PASSWORD, '192.168.1.7', proxy('https'))
-    ].map(answer => answer.json().role)
+    ].map(response => response.json().role)
     assert.deepEqual(roles, ['admin', 'user', 'user', 'admin', 'user'])
   })
 
@@ -128,7 +128,7 @@ describe('accounts', () => {
     assert.equal(await roleVia('172.18.0.1', 'https'), 'user')
   })
 
-  it('push out no sessions but their own oldest ones', async () => {
+  it('evict only their own oldest sessions', async () => {
     await add('ana', 'viewer')
     const { code } = (await asOwner('POST', '/login/codes')).json()
     const owner = (await api.inject({ method: 'POST', url: '/api/v1/login', payload: { code } })).json().token
@@ -140,7 +140,7 @@ describe('accounts', () => {
     assert.equal(statuses.at(-1), 200)
   })
 
-  it('refuse short passwords, odd names, and a second account of one name', async () => {
+  it('refuse short passwords, invalid names and roles, and duplicate names', async () => {
     await add('ana', 'user')
     const bad: [object, number][] = [
       [{ name: 'bob', password: 'short' }, 400],
@@ -151,7 +151,7 @@ describe('accounts', () => {
     for (const [body, code] of bad) assert.equal((await asOwner('POST', '/users', body)).statusCode, code)
   })
 
-  it('are kept as hashes @slow', async () => {
+  it('store passwords as hashes @slow', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'p2pnode-accounts-'))
     try {
       const path = join(folder, 'accounts.json')
@@ -164,7 +164,7 @@ describe('accounts', () => {
     }
   })
 
-  it('read a hash that another program made @slow', async () => {
+  it('verify a hash created by another program @slow', async () => {
     // Python: hashlib.scrypt('contraseña'.encode(), salt=bytes(range(16)), n=2**15, r=8, p=3, maxmem=2**26, dklen=32)
     const hash = '$scrypt$ln=15,r=8,p=3$AAECAwQFBgcICQoLDA0ODw$mpVYYGMnfiuZtGH8sn4jxbZn5lL/f8rbifs9/fAJsuc'
     const passwords = new Passwords()

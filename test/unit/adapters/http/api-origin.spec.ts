@@ -13,20 +13,20 @@ describe('--api-origin', () => {
       const token = newToken()
       await using app = buildApi({ node: new FakeNode(), token, origin: parseOrigin('--api-origin', given) })
       const { host, origin } = new URL(url)
-      const ask = (headers: Record<string, string>) =>
+      const request = (headers: Record<string, string>) =>
         app.inject({
           method: 'POST',
           url: '/api/v1/login/codes',
           headers: { authorization: `Bearer ${token}`, ...headers }
         })
-      assert.equal((await ask({ host, origin })).json().url, url)
+      assert.equal((await request({ host, origin })).json().url, url)
       // A proxy may send the address of the node as Host.
-      assert.equal((await ask({ host: '127.0.0.1:4800', origin })).json().url, url)
-      assert.equal((await ask({ host, origin: 'http://192.168.1.21:4800' })).statusCode, 403)
-      assert.match((await ask({ host: '192.168.1.21:4800' })).json().message, /--api-origin/)
+      assert.equal((await request({ host: '127.0.0.1:4800', origin })).json().url, url)
+      assert.equal((await request({ host, origin: 'http://192.168.1.21:4800' })).statusCode, 403)
+      assert.match((await request({ host: '192.168.1.21:4800' })).json().message, /--api-origin/)
     })
 
-  it('takes only the URL of a page', () => {
+  it('accepts only an HTTP(S) URL without credentials, query or fragment', () => {
     for (const text of ['files.example', 'ftp://a', 'https://me@a', 'https://a/?b', 'https://a/#b'])
       assert.throws(() => parseOrigin('--api-origin', text), /--api-origin must be/)
   })

@@ -18,14 +18,14 @@ describe('the HTTP API', () => {
 
   afterEach(() => api.close())
 
-  const ask = async (method: InjectOptions['method'], url: string, given: InjectOptions = {}) => {
+  const request = async (method: InjectOptions['method'], url: string, given: InjectOptions = {}) => {
     const headers = { authorization: `Bearer ${TOKEN}`, ...given.headers }
-    const answer = await api.inject({ ...given, method, url, headers })
+    const response = await api.inject({ ...given, method, url, headers })
     return {
-      status: answer.statusCode,
-      body: answer.body,
-      headers: answer.headers,
-      json: () => answer.json()
+      status: response.statusCode,
+      body: response.body,
+      headers: response.headers,
+      json: () => response.json()
     }
   }
   const events = (body: string) =>
@@ -34,7 +34,7 @@ describe('the HTTP API', () => {
       .filter(line => line.startsWith('data: '))
       .map(line => JSON.parse(line.slice(6)))
 
-  describe('lets in', () => {
+  describe('access control', () => {
     const cases: { name: string; url?: string; headers: Record<string, string>; status: number }[] = [
       { name: 'the holder of the token', headers: { authorization: `Bearer ${TOKEN}` }, status: 200 },
       { name: 'nobody without a token', headers: {}, status: 401 },
@@ -73,44 +73,46 @@ describe('the HTTP API', () => {
     ]
     for (const { name, url = '/api/v1/status', headers, status } of cases) {
       it(name, async () => {
-        const answer = await api.inject({ url, headers })
-        assert.equal(answer.statusCode, status)
-        if (status !== 200) assert.equal(answer.json().type, 'error')
+        const response = await api.inject({ url, headers })
+        assert.equal(response.statusCode, status)
+        if (status !== 200) assert.equal(response.json().type, 'error')
       })
     }
   })
 
-  it('answers each list under its plural', async () => {
+  it('returns each list under its plural name', async () => {
     node.running.push(aDownload())
     for (const name of ['shares', 'entries', 'downloads', 'uploads', 'peers', 'wants']) {
-      const { status, json } = await ask('GET', `/api/v1/${name}`)
+      const { status, json } = await request('GET', `/api/v1/${name}`)
       assert.equal(status, 200)
       assert.deepEqual(Object.keys(json()), [name])
       assert.ok(Array.isArray(json()[name]))
     }
-    assert.deepEqual((await ask('GET', '/api/v1/doctor')).json().checks.length, 1)
+    assert.deepEqual((await request('GET', '/api/v1/doctor')).json().checks.length, 1)
   })
 
-  it('keeps wants, and makes links', async () => {
-    const { status, json } = await ask('POST', '/api/v1/wants', { payload: { text: 'summer', get: true } })
+  it('adds and removes wants, and creates links', async () => {
+    const { status, json } = await request('POST', '/api/v1/wants', {
+      payload: { text: 'summer', get: true }
+    })
     assert.deepEqual([status, json().id, json().get], [201, 'w1', true])
-    assert.equal((await ask('DELETE', '/api/v1/wants/w1')).status, 200)
-    assert.equal((await ask('DELETE', '/api/v1/wants/w1')).status, 404)
-    assert.equal((await ask('POST', '/api/v1/wants', { payload: { text: '' } })).status, 400)
-    assert.equal((await ask('GET', `/api/v1/link?target=${anEntry().cid}`)).json().cid, anEntry().cid)
+    assert.equal((await request('DELETE', '/api/v1/wants/w1')).status, 200)
+    assert.equal((await request('DELETE', '/api/v1/wants/w1')).status, 404)
+    assert.equal((await request('POST', '/api/v1/wants', { payload: { text: '' } })).status, 400)
+    assert.equal((await request('GET', `/api/v1/link?target=${anEntry().cid}`)).json().cid, anEntry().cid)
   })
 
-  it('answers a long list of entries whole', async () => {
+  it('returns a long list of entries in full', async () => {
     node.own = Array.from({ length: 1_000 }, (_, i) => anEntry({ name: `${i}.txt` }))
-    assert.deepEqual((await ask('GET', '/api/v1/entries')).json(), { entries: node.own })
+    assert.deepEqual((await request('GET', '/api/v1/entries')).json(), { entries: node.own })
   })
 
-  it('shares, and takes a path as the name of a share', async () => {
-    const shared = await ask('POST', '/api/v1/shares', { payload: { path: '/home/ana/music' } })
+  it('adds a share, and accepts its path as the identifier to remove it', async () => {
+    const shared = await request('POST', '/api/v1/shares', { payload: { path: '/home/ana/music' } })
     assert.equal(shared.status, 201)
     assert.equal(shared.json().id, 's1')
-    assert.equal((await ask('POST', '/api/v1/shares/scan')).status, 200)
-    const removed = await ask('DELETE', `/api/v1/shares/${encodeURIComponent('/home/ana/music')}`)
+    assert.equal((await request('POST', '/api/v1/shares/scan')).status, 200)
+    const removed = await request('DELETE', `/api/v1/shares/${encodeURIComponent('/home/ana/music')}`)
     assert.equal(removed.status, 200)
     assert.deepEqual(node.offered, [])
   })
@@ -158,18 +160,18 @@ describe('the HTTP API', () => {
     ]
     for (const [name, method, url, payload, status, fields] of cases) {
       it(name, async () => {
-        const answer = await ask(method, url, payload === undefined ? {} : { payload })
-        assert.equal(answer.status, status)
-        assert.equal(answer.json().type, 'error')
-        assert.partialDeepStrictEqual(answer.json(), fields)
+        const response = await request(method, url, payload === undefined ? {} : { payload })
+        assert.equal(response.status, status)
+        assert.equal(response.json().type, 'error')
+        assert.partialDeepStrictEqual(response.json(), fields)
       })
     }
   })
 
   // RFC 9457, section 3.
-  it('describes problems, under their own type to who accepts it', async () => {
+  it('returns problem details, as application/problem+json if the client accepts it', async () => {
     const url = '/api/v1/downloads/d9'
-    const usual = await ask('DELETE', url)
+    const usual = await request('DELETE', url)
     assert.match(String(usual.headers['content-type']), /^application\/json/)
     const message = 'there is no download d9'
     assert.deepEqual(usual.json(), {
@@ -181,105 +183,109 @@ describe('the HTTP API', () => {
       detail: message
     })
     const accept = 'application/problem+json, application/json'
-    const { headers } = await ask('DELETE', url, { headers: { accept } })
+    const { headers } = await request('DELETE', url, { headers: { accept } })
     assert.match(String(headers['content-type']), /^application\/problem\+json/)
   })
 
-  it('names field, value and a right example', async () => {
-    const { message } = (await ask('GET', '/api/v1/search?text=a&ttl=9')).json()
+  it('names the field, the value and a valid example in validation errors', async () => {
+    const { message } = (await request('GET', '/api/v1/search?text=a&ttl=9')).json()
     assert.match(message, /^ttl: .*7.*, got "9"; for example: 4$/)
   })
 
-  it('refuses before the stream begins what fails at once', async () => {
-    const answer = await ask('GET', '/api/v1/search?text=refused', {
+  it('returns an error status instead of a stream if the request fails immediately', async () => {
+    const response = await request('GET', '/api/v1/search?text=refused', {
       headers: { accept: 'text/event-stream' }
     })
-    assert.equal(answer.status, 400)
+    assert.equal(response.status, 400)
   })
 
-  it('streams a search to those who accept events', async () => {
+  it('streams a search to clients that accept text/event-stream', async () => {
     node.hits = [aHit(), aHit({ row: 2, name: 'b\nc' })]
-    const answer = await ask('GET', '/api/v1/search?text=a&wide=true&limit=5', {
+    const response = await request('GET', '/api/v1/search?text=a&wide=true&limit=5', {
       headers: { accept: 'text/event-stream' }
     })
-    assert.match(String(answer.headers['content-type']), /^text\/event-stream/)
+    assert.match(String(response.headers['content-type']), /^text\/event-stream/)
     assert.deepEqual(
-      events(answer.body).map(event => event.type),
+      events(response.body).map(event => event.type),
       ['hit', 'hit', 'done']
     )
     assert.deepEqual(node.asked, [['search', { text: 'a', wide: true, limit: 5 }]])
   })
 
-  it('collects a search for others', async () => {
-    const { hits, done } = (await ask('GET', '/api/v1/search?text=a')).json()
+  it('returns a search as one JSON object to other clients', async () => {
+    const { hits, done } = (await request('GET', '/api/v1/search?text=a')).json()
     assert.deepEqual(hits, [aHit()])
     assert.equal(done.type, 'done')
   })
 
-  it('collects hits in the order of their rows, and those last that all their providers deny', async () => {
+  it('sorts collected hits by row, with hits that all their providers deny last', async () => {
     node.hits = hitsToOrder()
-    const { hits } = (await ask('GET', '/api/v1/search?text=a')).json()
+    const { hits } = (await request('GET', '/api/v1/search?text=a')).json()
     assert.deepEqual(hits, [node.hits[1], node.hits[2], node.hits[0]])
   })
 
-  it('starts a download that goes on by itself', async () => {
-    const answer = await ask('POST', '/api/v1/downloads', { payload: { target: CID, output: '/tmp/x' } })
-    assert.equal(answer.status, 202)
-    assert.deepEqual(answer.json(), aDownload({ path: '/tmp/x' }))
+  it('starts a download in the background, and responds with 202', async () => {
+    const response = await request('POST', '/api/v1/downloads', {
+      payload: { target: CID, output: '/tmp/x' }
+    })
+    assert.equal(response.status, 202)
+    assert.deepEqual(response.json(), aDownload({ path: '/tmp/x' }))
   })
 
   it('streams the progress of a download, and why it failed', async () => {
     const headers = { accept: 'text/event-stream' }
-    const good = await ask('POST', '/api/v1/downloads', { payload: { target: CID }, headers })
+    const good = await request('POST', '/api/v1/downloads', { payload: { target: CID }, headers })
     assert.deepEqual(
       events(good.body).map(event => event.type),
       ['progress', 'done']
     )
-    const bad = await ask('POST', '/api/v1/downloads', { payload: { target: 'broken' }, headers })
+    const bad = await request('POST', '/api/v1/downloads', { payload: { target: 'broken' }, headers })
     assert.deepEqual(events(bad.body).at(-1), { type: 'error', code: 'bad-content', message: 'wrong bytes' })
   })
 
-  it('changes downloads', async () => {
+  it('pauses, resumes and removes downloads', async () => {
     node.running.push(aDownload())
-    assert.equal((await ask('POST', '/api/v1/downloads/d1/pause')).json().state, 'paused')
-    assert.equal((await ask('POST', '/api/v1/downloads/d1/resume')).json().state, 'downloading')
-    assert.equal((await ask('DELETE', '/api/v1/downloads/d1')).status, 200)
+    assert.equal((await request('POST', '/api/v1/downloads/d1/pause')).json().state, 'paused')
+    assert.equal((await request('POST', '/api/v1/downloads/d1/resume')).json().state, 'downloading')
+    assert.equal((await request('DELETE', '/api/v1/downloads/d1')).status, 200)
   })
 
   it('lists the entries of a peer, as one object or as events', async () => {
-    assert.deepEqual((await ask('GET', `/api/v1/browse/${PEER}`)).json(), { entries: node.own })
-    const { body } = await ask('GET', `/api/v1/browse/${PEER}`, { headers: { accept: 'text/event-stream' } })
+    assert.deepEqual((await request('GET', `/api/v1/browse/${PEER}`)).json(), { entries: node.own })
+    const { body } = await request('GET', `/api/v1/browse/${PEER}`, {
+      headers: { accept: 'text/event-stream' }
+    })
     assert.deepEqual(events(body), [
       { type: 'entry', ...anEntry() },
       { type: 'done', entries: 1 }
     ])
   })
 
-  it('replays the events after the last id', async () => {
+  it('replays the events after Last-Event-ID', async () => {
     node.happened = [1, 2, 3].map(() => ({ type: 'neighbour:left', peerId: PEER, nickname: 'bob' }))
-    const { body } = await ask('GET', '/api/v1/events', { headers: { 'last-event-id': '2' } })
+    const { body } = await request('GET', '/api/v1/events', { headers: { 'last-event-id': '2' } })
     assert.match(body, /\nid: 3\nevent: neighbour:left\n/)
     assert.deepEqual(events(body), [{ type: 'neighbour:left', peerId: PEER, nickname: 'bob', at: 1_000 }])
   })
 
-  // HTML Living Standard, 9.2.3: an EventSource that comes back sends the header, to the address it was made with.
-  it('goes on behind the last id, wherever the address says that it once began', async () => {
+  // HTML Living Standard, 9.2.3: an EventSource reconnects to its original URL and sends the header.
+  it('prefers Last-Event-ID to the since parameter', async () => {
     node.happened = [1, 2, 3].map(() => ({ type: 'neighbour:left', peerId: PEER, nickname: 'bob' }))
     const url = '/api/v1/events?since=1'
-    assert.equal(events((await ask('GET', url)).body).length, 2)
-    const { body } = await ask('GET', url, { headers: { 'last-event-id': '2' } })
+    assert.equal(events((await request('GET', url)).body).length, 2)
+    const { body } = await request('GET', url, { headers: { 'last-event-id': '2' } })
     assert.equal(events(body).length, 1)
   })
 
-  it('ends a stream that fails with an event that an EventSource cannot take for its own', async () => {
+  it('ends a failing stream with a "failed" event, which is distinct from the error event of an EventSource', async () => {
     const headers = { accept: 'text/event-stream' }
-    const { body } = await ask('POST', '/api/v1/downloads', { payload: { target: 'broken' }, headers })
+    const { body } = await request('POST', '/api/v1/downloads', { payload: { target: 'broken' }, headers })
     const data = 'data: {"type":"error","code":"bad-content","message":"wrong bytes"}'
     assert.ok(body.endsWith(`event: failed\n${data}\n\nevent: error\n${data}\n\n`), body)
   })
 
-  // RFC 9110, 15.5.6: 405 names the methods that the resource has.
-  it('says which methods an address takes', async () => {
+  // RFC 9110, 15.5.6: a 405 response lists the methods that the resource supports.
+  it('lists the allowed methods of a route in a 405 response', async () => {
     const cases: [InjectOptions['method'], string, string][] = [
       ['PUT', '/api/v1/shares?x=1', 'GET, POST'],
       ['GET', '/api/v1/shares/scan', 'PATCH, DELETE, POST'],
@@ -287,29 +293,29 @@ describe('the HTTP API', () => {
       ['DELETE', '/api/v1/openapi.json', 'GET']
     ]
     for (const [method, url, allow] of cases) {
-      const { status, headers, json } = await ask(method, url)
+      const { status, headers, json } = await request(method, url)
       assert.deepEqual([status, headers.allow, json().code], [405, allow, 'method-not-allowed'])
     }
     for (const url of ['/api/v1/nothing', '/api/v1/openapixjson', '/api/v1/shares/a/b'])
-      assert.equal((await ask('PUT', url)).status, 404)
+      assert.equal((await request('PUT', url)).status, 404)
     assert.equal((await api.inject({ method: 'PUT', url: '/api/v1/shares' })).statusCode, 401)
   })
 
   it('connects and disconnects', async () => {
     const address = '/ip4/10.0.0.1/tcp/1'
-    assert.deepEqual((await ask('POST', '/api/v1/peers', { payload: { address } })).json(), {
+    assert.deepEqual((await request('POST', '/api/v1/peers', { payload: { address } })).json(), {
       peerId: PEER,
       address
     })
-    assert.equal((await ask('DELETE', '/api/v1/peers/ana~7f3k')).status, 200)
+    assert.equal((await request('DELETE', '/api/v1/peers/ana~7f3k')).status, 200)
     assert.deepEqual(node.asked.at(-1), ['disconnect', 'ana~7f3k'])
   })
 
-  it('answers before it leaves', async () => {
-    assert.equal((await ask('POST', '/api/v1/leave')).status, 202)
+  it('responds with 202 to a request to leave', async () => {
+    assert.equal((await request('POST', '/api/v1/leave')).status, 202)
   })
 
-  it('is not ready while the node cannot say how it is', async () => {
+  it('fails readyz but passes healthz while the node cannot report its status', async () => {
     node.status = () => {
       throw new Error('stopped')
     }
@@ -317,8 +323,8 @@ describe('the HTTP API', () => {
     assert.equal((await api.inject('/healthz')).statusCode, 200)
   })
 
-  it('describes itself', async () => {
-    const { paths, components } = (await ask('GET', '/api/v1/openapi.json')).json()
+  it('serves its OpenAPI document', async () => {
+    const { paths, components } = (await request('GET', '/api/v1/openapi.json')).json()
     assert.ok(paths['/api/v1/search'].get.responses['200'].content['text/event-stream'])
     assert.ok(components.schemas.Hit)
     // OpenAPI 3.1, Request Body Object.

@@ -50,17 +50,17 @@ describe('GET content', () => {
   afterEach(() => server.close())
 
   async function open(headers: Record<string, string> = {}, method = 'GET', path = PATH) {
-    const asked = httpRequest(new URL(path, server.url), {
+    const outgoing = httpRequest(new URL(path, server.url), {
       method,
       headers: { authorization: `Bearer ${TOKEN}`, ...headers },
       agent: false
     })
-    asked.end()
-    const [response] = (await once(asked, 'response')) as [IncomingMessage]
+    outgoing.end()
+    const [response] = (await once(outgoing, 'response')) as [IncomingMessage]
     return response
   }
 
-  async function ask(...given: Parameters<typeof open>) {
+  async function request(...given: Parameters<typeof open>) {
     const response = await open(...given)
     const body = Buffer.concat(await response.toArray()).toString()
     return { status: response.statusCode, headers: response.headers, body }
@@ -68,8 +68,8 @@ describe('GET content', () => {
 
   const closed = () => eventually(() => assert.equal(node.closed, 1))
 
-  it('gives all, with its length, its type, and its cid as ETag', async () => {
-    const { status, headers, body } = await ask()
+  it('returns the complete content with its length, its type, and its cid as ETag', async () => {
+    const { status, headers, body } = await request()
     assert.deepEqual([status, body], [200, 'bytes, and more of them'])
     assert.equal(headers['content-length'], '23')
     assert.equal(headers['content-type'], 'text/plain; charset=utf-8')
@@ -78,39 +78,39 @@ describe('GET content', () => {
     await closed()
   })
 
-  it('gives a range as part of it', async () => {
-    const { status, headers, body } = await ask({ range: 'bytes=7-9' })
+  it('returns a range as partial content', async () => {
+    const { status, headers, body } = await request({ range: 'bytes=7-9' })
     assert.deepEqual([status, body], [206, 'and'])
     assert.equal(headers['content-range'], 'bytes 7-9/23')
     assert.equal(headers['content-length'], '3')
   })
 
-  it('refuses a range that begins behind the end, and says how much there is', async () => {
-    const { status, headers } = await ask({ range: 'bytes=23-' })
+  it('refuses a range that starts past the end, and reports the size', async () => {
+    const { status, headers } = await request({ range: 'bytes=23-' })
     assert.deepEqual([status, headers['content-range']], [416, 'bytes */23'])
     await closed()
   })
 
-  it('gives a range only of what the asker has the rest of', async () => {
-    assert.equal((await ask({ range: 'bytes=0-1', 'if-range': `"${CID}"` })).status, 206)
-    assert.equal((await ask({ range: 'bytes=0-1', 'if-range': '"another"' })).status, 200)
+  it('honours Range only if If-Range matches the ETag', async () => {
+    assert.equal((await request({ range: 'bytes=0-1', 'if-range': `"${CID}"` })).status, 206)
+    assert.equal((await request({ range: 'bytes=0-1', 'if-range': '"another"' })).status, 200)
   })
 
-  it('gives nothing to whoever has it', async () => {
-    const { status, body } = await ask({ 'if-none-match': `"x", W/"${CID}"` })
+  it('responds with 304 if If-None-Match matches the ETag', async () => {
+    const { status, body } = await request({ 'if-none-match': `"x", W/"${CID}"` })
     assert.deepEqual([status, body], [304, ''])
     await closed()
   })
 
-  it('tells of it without giving it', async () => {
-    const { status, headers, body } = await ask({}, 'HEAD')
+  it('returns headers without a body for HEAD', async () => {
+    const { status, headers, body } = await request({}, 'HEAD')
     assert.deepEqual([status, body, headers['content-length']], [200, '', '23'])
     await closed()
   })
 
-  it('gives the empty file', async () => {
+  it('serves an empty file', async () => {
     node.readable.bytes = new Uint8Array()
-    const { status, headers } = await ask()
+    const { status, headers } = await request()
     assert.deepEqual([status, headers['content-length']], [200, '0'])
   })
 
@@ -123,43 +123,43 @@ describe('GET content', () => {
     ['', /^attachment/]
   ]
   for (const [mime, disposition] of types) {
-    it(`sends ${mime || 'what has no type'} so that nothing of it runs: ${disposition.source}`, async () => {
+    it(`serves ${mime || 'what has no type'} with headers that prevent script execution: ${disposition.source}`, async () => {
       node.readable.mime = mime
-      const { headers } = await ask()
+      const { headers } = await request()
       assert.match(`${headers['content-disposition']}`, disposition)
-      const itself =
+      const policy =
         mime === 'video/mp4'
           ? " allow-same-origin; default-src 'none'; media-src 'self'"
           : "; default-src 'none'"
-      assert.equal(headers['content-security-policy'], `sandbox${itself}`)
+      assert.equal(headers['content-security-policy'], `sandbox${policy}`)
       assert.equal(headers['x-content-type-options'], 'nosniff')
     })
   }
 
-  it('names it so that no name breaks out of its header', async () => {
+  it('escapes the file name in Content-Disposition', async () => {
     node.readable.name = 'ünï"\r\nx: y%.txt'
-    const { headers } = await ask()
+    const { headers } = await request()
     assert.equal(
       headers['content-disposition'],
       `inline; filename="_n____x: y_.txt"; filename*=UTF-8''%C3%BCn%C3%AF%22%0D%0Ax%3A%20y%25.txt`
     )
   })
 
-  it('is for holders of the token only', async () => {
-    assert.equal((await ask({ authorization: 'Bearer another' })).status, 401)
-    assert.equal((await ask({ authorization: 'Bearer another' }, 'HEAD')).status, 401)
+  it('requires the token', async () => {
+    assert.equal((await request({ authorization: 'Bearer another' })).status, 401)
+    assert.equal((await request({ authorization: 'Bearer another' }, 'HEAD')).status, 401)
   })
 
-  describe('with a ticket in its address', () => {
+  describe('with a ticket in the URL', () => {
     const LINK = `p2p:${CID}?name=a%20film.mp4`
     const ticketed = async (target: string): Promise<string> => {
-      const { body } = await ask({}, 'GET', `/api/v1/content/${encodeURIComponent(target)}/ticket`)
+      const { body } = await request({}, 'GET', `/api/v1/content/${encodeURIComponent(target)}/ticket`)
       return JSON.parse(body).path
     }
     const status = async (path: string, headers: Record<string, string> = {}, method = 'GET') =>
-      (await ask({ authorization: '', ...headers }, method, path)).status
+      (await request({ authorization: '', ...headers }, method, path)).status
 
-    it('needs no token, for all and for parts of it', async () => {
+    it('needs no token for full, range and HEAD requests', async () => {
       for (const target of [CID, LINK]) {
         const path = await ticketed(target)
         assert.equal(await status(path), 200)
@@ -168,7 +168,7 @@ describe('GET content', () => {
       }
     })
 
-    it('gives that content and nothing else', async () => {
+    it('grants access only to the content of the ticket', async () => {
       const query = new URL(await ticketed(CID), server.url).search
       for (const path of [
         `/api/v1/content/${encodeURIComponent(LINK)}${query}`,
@@ -184,30 +184,30 @@ describe('GET content', () => {
       assert.equal(await status(`${PATH}${query}`, {}, 'DELETE'), 401)
     })
 
-    it('gives nothing to pages of other sites', async () => {
+    it('refuses requests from other origins', async () => {
       assert.equal(await status(await ticketed(CID), { origin: 'http://elsewhere.example' }), 403)
     })
 
-    it('gives nothing any more when the token is another one', async () => {
+    it('rejects the ticket after the token changes', async () => {
       const path = await ticketed(CID)
       await server.close()
       server = await startApi({ node, token: 'a new one', host: '127.0.0.1', port: 0, explicit: true })
       assert.equal(await status(path), 401)
     })
 
-    it('is not to be had without the token, nor for a row that is soon another one', async () => {
-      const { status } = await ask({ authorization: '' }, 'GET', `${PATH}/ticket`)
+    it('refuses to issue a ticket without the token, or for a search row number', async () => {
+      const { status } = await request({ authorization: '' }, 'GET', `${PATH}/ticket`)
       assert.equal(status, 401)
-      assert.equal((await ask({}, 'GET', '/api/v1/content/1/ticket')).status, 400)
+      assert.equal((await request({}, 'GET', '/api/v1/content/1/ticket')).status, 400)
     })
   })
 
-  it('says so when nobody has it', async () => {
-    const { status, body } = await ask({}, 'GET', '/api/v1/content/nobody')
+  it('responds with 504 if the content has no source', async () => {
+    const { status, body } = await request({}, 'GET', '/api/v1/content/nobody')
     assert.deepEqual([status, JSON.parse(body).code], [504, 'no-source'])
   })
 
-  it('says what is wrong when not even the first bytes come', async () => {
+  it('responds with a JSON error if reading fails before the first byte', async () => {
     node.openContent = async () => ({
       ...node.readable,
       size: 23,
@@ -218,13 +218,13 @@ describe('GET content', () => {
       }),
       close: () => void node.closed++
     })
-    const { status, headers, body } = await ask()
+    const { status, headers, body } = await request()
     assert.deepEqual([status, JSON.parse(body).code], [504, 'no-source'])
     await closed()
     assert.match(headers['content-type'] ?? '', /json/)
   })
 
-  it('is closed when the asker goes away while it waits for bytes', async () => {
+  it('closes the content when the client disconnects while waiting for data', async () => {
     node.readableBytes = 10
     const response = await open()
     const [first] = (await once(response, 'data')) as [Buffer]
@@ -234,7 +234,7 @@ describe('GET content', () => {
     await closed()
   })
 
-  it('breaks off when the bytes do, so that nobody takes a part for all', async () => {
+  it('resets the connection if reading fails midway, so that the body does not look complete', async () => {
     const { bytes } = node.readable
     node.openContent = async () => ({
       ...node.readable,

@@ -8,7 +8,7 @@ import { FakeNode } from '../../../support/fake-node.ts'
 
 const headers = { authorization: 'Bearer a-token' }
 
-describe('files for a browser', () => {
+describe('the file routes', () => {
   let node: FakeNode
   let api: Api
 
@@ -19,26 +19,26 @@ describe('files for a browser', () => {
 
   afterEach(() => api.close())
 
-  it('takes a body of any length, and only from who may', async () => {
+  it('accept a large upload, but only with a token', async () => {
     const payload = Buffer.alloc(3 * 1024 * 1024, 1)
     const type = { 'content-type': 'application/octet-stream' }
     const url = '/api/v1/files?path=Iceland%2Flake.jpg'
-    const answer = await api.inject({ method: 'PUT', url, headers: { ...headers, ...type }, payload })
-    assert.equal(answer.statusCode, 201)
-    assert.equal(answer.json().size, payload.length)
+    const response = await api.inject({ method: 'PUT', url, headers: { ...headers, ...type }, payload })
+    assert.equal(response.statusCode, 201)
+    assert.equal(response.json().size, payload.length)
     assert.deepEqual(node.asked, [['addFile', 'Iceland/lake.jpg']])
     assert.equal((await api.inject({ method: 'PUT', url, headers: type, payload })).statusCode, 401)
   })
 
-  it('has other nodes keep copies of what it takes, when it is asked to', async () => {
+  it('replicate an uploaded file on request', async () => {
     const type = { 'content-type': 'application/octet-stream' }
     const url = '/api/v1/files?path=lake.jpg&replicas=2'
-    const answer = await api.inject({ method: 'PUT', url, headers: { ...headers, ...type }, payload: 'x' })
-    assert.equal(answer.statusCode, 201)
-    assert.deepEqual([answer.json().replica.name, answer.json().replica.wanted], ['lake.jpg', 2])
+    const response = await api.inject({ method: 'PUT', url, headers: { ...headers, ...type }, payload: 'x' })
+    assert.equal(response.statusCode, 201)
+    assert.deepEqual([response.json().replica.name, response.json().replica.wanted], ['lake.jpg', 2])
   })
 
-  it('lets only an administrator add to a group folder, and stores no copies of that file', async () => {
+  it('let only an administrator add to a group folder, and refuse replicas for that file', async () => {
     const sessions = new Sessions({ load: async () => [], save: async () => undefined })
     await api.close()
     api = buildApi({ node, token: 'a-token', sessions })
@@ -55,7 +55,7 @@ describe('files for a browser', () => {
     )
   })
 
-  it('lists a folder: folders first, nothing that is hidden', async () => {
+  it('list a folder with subfolders first and without hidden files', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'p2pnode-folders-'))
     try {
       await mkdir(join(folder, 'music'))

@@ -29,7 +29,7 @@ describe('/metrics', () => {
   const scrape = async (authorization = `Bearer ${TOKEN}`) =>
     await api.inject({ url: '/metrics', headers: { authorization } })
 
-  it('tells the state of the node', async () => {
+  it('reports the state of the node', async () => {
     const { body, headers } = await scrape()
     assert.equal(headers['content-type'], 'text/plain; version=0.0.4; charset=utf-8')
     const lines = body.split('\n')
@@ -42,7 +42,7 @@ describe('/metrics', () => {
       assert.ok(lines.includes(line), `${line} is not in\n${body}`)
   })
 
-  it('keeps to the conventions, says promtool', async function () {
+  it('passes promtool check metrics', async function () {
     const { body } = await scrape()
     const { error, status, stdout, stderr } = spawnSync('promtool', ['check', 'metrics'], {
       input: body,
@@ -55,7 +55,7 @@ describe('/metrics', () => {
     assert.equal(status, 0, stdout + stderr)
   })
 
-  it('has all that the dashboard shows', async () => {
+  it('includes every metric that the Grafana dashboard uses', async () => {
     const { body } = await scrape()
     const dashboard = readFileSync('docs/reference/grafana.json', 'utf8')
     const shown = new Set(dashboard.match(/\b(p2pnode|process)_[a-z_]+/g))
@@ -63,7 +63,7 @@ describe('/metrics', () => {
     for (const name of shown) assert.ok(body.includes(`# TYPE ${name} `), name)
   })
 
-  it('opens to an account by name and password, as Prometheus sends them, and nothing else does', async () => {
+  it('is the only route that accepts Basic authentication, which Prometheus uses', async () => {
     await accounts.add('monitor', 'blue danube', 'viewer')
     const basic = (text: string) => `Basic ${Buffer.from(text).toString('base64')}`
     for (let i = 0; i < 10; i++) assert.equal((await scrape(basic('monitor:blue danube'))).statusCode, 200)

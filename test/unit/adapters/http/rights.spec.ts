@@ -6,8 +6,8 @@ import { FakeNode } from '../../../support/fake-node.ts'
 
 const ROLES = ['viewer', 'user', 'admin'] as const
 
-/** The least role for each route; `all`: also those whom nobody knows. */
-const LEAST: Record<string, (typeof ROLES)[number] | 'all'> = {
+/** The minimum role for each route; `all` includes unauthenticated clients. */
+const MIN_ROLE: Record<string, (typeof ROLES)[number] | 'all'> = {
   'GET /metrics': 'viewer',
   'POST /login': 'all',
   'POST /api/v1/login': 'all',
@@ -131,7 +131,7 @@ const LEAST: Record<string, (typeof ROLES)[number] | 'all'> = {
   'DELETE /api/v1/peers/:peer': 'admin'
 }
 
-/** At the root of the address, by GET and POST. */
+/** The minimum role for each alias route. Aliases are served at the URL root, by GET and POST. */
 const ALIASES: Record<string, (typeof ROLES)[number]> = {
   logout: 'viewer',
   index: 'viewer',
@@ -149,9 +149,10 @@ const ALIASES: Record<string, (typeof ROLES)[number]> = {
   register_peer: 'admin',
   shutdown: 'admin'
 }
-for (const [name, role] of Object.entries(ALIASES)) LEAST[`GET /${name}`] = LEAST[`POST /${name}`] = role
+for (const [name, role] of Object.entries(ALIASES))
+  MIN_ROLE[`GET /${name}`] = MIN_ROLE[`POST /${name}`] = role
 
-describe('rights', () => {
+describe('route permissions', () => {
   const routes: string[] = []
   const sessions = new Sessions({ load: async () => [], save: async () => undefined })
   let api: Api
@@ -166,7 +167,7 @@ describe('rights', () => {
 
   after(() => api.close())
 
-  const ask = async (route: string, role?: (typeof ROLES)[number], payload?: object) => {
+  const request = async (route: string, role?: (typeof ROLES)[number], payload?: object) => {
     const [method, path = ''] = route.split(' ') as ['GET', string]
     const session = role && (await sessions.begin({ user: role, role }))
     const headers = session && { authorization: `Bearer ${session.token}` }
@@ -178,16 +179,16 @@ describe('rights', () => {
     })
   }
 
-  it('are settled for each route', () => {
-    assert.deepEqual(routes.toSorted(), Object.keys(LEAST).toSorted())
+  it('are specified for every route', () => {
+    assert.deepEqual(routes.toSorted(), Object.keys(MIN_ROLE).toSorted())
   })
 
-  for (const [route, least] of Object.entries(LEAST)) {
+  for (const [route, least] of Object.entries(MIN_ROLE)) {
     it(`open ${route} to ${least}`, async () => {
-      if (least === 'all') return assert.notEqual((await ask(route)).statusCode, 401)
-      assert.equal((await ask(route)).statusCode, 401)
+      if (least === 'all') return assert.notEqual((await request(route)).statusCode, 401)
+      assert.equal((await request(route)).statusCode, 401)
       for (const [i, role] of ROLES.entries()) {
-        const { statusCode, body } = await ask(route, role)
+        const { statusCode, body } = await request(route, role)
         const isRefused =
           statusCode === 403 && (route.startsWith('HEAD') || body.includes('requires the role'))
         assert.equal(isRefused, i < ROLES.indexOf(least), `${role}: ${statusCode} ${body}`)
@@ -195,10 +196,10 @@ describe('rights', () => {
     })
   }
 
-  it('are nothing to another site, another port of this host, or a name that was pointed at it', async () => {
+  it('refuse cross-site, cross-port and DNS rebinding requests, even with a valid token', async () => {
     const host = '127.0.0.1:4800'
     const { token } = await sessions.begin()
-    for (const route of [...Object.keys(LEAST), 'GET /', 'GET /healthz'])
+    for (const route of [...Object.keys(MIN_ROLE), 'GET /', 'GET /healthz'])
       for (const headers of [
         { host, origin: 'https://evil.example' },
         { host, origin: 'http://127.0.0.1:3000' },
@@ -206,24 +207,24 @@ describe('rights', () => {
         { host: 'evil.example:4800' }
       ]) {
         const [method, url = ''] = route.split(' ') as ['GET', string]
-        const answer = await api.inject({
+        const response = await api.inject({
           method,
           url,
           headers: { ...headers, authorization: `Bearer ${token}` }
         })
-        assert.equal(answer.statusCode, 403, `${route} ${JSON.stringify(headers)}`)
+        assert.equal(response.statusCode, 403, `${route} ${JSON.stringify(headers)}`)
       }
   })
 
   it('let only an admin choose a path of this machine for a download', async () => {
     for (const given of [{ output: '/home/ana/.bashrc' }, { onExists: 'overwrite' }]) {
       const payload = { target: CID, ...given }
-      assert.equal((await ask('POST /api/v1/downloads', 'user', payload)).statusCode, 403)
-      assert.equal((await ask('POST /api/v1/downloads', 'admin', payload)).statusCode, 202)
+      assert.equal((await request('POST /api/v1/downloads', 'user', payload)).statusCode, 403)
+      assert.equal((await request('POST /api/v1/downloads', 'admin', payload)).statusCode, 202)
       const batch = { items: [{ target: CID }, payload] }
-      assert.equal((await ask('POST /api/v1/downloads/batch', 'user', batch)).statusCode, 403)
-      assert.equal((await ask('POST /api/v1/downloads/batch', 'admin', batch)).statusCode, 202)
+      assert.equal((await request('POST /api/v1/downloads/batch', 'user', batch)).statusCode, 403)
+      assert.equal((await request('POST /api/v1/downloads/batch', 'admin', batch)).statusCode, 202)
     }
-    assert.equal((await ask('POST /api/v1/downloads', 'user', { target: CID })).statusCode, 202)
+    assert.equal((await request('POST /api/v1/downloads', 'user', { target: CID })).statusCode, 202)
   })
 })

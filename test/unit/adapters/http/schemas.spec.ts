@@ -9,7 +9,7 @@ type Same<A, B> = (<T>() => T extends A ? 1 : 2) extends <T>() => T extends B ? 
 type Flat<T> = T extends object ? { [K in keyof T]: Flat<T[K]> } : T
 type Fits<S extends z.ZodType, T> = Same<Flat<z.output<S>>, Flat<T>>
 
-/** Compiles only while every schema has exactly the fields of the type that the search has. */
+/** Compiles only if each search schema has exactly the fields of the corresponding API type. */
 void ([true, true, true] satisfies [
   Fits<typeof searches.entrySchema, ListedEntry>,
   Fits<typeof searches.hitSchema, api.Hit>,
@@ -17,7 +17,7 @@ void ([true, true, true] satisfies [
 ])
 
 describe('schemas', () => {
-  it('give every field that a caller fills an example that is right', () => {
+  it('have a valid example for every request field', () => {
     const bodies = [
       requests.searchQuerySchema,
       requests.getBodySchema,

@@ -52,12 +52,12 @@ describe('the API server', () => {
     ]
   ]
   for (const [name, text, status, code] of bad) {
-    it(`answers ${name} as it answers all that fails`, async () => {
+    it(`responds to ${name} with the standard error body`, async () => {
       const { url } = await start({ port: 0, explicit: true })
       const socket = connect(Number(new URL(url).port), '127.0.0.1')
       socket.end(text)
-      const answer = await readText(socket)
-      const [head = '', body = ''] = answer.split('\r\n\r\n')
+      const raw = await readText(socket)
+      const [head = '', body = ''] = raw.split('\r\n\r\n')
       assert.match(head, new RegExp(`^HTTP/1.1 ${status} `))
       const { message, ...rest } = JSON.parse(body)
       assert.partialDeepStrictEqual(rest, { type: 'error', code, status, detail: message })
@@ -65,13 +65,13 @@ describe('the API server', () => {
     })
   }
 
-  it('takes the next port when nobody insisted on the first', async () => {
+  it('falls back to another port if the port is in use and was not set explicitly', async () => {
     const first = await start({ port: 0, explicit: true })
     const second = await start({ port: Number(new URL(first.url).port), explicit: false })
     assert.notEqual(second.url, first.url)
   })
 
-  it('refuses a taken port that was asked for by name', async () => {
+  it('fails if an explicitly set port is in use', async () => {
     const first = await start({ port: 0, explicit: true })
     const port = Number(new URL(first.url).port)
     await assert.rejects(start({ port, explicit: true }), (error: NodeError) => {
@@ -81,16 +81,16 @@ describe('the API server', () => {
     })
   })
 
-  it('tells the node when the listener has gone', async () => {
+  it("aborts the node's event stream when the client disconnects", async () => {
     const response = await listen(await start({ port: 0, explicit: true, heartbeatMs: 1 }))
     response.destroy()
     await new Promise<void>(resolve => {
-      const look = () => (node.aborted > 0 ? resolve() : void setImmediate(look))
-      look()
+      const poll = () => (node.aborted > 0 ? resolve() : void setImmediate(poll))
+      poll()
     })
   })
 
-  it('keeps a silent stream alive with comments', async () => {
+  it('keeps an idle stream alive with SSE comments', async () => {
     const response = await listen(await start({ port: 0, explicit: true, heartbeatMs: 1 }))
     for await (const chunk of response) if (String(chunk).includes(': still here\n\n')) break
   })

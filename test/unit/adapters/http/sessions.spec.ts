@@ -35,7 +35,7 @@ describe('sessions of the page', () => {
     return (await post('/login', undefined, { code })).json().token
   }
 
-  it('begin with a code that works once', async () => {
+  it('start with a single-use login code', async () => {
     const { code } = (await post('/login/codes', TOKEN)).json()
     assert.equal(Buffer.from(code, 'base64url').length, 16)
     const first = await post('/login', undefined, { code })
@@ -44,19 +44,19 @@ describe('sessions of the page', () => {
     assert.equal((await post('/login', undefined, { code })).statusCode, 401)
   })
 
-  it('do not begin with a code that is a minute old, or that nobody gave', async () => {
+  it('reject an expired or unknown login code', async () => {
     const { code } = (await post('/login/codes', TOKEN)).json()
     now += CODE_MS
     assert.equal((await post('/login', undefined, { code })).statusCode, 401)
     assert.equal((await post('/login', undefined, { code: 'guessed' })).statusCode, 401)
   })
 
-  it('cannot let in others', async () => {
+  it('cannot create login codes', async () => {
     assert.equal((await post('/login/codes')).statusCode, 401)
     assert.equal((await post('/login/codes', await login())).statusCode, 403)
   })
 
-  it('end after 30 days, and when their page says so, with their tickets', async () => {
+  it('end after 30 days or on logout, which also revokes their tickets', async () => {
     const [token, other] = [await login(), await login()]
     const { path } = (await post('/tickets', token, { target: CID })).json()
     assert.notEqual((await api.inject({ url: path })).statusCode, 401)
@@ -69,14 +69,14 @@ describe('sessions of the page', () => {
     assert.equal(await status(TOKEN), 200)
   })
 
-  it('are bounded: the oldest goes', async () => {
+  it('are limited in number, evicting the oldest', async () => {
     const first = await login()
     for (let i = 0; i < MAX_SESSIONS; i++) await login()
     assert.equal(await status(first), 401)
     assert.equal(sessions.hashes.length, MAX_SESSIONS)
   })
 
-  it('outlive the node, as hashes that only its owner can read', async () => {
+  it('persist across restarts, as hashes in a file that only its owner can read', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'p2pnode-sessions-'))
     try {
       const earlier = await Sessions.open(new SessionsFile(folder))

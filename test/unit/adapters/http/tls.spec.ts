@@ -40,7 +40,7 @@ describe('the API over TLS', function () {
     return response.statusCode
   }
 
-  it('answers the commands of its own node, and they believe no other one', async () => {
+  it('serves a client that pins its certificate, and is rejected by a client that pins another', async () => {
     assert.match(server.url, /^https:/)
     const signal = new AbortController().signal
     const client = (trusted: string) =>
@@ -50,7 +50,7 @@ describe('the API over TLS', function () {
     await assert.rejects(client(other.own).ask('GET /status'), /certificate/)
   })
 
-  it('is shown to browsers under a name for which its certificate is', async () => {
+  it('uses a host name from its certificate in the login URL', async () => {
     const client = new ApiClient(
       { url: server.url, token, pid: 1, certificate },
       '',
@@ -60,7 +60,7 @@ describe('the API over TLS', function () {
     assert.equal(url, `https://files.example:${new URL(server.url).port}`)
   })
 
-  it('answers to the names of its certificate, and to pages of them', async () => {
+  it('accepts only the names in its certificate as Host and HTTPS Origin', async () => {
     const cases: [Record<string, string>, number][] = [
       [{ host: 'files.example' }, 200],
       [{ host: 'files.example:8443', origin: 'https://files.example:8443' }, 200],
@@ -72,7 +72,7 @@ describe('the API over TLS', function () {
       assert.equal(await statusFor(headers), status, JSON.stringify(headers))
   })
 
-  it('needs a certificate and its own key', async () => {
+  it('requires a valid certificate and the matching key', async () => {
     const [one, two] = [await selfSigned(folder, 'one'), await selfSigned(folder, 'two')]
     const text = join(folder, 'text')
     await writeFile(text, 'no certificate')

@@ -5,7 +5,7 @@ import type { Api } from '../../../../src/adapters/http/operations.ts'
 import { anAnswer } from '../../../support/api-samples.ts'
 import { FakeNode } from '../../../support/fake-node.ts'
 
-describe('the HTTP API for values and questions', () => {
+describe('the HTTP API for values and aggregates', () => {
   let node: FakeNode
   let api: Api
 
@@ -15,14 +15,14 @@ describe('the HTTP API for values and questions', () => {
   })
   afterEach(() => api.close())
 
-  const ask = async (method: InjectOptions['method'], url: string, payload?: object) => {
+  const request = async (method: InjectOptions['method'], url: string, payload?: object) => {
     const headers = { authorization: 'Bearer t' }
-    const answer = await api.inject({ method, url: `/api/v1${url}`, headers, ...(payload && { payload }) })
-    return { status: answer.statusCode, json: answer.json() }
+    const response = await api.inject({ method, url: `/api/v1${url}`, headers, ...(payload && { payload }) })
+    return { status: response.statusCode, json: response.json() }
   }
 
   it('adds, lists and removes values', async () => {
-    const added = await ask('POST', '/values', { name: 'a', values: ['12', '-3.5'] })
+    const added = await request('POST', '/values', { name: 'a', values: ['12', '-3.5'] })
     assert.deepEqual(added, {
       status: 201,
       json: {
@@ -32,39 +32,39 @@ describe('the HTTP API for values and questions', () => {
         ]
       }
     })
-    await ask('POST', '/values', { values: ['1'] })
-    assert.equal((await ask('GET', '/values')).json.values.length, 3)
-    assert.equal((await ask('GET', '/values?name=a')).json.values.length, 2)
-    assert.deepEqual((await ask('DELETE', '/values', { name: 'a', values: ['12'] })).json, {
+    await request('POST', '/values', { values: ['1'] })
+    assert.equal((await request('GET', '/values')).json.values.length, 3)
+    assert.equal((await request('GET', '/values?name=a')).json.values.length, 2)
+    assert.deepEqual((await request('DELETE', '/values', { name: 'a', values: ['12'] })).json, {
       values: [{ name: 'a', value: '12' }]
     })
-    assert.equal((await ask('DELETE', '/values', { name: 'a', values: 'all' })).json.values.length, 1)
+    assert.equal((await request('DELETE', '/values', { name: 'a', values: 'all' })).json.values.length, 1)
   })
 
-  // RFC 9110, 9.3.5: content in a DELETE has no defined meaning, and some refuse or drop it.
-  it('removes values that are named in the address', async () => {
-    await ask('POST', '/values', { name: 'a', values: ['1', '-2.5', '3', '4'] })
+  // RFC 9110, 9.3.5: content in a DELETE has no defined meaning, and some implementations reject or drop it.
+  it('removes values given in the query string', async () => {
+    await request('POST', '/values', { name: 'a', values: ['1', '-2.5', '3', '4'] })
     const left = async (url: string): Promise<string[]> => {
-      await ask('DELETE', url)
-      return (await ask('GET', '/values?name=a')).json.values.map((one: { value: string }) => one.value)
+      await request('DELETE', url)
+      return (await request('GET', '/values?name=a')).json.values.map((one: { value: string }) => one.value)
     }
     assert.deepEqual(await left('/values?name=a&values=1&values=-2.5'), ['3', '4'])
     assert.deepEqual(await left('/values?name=a&values=3'), ['4'])
-    const { status, json } = await ask('DELETE', '/values?name=a')
+    const { status, json } = await request('DELETE', '/values?name=a')
     assert.deepEqual([status, json.field], [400, 'values'])
     assert.deepEqual(await left('/values?name=a&values=all'), [])
   })
 
-  it('asks the whole network', async () => {
-    const { status, json } = await ask('GET', '/aggregate?op=max&name=a&audit=true&timeoutMs=500')
+  it('runs an aggregate query over the network', async () => {
+    const { status, json } = await request('GET', '/aggregate?op=max&name=a&audit=true&timeoutMs=500')
     assert.equal(status, 200)
     assert.deepEqual(json.contributions.length, 1)
     assert.deepEqual(node.asked, [['aggregate', { op: 'max', name: 'a', audit: true, timeoutMs: 500 }]])
-    assert.deepEqual((await ask('GET', '/aggregate?op=sum')).json, anAnswer())
+    assert.deepEqual((await request('GET', '/aggregate?op=sum')).json, anAnswer())
   })
 
-  it('answers what is not complete as an answer', async () => {
-    const { status, json } = await ask('GET', '/aggregate?op=sum&name=broken')
+  it('returns an incomplete aggregate with status 200', async () => {
+    const { status, json } = await request('GET', '/aggregate?op=sum&name=broken')
     assert.deepEqual([status, json.complete], [200, false])
   })
 
@@ -85,7 +85,7 @@ describe('the HTTP API for values and questions', () => {
   ]
   for (const [name, method, url, body, field] of refused) {
     it(`refuses ${name}`, async () => {
-      const { status, json } = await ask(method, url, body)
+      const { status, json } = await request(method, url, body)
       assert.deepEqual([status, json.field], [400, field])
     })
   }

@@ -23,11 +23,11 @@ describe('FrameStream', () => {
 
   const sizes = [0, 1, 127, 128, 16_383, 16_384, MAX_FRAME_BYTES]
   for (const piece of [1, 2, 7, 100_000]) {
-    it(`puts frames together that come in pieces of ${piece} bytes, with raw bytes between them`, async () => {
+    it(`reassembles frames that arrive in chunks of ${piece} bytes, with raw bytes between the frames`, async () => {
       const [far, near] = await pair()
       const raw = bytes(300)
       const all = Buffer.concat(sizes.flatMap(size => [frame(bytes(size)), raw]))
-      // Only what is short in small pieces.
+      // Only the first 2,000 bytes are sent in small chunks.
       const count = piece < 100_000 ? 2_000 : all.length
       for (let at = 0; at < count; at += piece) far.send(all.subarray(at, Math.min(count, at + piece)))
       far.send(all.subarray(count))
@@ -40,7 +40,7 @@ describe('FrameStream', () => {
     })
   }
 
-  it('reads many frames of one piece one by one', async () => {
+  it('reads several frames from one chunk in order', async () => {
     const [far, near] = await pair()
     far.send(Buffer.concat([1, 0, 3].map(size => frame(bytes(size)))))
     assert.deepEqual([(await near.read())?.length, (await near.read())?.length], [1, 0])
@@ -54,7 +54,7 @@ describe('FrameStream', () => {
     { name: 'is the largest that four bytes can say', sent: [0xff, 0xff, 0xff, 0x7f] }
   ]
   for (const { name, sent } of lengths) {
-    it(`refuses a frame whose length ${name}, before anything of it has come`, async () => {
+    it(`refuses a frame whose length prefix ${name}, before any payload arrives`, async () => {
       const [far, near] = await pair()
       for (const byte of sent) far.send(Uint8Array.of(byte))
       const error = await near.read().catch(error => error)
@@ -63,11 +63,11 @@ describe('FrameStream', () => {
     })
   }
 
-  it('tells an end between two frames from one within', async () => {
-    for (const cut of [[0x80], [5], [5, 1, 2]]) {
+  it('reports a stream that ends within a frame or raw read as truncated', async () => {
+    for (const partial of [[0x80], [5], [5, 1, 2]]) {
       const [far, near] = await pair()
       far.send(frame(bytes(2)))
-      far.send(Uint8Array.from(cut))
+      far.send(Uint8Array.from(partial))
       await far.close()
       assert.equal((await near.read())?.length, 2)
       assert.equal((await fault(near.read())).code, 'truncated')
@@ -78,14 +78,14 @@ describe('FrameStream', () => {
     assert.equal((await fault(near.readRaw(10))).code, 'truncated')
   })
 
-  it('waits no longer for a length that does not go on than it may', async () => {
+  it('times out on an incomplete length prefix', async () => {
     const [far, near] = await pair()
     far.send(Uint8Array.of(0x80))
     assert.equal((await fault(near.read({ timeoutMs: 30 }))).code, 'timeout')
   })
 
-  it('ends a write that waits for room when it is aborted, here or by the signal', async () => {
-    // A waiting write also looks by itself every few seconds. Without that timer, only the event can end it.
+  it('fails a write blocked by backpressure on a local abort, an abort signal or a remote reset', async () => {
+    // A blocked write also polls every few seconds. With that timer disabled, only the event can end the write.
     const { setTimeout } = globalThis
     using _ = { [Symbol.dispose]: () => mock.restoreAll() }
     mock.method(globalThis, 'setTimeout', (task: () => void, ms: number) =>
@@ -108,20 +108,20 @@ describe('FrameStream', () => {
     }
   })
 
-  it('ends a write whose peer takes nothing in time', async () => {
+  it('times out a write if the peer stops reading', async () => {
     const [far, near] = await pair()
     far.pause()
     assert.equal((await fault(near.writeRaw([bytes(1 << 20)], { timeoutMs: 30 }))).code, 'timeout')
   })
 
-  it('writes nothing to a stream that it has closed', async () => {
+  it('rejects a write after close', async () => {
     const [, near] = await pair()
     await near.close()
     assert.equal((await fault(near.write(bytes(1)))).code, 'closed')
     near.abort('again')
   })
 
-  it('ends a read that waits when the stream is aborted', async () => {
+  it('fails a pending read when the peer resets the stream', async () => {
     const [far, near] = await pair()
     const reading = near.read()
     reading.catch(() => undefined)

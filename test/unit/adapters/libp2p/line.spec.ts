@@ -23,8 +23,8 @@ function connected() {
   }
 }
 
-describe('a line', () => {
-  it('answers small frames with few window updates, and never runs out of window', async () => {
+describe('a paced connection', () => {
+  it('acknowledges small frames with few window updates, and never exhausts the window', async () => {
     using ends = connected()
     const { client, server } = ends
     const accepted = once(server as unknown as EventTarget, 'stream') as Promise<[CustomEvent<Stream>]>
@@ -36,8 +36,8 @@ describe('a line', () => {
       await sender.write(new Uint8Array(1_000))
       assert.equal((await receiver.read())?.length, 1_000)
     }
-    const answers = pacedConnectionOf(sender.stream)!.bytesRead / YAMUX_HEADER_BYTES
-    assert.ok(answers < frames / 2, `${answers} answers`)
+    const windowUpdates = pacedConnectionOf(sender.stream)!.bytesRead / YAMUX_HEADER_BYTES
+    assert.ok(windowUpdates < frames / 2, `${windowUpdates} answers`)
   })
 
   it('fails a new stream when the connection closes before the stream is announced', async () => {
@@ -48,7 +48,7 @@ describe('a line', () => {
     assert.throws(() => stream.send(Uint8Array.of(1)), { name: 'StreamStateError' })
   })
 
-  it('delivers what a paused stream received while the connection closes', async () => {
+  it('delivers the buffered data of a paused stream while the connection closes', async () => {
     using ends = connected()
     const accepted = once(ends.server as unknown as EventTarget, 'stream') as Promise<[CustomEvent<Stream>]>
     const sender = await ends.client.createStream()

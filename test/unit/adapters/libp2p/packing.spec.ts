@@ -5,7 +5,7 @@ import { pack, unpack } from '../../../../src/adapters/libp2p/transfer/packing.t
 const noise = (bytes: number) =>
   hash('shake256', 'noise', { outputEncoding: 'buffer', outputLength: bytes }) as Buffer
 
-describe('compression of answers', () => {
+describe('compression of responses', () => {
   it('is skipped for random bytes', async () => {
     assert.equal(await pack(1, [noise(30), noise(500_000)]), undefined)
   })
@@ -17,9 +17,9 @@ describe('compression of answers', () => {
     'many tiny files': Array.from({ length: 64 }, (_, i) => Buffer.from(`line ${i}\n`.repeat(50)))
   }))
     it(`is used for ${what}`, async () => {
-      const whole = Buffer.concat(parts)
+      const original = Buffer.concat(parts)
       const packed = await pack(1, parts)
       assert.ok(packed !== undefined)
-      assert.ok(whole.equals(await unpack(packed[1]!, whole.length)))
+      assert.ok(original.equals(await unpack(packed[1]!, original.length)))
     })
 })

@@ -6,7 +6,7 @@ import {
 } from '../../../../src/adapters/libp2p/rendezvous/announce-schedule.ts'
 
 const nodes = [1, 2, 3, 4].map(port => ({ host: '192.0.2.1', port }))
-/** The replies of nodes that see these ports; 0 for a silent one. */
+/** Builds the replies of DHT nodes that observe these ports. A port of 0 means that the node does not reply. */
 const pongs = (ports: readonly number[], host = '203.0.113.1') =>
   ports.flatMap((port, i) => (port === 0 ? [] : { from: nodes[i]!, to: { host, port } }))
 
@@ -27,7 +27,7 @@ describe('AddressWatch', () => {
     ['no reply', [], 'silent'],
     ['no reply that can be compared', pongs([0, 0, 0, 7]), 'silent']
   ] as const)
-    it(`judges ${what} as ${verdict}`, () => assert.equal(started().judge(replies, 15_000), verdict))
+    it(`classifies ${what} as ${verdict}`, () => assert.equal(started().judge(replies, 15_000), verdict))
 
   it('notices a suspend at the same address', () => {
     assert.equal(started().judge(pongs([7, 8, 9]), 3_600_000), 'suspended')
@@ -39,7 +39,7 @@ describe('AddressWatch', () => {
     assert.deepEqual(watch.choose(nodes), [nodes[0], nodes[2], nodes[3]])
   })
 
-  it('pings more often behind a router that soon forgets a mapping, until the node leaves that network', () => {
+  it('pings more often behind a NAT that expires mappings quickly, until the node leaves that network', () => {
     const next = (beatMs: number, at: number, host?: string) => {
       const watch = started(beatMs)
       watch.judge(pongs([1, 1, 1], host), at)
@@ -63,11 +63,11 @@ describe('AnnounceSchedule', () => {
     assert.deepEqual(seconds(pace, 'settled', 2), [1, 2])
   })
 
-  it('keeps looking while a member is not connected', () => {
+  it('keeps retrying with backoff while a member is not connected', () => {
     assert.deepEqual(seconds(new AnnounceSchedule(), 'seeking', 10), [1, 2, 4, 8, 16, 32, 64, 128, 256, 300])
   })
 
-  it('retries often during an outage, and starts over after it', () => {
+  it('retries often during an outage, and resets the backoff afterwards', () => {
     const pace = new AnnounceSchedule()
     seconds(pace, 'settled', 6)
     assert.deepEqual(seconds(pace, 'failed', 6), [1, 2, 4, 8, 15, 15])

@@ -6,7 +6,7 @@ import { peerOfCertificate } from '../../../../src/adapters/tls/certificate.ts'
 import { certificateWith, type Extension } from '../../../support/certificates.ts'
 import { requires } from '../../../support/platform.ts'
 
-/** The specification's own, section Test vectors. */
+/** The certificates from the section "Test vectors" of the libp2p TLS specification. */
 const VECTORS = {
   ed25519:
     '308201ae30820156a0030201020204499602d2300a06082a8648ce3d040302302031123010060355040a13096c6962703270' +
@@ -61,12 +61,12 @@ const vector = (name: keyof typeof VECTORS): X509Certificate =>
 
 /** https://github.com/libp2p/specs/blob/master/tls/tls.md */
 describe('certificate of a libp2p peer', () => {
-  it('names the peers of the test vectors (section Test vectors)', async () => {
+  it('yields the peer ids of the test vectors (section Test vectors)', async () => {
     assert.equal(await peerOf(vector('ed25519')), '12D3KooWM6CgA9iBFZmcYAHA6A2qvbAxqfkmrYiRQuz3XEsk4Ksv')
     assert.equal(await peerOf(vector('secp256k1')), '16Uiu2HAkutTMoTzDw1tCvSRtu6YoixJwS46S1ZFxW8hSx9fWHiPs')
   })
 
-  it('says which keys peers need when the one in it is of another type', async () => {
+  it('is refused with a list of the supported key types if its key is of another type', async () => {
     const expected = {
       message: 'the peer has an ECDSA key; only Ed25519, secp256k1 and RSA are supported'
     }
@@ -76,14 +76,14 @@ describe('certificate of a libp2p peer', () => {
 
   const other = (critical: boolean): Extension => ({ id: '1.3.6.1.4.1.53594.9', critical, der: '0500' })
 
-  it('may have the extension anywhere among others (section libp2p Public Key Extension)', async function () {
+  it('may have the libp2p extension at any position (section libp2p Public Key Extension)', async function () {
     requires(this, 'openssl')
     const key = await generateKeyPair('Ed25519')
     const { cert } = await certificateWith(key, { before: [other(false)], after: [other(false)] })
     assert.equal(await peerOf(new X509Certificate(cert)), String(peerIdFromPrivateKey(key)))
   })
 
-  it('is refused with a critical extension that is not known (section Peer Authentication)', async function () {
+  it('is refused with an unknown critical extension (section Peer Authentication)', async function () {
     requires(this, 'openssl')
     const key = await generateKeyPair('Ed25519')
     for (const extensions of [{ before: [other(true)] }, { after: [other(true)] }]) {
@@ -92,13 +92,13 @@ describe('certificate of a libp2p peer', () => {
     }
   })
 
-  it('is refused when the peer in it is not the one that was dialled', async () => {
+  it('is refused if it identifies a different peer than the dialled one', async () => {
     const expected = peerIdFromString('16Uiu2HAkutTMoTzDw1tCvSRtu6YoixJwS46S1ZFxW8hSx9fWHiPs')
     assert.ok(expected.equals(await peerOfCertificate(vector('secp256k1'), expected)))
     await assert.rejects(peerOfCertificate(vector('ed25519'), expected), { name: 'UnexpectedPeerError' })
   })
 
-  it('is refused when bytes of it are damaged', async () => {
+  it('is refused if a byte is corrupted', async () => {
     const { raw } = vector('ed25519')
     for (let at = 0; at < raw.length; at += 7) {
       const damaged = Buffer.from(raw)

@@ -3,7 +3,7 @@ import { Writable } from 'node:stream'
 import { finished } from 'node:stream/promises'
 import { joinWrites } from '../../../../src/adapters/tls/joined-writes.ts'
 
-/** The lengths of the pieces of each write that reaches the system. */
+/** Returns the chunk lengths of each write that reaches the underlying socket. */
 async function writesOf(...lengths: number[]): Promise<number[][]> {
   const writes: number[][] = []
   const socket = new Writable({

@@ -37,7 +37,7 @@ function listInterfaces(list: () => object): void {
   syncBuiltinESMExports()
 }
 
-/** The list is cached for half a second. */
+/** Expires the interface list, which is cached for half a second, and reads it again. */
 function rereadInterfaces(): void {
   skewMs += 501
   interfaces()
@@ -45,7 +45,7 @@ function rereadInterfaces(): void {
 
 class Laptop {
   hasGateway = true
-  /** Undefined: the ARP table is hidden. */
+  /** The router's MAC address. Undefined if the ARP table is hidden. */
   router: string | undefined
   isOnline = true
   processes = 0
@@ -56,11 +56,11 @@ class Laptop {
   #connections: Connection[] = []
   readonly #host = Object.assign(new EventTarget(), { getConnections: () => this.#connections })
 
-  constructor(facts: { router?: string; savedGateway?: string | null; hasGateway?: boolean }) {
-    this.router = facts.router
-    this.hasGateway = facts.hasGateway ?? true
-    if (facts.savedGateway !== undefined)
-      this.saved = { isDecided: true, networks: [{ subnet: SUBNET, gateway: facts.savedGateway, since: 1 }] }
+  constructor(setup: { router?: string; savedGateway?: string | null; hasGateway?: boolean }) {
+    this.router = setup.router
+    this.hasGateway = setup.hasGateway ?? true
+    if (setup.savedGateway !== undefined)
+      this.saved = { isDecided: true, networks: [{ subnet: SUBNET, gateway: setup.savedGateway, since: 1 }] }
     listInterfaces(() => (this.isOnline ? { en0: [EN0] } : {}))
     rereadInterfaces()
     Object.assign(childProcess, {
@@ -114,7 +114,7 @@ class Laptop {
     return this
   }
 
-  /** Replaces the one peer's connection. */
+  /** Replaces the connection of the only peer. */
   connect(): void {
     const detail = { remoteAddr: multiaddr('/ip4/192.168.1.9/tcp/4801'), timeline: { open: Date.now() } }
     this.#connections = [detail as Connection]
@@ -129,7 +129,7 @@ class Laptop {
   }
 
   sleep(): void {
-    // The timers of a sleeping machine stand still.
+    // The wall clock advances during sleep, but timers do not.
     const { now } = Date
     replaceBuiltin(Date, 'now', () => now() + 3_600_000)
   }
@@ -208,7 +208,7 @@ describe('LAN trust on macOS', () => {
       })
 
     for (const savedGateway of [HOME, null])
-      it(`ignores and keeps earlier trust with the gateway ${savedGateway}`, async () => {
+      it(`ignores but retains trust that was saved with the gateway ${savedGateway}`, async () => {
         const laptop = await new Laptop({ savedGateway }).start()
         assert.equal(laptop.trustsPeer, false)
         assert.match(await laptop.warnings(), /router's MAC address/)
@@ -219,7 +219,7 @@ describe('LAN trust on macOS', () => {
         assert.deepEqual([laptop.trustsPeer, laptop.saved?.networks], [false, []])
       })
 
-    it('does not take a placeholder for the address of the router', async () => {
+    it("does not accept a placeholder MAC address as the router's", async () => {
       const laptop = await new Laptop({ router: '2:0:0:0:0:0' }).start()
       assert.deepEqual(laptop.saved?.networks, [])
     })
@@ -234,14 +234,14 @@ describe('LAN trust on macOS', () => {
       assert.equal(await laptop.warnings(), '')
     })
 
-    it('follows --trust-lan without a warning', async () => {
+    it('honours --trust-lan without a warning', async () => {
       const laptop = await new Laptop({}).start([SUBNET])
       laptop.sleep()
       assert.deepEqual([laptop.trustsPeer, await laptop.warnings()], [true, ''])
     })
   })
 
-  it('remembers a network without a gateway by its subnet, which is not enough behind an unknown router', async () => {
+  it('identifies a network without a gateway by its subnet, but distrusts that subnet behind an unknown router', async () => {
     const laptop = await new Laptop({ hasGateway: false }).start()
     await laptop.start()
     assert.deepEqual([laptop.trustsPeer, await laptop.warnings()], [true, ''])
@@ -252,7 +252,7 @@ describe('LAN trust on macOS', () => {
     assert.equal(laptop.trustsPeer, false)
   })
 
-  it('starts few processes while nothing changes', async () => {
+  it('spawns few processes while the network is unchanged', async () => {
     const laptop = await new Laptop({ router: HOME }).start()
     await laptop.pass(3_600)
     assert.equal(laptop.trustsPeer, true)
@@ -260,7 +260,7 @@ describe('LAN trust on macOS', () => {
   })
 
   for (const router of [HOME, CAFE])
-    it(`does not judge a new connection by an old reading (${router})`, async () => {
+    it(`does not trust a new connection based on a stale ARP reading (${router})`, async () => {
       const laptop = await new Laptop({ router: HOME }).start()
       await laptop.pass(1_000)
       laptop.router = router
@@ -270,7 +270,7 @@ describe('LAN trust on macOS', () => {
       assert.equal(laptop.trustsPeer, router === HOME)
     })
 
-  it('holds new connections in the gater for one shared reading', async () => {
+  it('holds new connections in the gater until one shared read of the route and ARP tables completes', async () => {
     const laptop = await new Laptop({ router: HOME }).start()
     await laptop.pass(1_000)
     const before = laptop.processes
@@ -284,7 +284,7 @@ describe('LAN trust on macOS', () => {
     assert.deepEqual([laptop.trustsPeer, laptop.processes - before], [true, 2])
   })
 
-  it('reads the tables again after sleep', async () => {
+  it('rereads the route and ARP tables after sleep', async () => {
     const laptop = await new Laptop({ router: HOME }).start()
     await laptop.pass(1_000)
     laptop.sleep()

@@ -30,7 +30,9 @@ describe('addresses', () => {
     it(`${address} is ${reach}`, () => assert.equal(scopeOf(multiaddr(address)), reach))
   }
 
-  /** A first and a last address of each range; what comes after it, where that is in use. */
+  /**
+   * A first and a last address of each special-purpose range. `next` is a public address just outside the range, if there is one.
+   */
   const special: Array<{ range: string; first: string; last: string; next?: string }> = [
     { range: '192.0.0.0/24 (RFC 6890)', first: '192.0.0.0', last: '192.0.0.255', next: '192.0.1.0' },
     { range: '192.0.2.0/24 (RFC 5737)', first: '192.0.2.0', last: '192.0.2.255', next: '192.0.3.0' },
@@ -53,23 +55,23 @@ describe('addresses', () => {
     { range: 'ff00::/8 (RFC 4291)', first: 'ff02::fb', last: 'ffff::1' }
   ]
   for (const { range, first, last, next } of special) {
-    it(`${range} is no public range`, () => {
+    it(`${range} is not public`, () => {
       assert.deepEqual([first, last].map(scopeOfIp), ['private', 'private'])
       if (next !== undefined) assert.equal(scopeOfIp(next), 'public')
     })
   }
 
-  it('an IPv4 address written as IPv6 (RFC 4291, section 2.5.5.2) is where that is', () => {
+  it('an IPv4-mapped IPv6 address (RFC 4291, section 2.5.5.2) has the scope of its IPv4 address', () => {
     assert.deepEqual(['::ffff:127.0.0.1', '::ffff:a01:101'].map(scopeOfIp), ['loopback', 'private'])
   })
 
-  it('dials a private address only where an interface of ours is in its range', () => {
+  it('a private address is dialable only if a local interface is in its subnet', () => {
     assert.ok(isDialable(multiaddr('/ip4/127.0.0.1/tcp/1')))
     assert.ok(isDialable(multiaddr('/ip4/8.8.8.8/tcp/1')))
     assert.ok(!isDialable(multiaddr('/ip4/10.255.254.253/tcp/1')), 'or this machine is on 10.255.254.0')
   })
 
-  describe('isOnOurLan, which is who may see a share for the LAN,', () => {
+  describe('isOnOurLan, which controls access to LAN shares,', () => {
     const WIFI = '10.1.1.5/24 2001:db8:1::5/64 fe80::5/64'
     const VPN = '10.8.0.2/8'
     const NO_HARDWARE = '00:00:00:00:00:00'
@@ -99,7 +101,7 @@ describe('addresses', () => {
   })
 })
 
-/** As Node tells them. */
+/** Builds interfaces in the format of `os.networkInterfaces()`, with the name added. */
 function interfacesOf(name: string, networks: string, mac: string): Interface[] {
   return networks
     .split(' ')

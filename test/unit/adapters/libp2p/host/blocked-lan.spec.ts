@@ -24,7 +24,7 @@ const IPV6: Interface = {
 }
 const PERMISSION = /Privacy & Security > Local Network$/
 
-/** Sends nothing. `codeFor` gives the error of a send from an interface. */
+/** A socket that sends nothing. `codeFor` returns the error code for a send from an interface. */
 class StubSocket extends EventEmitter {
   sends = 0
   #from = ''
@@ -65,7 +65,7 @@ class StubSocket extends EventEmitter {
   setMulticastLoopback(): void {}
 }
 
-/** Resolves when every interface has tried to send. */
+/** Starts LAN discovery, and resolves once every socket has tried to send. */
 async function discover(
   resources: AsyncDisposableStack,
   platform: NodeJS.Platform,
@@ -126,8 +126,8 @@ describe('a blocked LAN', () => {
   })
 
   it('names the macOS permission when a LAN address cannot be dialled', () => {
-    const failure = (place: string, platform: NodeJS.Platform): string => {
-      const text = `connection error ${place}: connect EHOSTUNREACH ${place} - Local (10.1.1.5:50000)`
+    const failure = (endpoint: string, platform: NodeJS.Platform): string => {
+      const text = `connection error ${endpoint}: connect EHOSTUNREACH ${endpoint} - Local (10.1.1.5:50000)`
       return dialFailure(new AggregateError([new Error(text)]), platform).message
     }
     assert.match(failure('10.1.1.7:4801', 'darwin'), PERMISSION)

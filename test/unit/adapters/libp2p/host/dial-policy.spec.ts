@@ -6,10 +6,10 @@ import { DialPolicy } from '../../../../../src/adapters/libp2p/host/dial-policy.
 
 const PEER = '12D3KooWSahP5pFRCEfaziPEba7urXGeif6T1y8jmodzdFUvzBHj'
 const NAME = multiaddr(`/dnsaddr/friends.example/p2p/${PEER}`)
-/** Nobody may be sent there but by the user. */
-const BEHIND = `/ip4/10.255.254.253/tcp/4001/p2p/${PEER}`
+/** A private address, which may be dialled only at the user's request. */
+const PRIVATE_ADDRESS = `/ip4/10.255.254.253/tcp/4001/p2p/${PEER}`
 
-/** What libp2p does with an address before it dials: the addresses behind it that are not denied. */
+/** Resolves `NAME` as libp2p does before a dial, and returns the addresses that the gater allows. */
 async function dialled(policy: DialPolicy): Promise<string[]> {
   const names = dns({
     resolvers: {
@@ -21,7 +21,7 @@ async function dialled(policy: DialPolicy): Promise<string[]> {
         AD: false,
         CD: false,
         Question: [],
-        Answer: [{ name: domain, type: RecordType.TXT, TTL: 60, data: `dnsaddr=${BEHIND}` }]
+        Answer: [{ name: domain, type: RecordType.TXT, TTL: 60, data: `dnsaddr=${PRIVATE_ADDRESS}` }]
       })
     }
   })
@@ -32,18 +32,18 @@ async function dialled(policy: DialPolicy): Promise<string[]> {
 
 describe('DialPolicy', () => {
   for (const dial of [true, false]) {
-    it(`dials what is behind a /dnsaddr that the user named${dial ? '' : ', also with --no-dial'}`, async () => {
+    it(`dials the addresses of a /dnsaddr that the user specified${dial ? '' : ', also with --no-dial'}`, async () => {
       const policy = new DialPolicy({ dial })
       policy.name(NAME)
-      assert.deepEqual(await dialled(policy), [BEHIND])
+      assert.deepEqual(await dialled(policy), [PRIVATE_ADDRESS])
     })
   }
 
-  it('does not follow a /dnsaddr of somebody else to a private network', async () => {
+  it('refuses private addresses from a /dnsaddr that the user did not specify', async () => {
     assert.deepEqual(await dialled(new DialPolicy({ dial: true })), [])
   })
 
-  it('dials a peer over a relay only while somebody needs that peer', async () => {
+  it('dials a peer through a relay only while a permit for that peer is held', async () => {
     const peer = '12D3KooWSahP5pFRCEfaziPEba7urXGeif6T1y8jmodzdFUvzBHj'
     const relay = '12D3KooWKicMADXNUyrP3quWwEXTNqNyxUkri9NAKUmLfGTxuMee'
     const address = multiaddr(`/ip4/127.0.0.1/tcp/4801/p2p/${relay}/p2p-circuit/p2p/${peer}`)

@@ -6,7 +6,7 @@ const common = { name: 'eth0', mac: '02:00:00:00:00:01', netmask: '', internal: 
 const V4: Interface = { ...common, family: 'IPv4', address: '10.1.1.5', cidr: '10.1.1.5/24' }
 const V6: Interface = { ...common, family: 'IPv6', address: 'fe80::5', cidr: 'fe80::5/64', scopeid: 2 }
 
-describe('a packet of multicast DNS (RFC 6762)', () => {
+describe('a multicast DNS packet (RFC 6762)', () => {
   const senders: Array<{ address: string; port?: number; own: Interface; counts: boolean; who: string }> = [
     { address: '10.1.1.77', own: V4, counts: true, who: 'a machine on the link' },
     { address: '10.1.1.77', port: 40_000, own: V4, counts: false, who: 'another port (section 6)' },
@@ -16,7 +16,7 @@ describe('a packet of multicast DNS (RFC 6762)', () => {
     { address: 'fe80::77%eth1', own: V6, counts: false, who: 'another link, by IPv6 (section 11)' }
   ]
   for (const { address, port = 5353, own, counts, who } of senders) {
-    it(`${counts ? 'counts' : 'does not count'} when it comes from ${who}`, () => {
+    it(`${counts ? 'counts' : 'does not count'} as on-link when it arrives from ${who}`, () => {
       assert.equal(isOnLink({ address, port }, own), counts)
     })
   }

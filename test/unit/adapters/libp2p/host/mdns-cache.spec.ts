@@ -5,48 +5,48 @@ import { TokenBucket } from '../../../../../src/base/token-bucket.ts'
 const TTL = 4_500
 const SECOND = 1_000
 
-function heardNodes(): MdnsCache {
+function newCache(): MdnsCache {
   return new MdnsCache(new TokenBucket({ burst: 100, perSecond: 1 }, 0))
 }
 
-const names = (heard: MdnsCache, now: number): string[] => heard.known(now).map(({ name }) => name)
+const names = (cache: MdnsCache, now: number): string[] => cache.known(now).map(({ name }) => name)
 
 describe('MdnsCache', () => {
-  it('names whom it knows while half of the life of the answer is left (RFC 6762, section 7.1)', () => {
-    const heard = heardNodes()
-    heard.onAnswer({ name: 'ann', ttl: TTL, text: 'here' }, 0)
-    assert.deepEqual(heard.known(500 * SECOND), [{ name: 'ann', ttl: 4_000 }])
-    assert.deepEqual(names(heard, 2_250 * SECOND), ['ann'])
-    assert.deepEqual(names(heard, 2_251 * SECOND), [])
-    heard.onAnswer({ name: 'ann', ttl: TTL, text: 'here' }, 2_300 * SECOND)
-    assert.deepEqual(names(heard, 2_300 * SECOND), ['ann'])
+  it('lists a node as a known answer while at least half of its TTL remains (RFC 6762, section 7.1)', () => {
+    const cache = newCache()
+    cache.onAnswer({ name: 'ann', ttl: TTL, text: 'here' }, 0)
+    assert.deepEqual(cache.known(500 * SECOND), [{ name: 'ann', ttl: 4_000 }])
+    assert.deepEqual(names(cache, 2_250 * SECOND), ['ann'])
+    assert.deepEqual(names(cache, 2_251 * SECOND), [])
+    cache.onAnswer({ name: 'ann', ttl: TTL, text: 'here' }, 2_300 * SECOND)
+    assert.deepEqual(names(cache, 2_300 * SECOND), ['ann'])
   })
 
-  it('forgets one who says goodbye, a second later (RFC 6762, section 10.1)', () => {
-    const heard = heardNodes()
-    heard.onAnswer({ name: 'ann', ttl: TTL, text: 'here' }, 0)
-    assert.equal(heard.onAnswer({ name: 'ann', ttl: 0, text: 'here' }, SECOND), false)
-    assert.deepEqual(names(heard, SECOND), ['ann'])
-    assert.deepEqual(names(heard, 2 * SECOND), [])
+  it('drops a node one second after its goodbye packet (RFC 6762, section 10.1)', () => {
+    const cache = newCache()
+    cache.onAnswer({ name: 'ann', ttl: TTL, text: 'here' }, 0)
+    assert.equal(cache.onAnswer({ name: 'ann', ttl: 0, text: 'here' }, SECOND), false)
+    assert.deepEqual(names(cache, SECOND), ['ann'])
+    assert.deepEqual(names(cache, 2 * SECOND), [])
   })
 
-  it('passes on what is new, and what is not once a minute', () => {
-    const heard = heardNodes()
-    const says = (text: string, at: number): boolean => heard.onAnswer({ name: 'ann', ttl: TTL, text }, at)
-    assert.equal(says('here', 0), true)
-    assert.equal(says('here', 59 * SECOND), false)
-    assert.equal(says('here', 60 * SECOND), true)
-    assert.equal(says('there', 61 * SECOND), true)
+  it('reports a changed record immediately, and an unchanged one once a minute', () => {
+    const cache = newCache()
+    const receive = (text: string, at: number): boolean => cache.onAnswer({ name: 'ann', ttl: TTL, text }, at)
+    assert.equal(receive('here', 0), true)
+    assert.equal(receive('here', 59 * SECOND), false)
+    assert.equal(receive('here', 60 * SECOND), true)
+    assert.equal(receive('there', 61 * SECOND), true)
   })
 
-  it('takes 100 new nodes at once, then one a second, and asks the others again', () => {
-    const heard = heardNodes()
-    const told = Array.from({ length: 2_500 }, (_, i) => `made up ${i}`).filter(name =>
-      heard.onAnswer({ name, ttl: TTL, text: name }, 0)
+  it('admits a burst of 100 new nodes, then one per second, and does not list rejected nodes as known', () => {
+    const cache = newCache()
+    const admitted = Array.from({ length: 2_500 }, (_, i) => `made up ${i}`).filter(name =>
+      cache.onAnswer({ name, ttl: TTL, text: name }, 0)
     )
-    assert.equal(told.length, 100)
-    assert.equal(heard.known(0).length, 100)
-    assert.equal(heard.onAnswer({ name: 'ann', ttl: TTL, text: 'here' }, 500), false)
-    assert.equal(heard.onAnswer({ name: 'ann', ttl: TTL, text: 'here' }, SECOND), true)
+    assert.equal(admitted.length, 100)
+    assert.equal(cache.known(0).length, 100)
+    assert.equal(cache.onAnswer({ name: 'ann', ttl: TTL, text: 'here' }, 500), false)
+    assert.equal(cache.onAnswer({ name: 'ann', ttl: TTL, text: 'here' }, SECOND), true)
   })
 })

@@ -3,15 +3,15 @@ import { type MdnsQuestion, MdnsSchedule } from '../../../../../src/adapters/lib
 
 const SECOND = 1_000
 const HOUR = 60 * 60 * SECOND
-/** Of a time that is drawn, the first, and nearly the last that can come. */
-const DRAWN = [0, 0.999_999]
+/** Random values that give the shortest and almost the longest delay. */
+const RANDOM_EXTREMES = [0, 0.999_999]
 
-/** `next` is what chance gives. */
-function turns(next = 0): MdnsSchedule {
+/** Creates a schedule whose random source always returns `next`. */
+function newSchedule(next = 0): MdnsSchedule {
   return new MdnsSchedule({ next: () => next, bytes: length => new Uint8Array(length) }, 0)
 }
 
-/** What is sent until `end`, with the time of each. */
+/** Runs the schedule until `end`, and returns the packets sent, with their times. */
 function run(link: MdnsSchedule, end: number): Array<{ at: number; what: 'question' | 'answer' }> {
   const sent: Array<{ at: number; what: 'question' | 'answer' }> = []
   while (link.nextAt <= end) {
@@ -29,34 +29,37 @@ function answersOf(link: MdnsSchedule, end: number): number[] {
 
 const QUESTION: MdnsQuestion = { from: '10.0.0.2', isQuestion: true, isUnfinished: false, knowsUs: false }
 
-/** The first packet of a question, and one that names us among others. */
+/** The first packet of a truncated query. `rest` is its continuation, which lists this node as a known answer. */
 const unfinished: MdnsQuestion = { ...QUESTION, isUnfinished: true }
 const rest: MdnsQuestion = { ...QUESTION, isQuestion: false, knowsUs: true }
 
 describe('MdnsSchedule, by RFC 6762,', () => {
-  it('asks after 20 to 120 ms (section 5.2)', () => {
+  it('sends the first query after 20 to 120 ms (section 5.2)', () => {
     assert.deepEqual(
-      DRAWN.map(next => Math.round(turns(next).nextAt)),
+      RANDOM_EXTREMES.map(next => Math.round(newSchedule(next).nextAt)),
       [20, 120]
     )
   })
 
-  it('doubles the pause between questions, from a second to an hour (section 5.2)', () => {
-    const times = run(turns(), 5 * HOUR).map(({ at }) => at)
-    const pauses = times.slice(1).map((at, i) => (at - (times[i] as number)) / SECOND)
-    assert.deepEqual(pauses.slice(0, 14), [1, 2, 4, 8, 16, 32, 64, 128, 256, 512, 1_024, 2_048, 3_600, 3_600])
+  it('doubles the interval between queries, from a second up to an hour (section 5.2)', () => {
+    const times = run(newSchedule(), 5 * HOUR).map(({ at }) => at)
+    const intervals = times.slice(1).map((at, i) => (at - (times[i] as number)) / SECOND)
+    assert.deepEqual(
+      intervals.slice(0, 14),
+      [1, 2, 4, 8, 16, 32, 64, 128, 256, 512, 1_024, 2_048, 3_600, 3_600]
+    )
   })
 
-  it('begins anew when the network has changed', () => {
-    const link = turns()
+  it('restarts its queries when the network changes', () => {
+    const link = newSchedule()
     run(link, HOUR)
     link.restart(2 * HOUR)
     const times = run(link, 2 * HOUR + 4 * SECOND).map(({ at }) => at - 2 * HOUR)
     assert.deepEqual(times, [20, 1_020, 3_020])
   })
 
-  it('starts over when it is told to, once a minute at most', () => {
-    const link = turns()
+  it('resets its query interval on request, at most once a minute', () => {
+    const link = newSchedule()
     run(link, 50 * SECOND)
     assert.equal(link.startOver(50 * SECOND), false)
     run(link, 70 * SECOND)
@@ -67,16 +70,16 @@ describe('MdnsSchedule, by RFC 6762,', () => {
     )
   })
 
-  it('answers after 20 to 120 ms, since others do, too (section 6)', () => {
-    for (const [i, next] of DRAWN.entries()) {
-      const link = turns(next)
+  it('delays an answer by 20 to 120 ms, because other nodes also answer (section 6)', () => {
+    for (const [i, next] of RANDOM_EXTREMES.entries()) {
+      const link = newSchedule(next)
       link.onQuestion(QUESTION, 500)
       assert.deepEqual(answersOf(link, SECOND).map(Math.round), [[520, 620][i]])
     }
   })
 
-  it('answers once a second at most, whoever asks (section 6)', () => {
-    const link = turns()
+  it('answers at most once a second across all queriers (section 6)', () => {
+    const link = newSchedule()
     const answers: number[] = []
     for (let now = 0; now < 3 * SECOND; now += 10) {
       link.onQuestion({ ...QUESTION, from: `10.0.0.${now % 7}` }, now)
@@ -85,19 +88,19 @@ describe('MdnsSchedule, by RFC 6762,', () => {
     assert.deepEqual(answers, [20, 1_020, 2_020])
   })
 
-  it('does not answer who has the answer already (section 7.1)', () => {
-    const link = turns()
+  it('does not answer a query that lists this node as a known answer (section 7.1)', () => {
+    const link = newSchedule()
     link.onQuestion({ ...QUESTION, knowsUs: true }, 0)
     assert.deepEqual(answersOf(link, 10 * SECOND), [])
   })
 
-  it('waits 400 to 500 ms for one who goes on to say whom it knows, and keeps silent if we are among them (section 7.2)', () => {
-    for (const [i, next] of DRAWN.entries()) {
-      const link = turns(next)
+  it('waits 400 to 500 ms after a truncated query, and does not answer if its continuation lists this node (section 7.2)', () => {
+    for (const [i, next] of RANDOM_EXTREMES.entries()) {
+      const link = newSchedule(next)
       link.onQuestion(unfinished, 0)
       assert.deepEqual(answersOf(link, SECOND).map(Math.round), [[400, 500][i]])
     }
-    const link = turns()
+    const link = newSchedule()
     link.onQuestion(unfinished, 0)
     link.onQuestion(rest, 1)
     assert.deepEqual(answersOf(link, SECOND), [])
@@ -107,8 +110,8 @@ describe('MdnsSchedule, by RFC 6762,', () => {
     { who: 'on another machine', from: '10.0.0.3' },
     { who: 'on the same machine', from: unfinished.from }
   ]) {
-    it(`still answers another asker ${who} (section 7.2)`, () => {
-      const link = turns()
+    it(`still answers a second querier ${who} (section 7.2)`, () => {
+      const link = newSchedule()
       link.onQuestion(unfinished, 0)
       link.onQuestion({ ...unfinished, from }, 0)
       link.onQuestion(rest, 1)

@@ -23,7 +23,7 @@ const WINDOWS = `Aktive Routen:
           0.0.0.0          0.0.0.0      192.168.1.1    192.168.1.23     25
         127.0.0.0        255.0.0.0   Auf Verbindung         127.0.0.1    331`
 
-it('the router of a home is found in the tables of Linux, macOS and Windows', () => {
+it('the default gateway is parsed from the routing tables of Linux, macOS and Windows', () => {
   assert.deepEqual([LINUX, MACOS, WINDOWS].map(gatewayIn), Array(3).fill('192.168.1.1'))
   assert.equal(gatewayIn('eth0\t0001A8C0\t00000000\t0001'), undefined)
 })
@@ -44,7 +44,7 @@ it('addresses are sorted: default route, public, bridges, loopback', () => {
   )
 })
 
-it('only a gateway with an address of home networks is asked for ports', () => {
+it('only a gateway with an RFC 1918 address counts as a home router for port mapping', () => {
   const gateways = [
     '192.168.1.1',
     '10.0.0.1',

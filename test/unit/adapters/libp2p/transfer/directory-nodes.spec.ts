@@ -18,7 +18,7 @@ import { closePairs, pair } from '../stream-pair.ts'
 const ROOT = cidOf(new Uint8Array(32))
 const NODES: Record<string, string> = { '': 'root', '0': 'upper', '0,255': 'lower' }
 
-const whole: ServedFile = {
+const unsharded: ServedFile = {
   root: ROOT,
   name: 'photos',
   size: 1,
@@ -29,15 +29,15 @@ const whole: ServedFile = {
 }
 
 const sharded: ServedFile = {
-  ...whole,
+  ...unsharded,
   directoryNode: async slots => {
     const text = NODES[slots.join()]
     return text === undefined ? undefined : Buffer.from(text)
   }
 }
 
-/** The nodes that a server of `folder` sends to a client, or its refusal. */
-async function ask(folder: ServedFile, slots?: number[]): Promise<unknown> {
+/** Requests nodes from a server of `folder`, and returns them or the reason for the refusal. */
+async function requestNodes(folder: ServedFile, slots?: number[]): Promise<unknown> {
   const [stream, frames] = await pair()
   const cache = new InnerNodeCache()
   const stop = new AbortController()
@@ -58,8 +58,8 @@ async function ask(folder: ServedFile, slots?: number[]): Promise<unknown> {
     const session = await client.open(peerId(2), { signal: stop.signal })
     const nodes: string[] = []
     const options = { signal: stop.signal, slots }
-    const answer = await session.manifest(ROOT, node => nodes.push(Buffer.from(node).toString()), options)
-    return 'reason' in answer ? answer.reason : nodes
+    const response = await session.manifest(ROOT, node => nodes.push(Buffer.from(node).toString()), options)
+    return 'reason' in response ? response.reason : nodes
   } finally {
     stop.abort()
     client.stop()
@@ -71,31 +71,34 @@ describe('requests for single directory nodes', () => {
   afterEach(closePairs)
 
   it('get exactly the node at the path', async () => {
-    assert.deepEqual(await ask(sharded, []), ['root'])
-    assert.deepEqual(await ask(sharded, [0, 255]), ['lower'])
+    assert.deepEqual(await requestNodes(sharded, []), ['root'])
+    assert.deepEqual(await requestNodes(sharded, [0, 255]), ['lower'])
   })
 
-  it('get all nodes without a path, or from content that has no single nodes', async () => {
-    assert.deepEqual(await ask(sharded), Object.values(NODES))
-    assert.deepEqual(await ask(whole, [0]), Object.values(NODES))
+  it('get all nodes if they have no path, or if the content cannot serve single nodes', async () => {
+    assert.deepEqual(await requestNodes(sharded), Object.values(NODES))
+    assert.deepEqual(await requestNodes(unsharded, [0]), Object.values(NODES))
   })
 
   it('are refused for a missing shard and for a changed folder', async () => {
-    assert.equal(await ask(sharded, [7]), 'not-found')
+    assert.equal(await requestNodes(sharded, [7]), 'not-found')
     const changed = new ContentError({ code: 'changed', name: 'photos' })
-    assert.equal(await ask({ ...whole, directoryNode: () => Promise.reject(changed) }, []), 'changed')
+    assert.equal(
+      await requestNodes({ ...unsharded, directoryNode: () => Promise.reject(changed) }, []),
+      'changed'
+    )
   })
 
-  it('have a bounded path of bytes', () => {
+  it('reject a slot path that is too long or has a slot above 255', () => {
     const slots = new Uint8Array(MAX_SLOT_PATH + 1)
     const long = pb.FileMessage.encode({ getManifest: { id: 1, root: cidToBytes(ROOT, 'root'), slots } })
     assert.throws(() => decodeFileMessage(long), /slots/)
     assert.throws(() => encodeFileMessage({ type: 'get-manifest', id: 1, root: ROOT, slots: [256] }), /slots/)
   })
 
-  it('are answered from the cache for large nodes, apart from the whole manifest', async () => {
+  it('are served from the cache for large nodes, separately from the complete manifest', async () => {
     const cache = new InnerNodeCache()
-    const folder: ServedFile = { ...whole, directoryNode: async () => new Uint8Array(10_000) }
+    const folder: ServedFile = { ...unsharded, directoryNode: async () => new Uint8Array(10_000) }
     const node = await cache.at(folder, [])
     assert.equal(await cache.at(folder, []), node)
     assert.notEqual(await cache.at(folder, [0]), node)

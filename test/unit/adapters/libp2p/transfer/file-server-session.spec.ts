@@ -26,7 +26,7 @@ const file: ServedFile = {
   read: async () => new Uint8Array(BLOCK)
 }
 
-/** A session whose time is turned by hand, and the stream of its client, who reads nothing unless told. */
+/** Starts a session with a manual clock. The client stream has no listener until `readAll` is called. */
 async function session() {
   const [client, frames] = await pair()
   const clock = { now: 1_000 }
@@ -61,10 +61,10 @@ async function session() {
   }
 }
 
-const ask = (client: Stream, id: number): boolean =>
+const requestBlocks = (client: Stream, id: number): boolean =>
   client.send(frame(encodeFileMessage({ type: 'get-blocks', id, root: ROOT, blocks: [0, 1] })))
 
-/** Takes what comes, as a client does that reads. */
+/** Consumes all incoming data on the client stream, and counts the bytes. */
 function readAll(client: Stream): { bytes: number } {
   const read = { bytes: 0 }
   client.addEventListener('message', ({ data }) => {
@@ -73,18 +73,18 @@ function readAll(client: Stream): { bytes: number } {
   return read
 }
 
-describe('FileServerSession: time', () => {
+describe('FileServerSession timeouts', () => {
   afterEach(() => {
     mock.timers.reset()
     mock.restoreAll()
     closePairs()
   })
 
-  it('is up after two minutes without a request', async () => {
+  it('reset the stream after two minutes without a request', async () => {
     const { client, drops, running, pass } = await session()
     const read = readAll(client)
     await pass(60_000)
-    ask(client, 1)
+    requestBlocks(client, 1)
     await pass(119_000)
     assert.ok(read.bytes > 2 * BLOCK)
     assert.equal(client.status, 'open')
@@ -94,9 +94,9 @@ describe('FileServerSession: time', () => {
     await running.ended
   })
 
-  it('is up half a minute after a client stopped reading in the middle of an answer', async () => {
+  it('end the session 30 seconds after the client stops reading in the middle of a response', async () => {
     const { client, drops, running, pass } = await session()
-    ask(client, 1)
+    requestBlocks(client, 1)
     client.pause()
     await pass(29_000)
     assert.deepEqual(drops.toJSON(), {})

@@ -16,21 +16,21 @@ describe('the have protocol', () => {
     const [far, near] = await pair()
     const serving = reportPieces(near, signal, { follow: () => log, has: async () => false })
     const frames = new FrameStream(far, { maxFrameBytes: MAX_FRAME_BYTES })
-    const answer = await watchPieces(frames, ROOT, { total: log.total, onPieces, signal })
+    const outcome = await watchPieces(frames, ROOT, { total: log.total, onPieces, signal })
     await serving
-    return answer
+    return outcome
   }
 
-  it('reports what there is, then each new piece, until everything is there', async () => {
+  it('reports the available pieces, then each new piece, until the download is complete', async () => {
     const log = new PieceLog(4)
     for (const piece of [1, 2]) log.add(piece)
     const later = [0, 3]
     const reports: unknown[] = []
-    const answer = await watch(log, runs => {
+    const outcome = await watch(log, runs => {
       reports.push(runs.map(({ first, count }) => [first, count]))
       if (later.length > 0) log.add(later.shift()!)
     })
-    assert.deepEqual([answer, reports], [{ kind: 'complete' }, [[[1, 2]], [[0, 1]], [[3, 1]]]])
+    assert.deepEqual([outcome, reports], [{ kind: 'complete' }, [[[1, 2]], [[0, 1]], [[3, 1]]]])
   })
 
   it('ends when the download stops', async () => {
@@ -40,7 +40,7 @@ describe('the have protocol', () => {
 
   const pieces = (total: number, ...runs: PieceRun[]) =>
     encodeFileMessage({ type: 'pieces', id: 1, total, runs })
-  const LIES: Record<string, Uint8Array[]> = {
+  const INVALID_REPORTS: Record<string, Uint8Array[]> = {
     'another number of pieces': [pieces(11)],
     'the same pieces again and again': [
       pieces(10, { first: 0, count: 9 }),
@@ -54,7 +54,7 @@ describe('the have protocol', () => {
       encodeFileMessage({ type: 'sources', id: 1, sources: [] } satisfies FileMessage)
     ]
   }
-  for (const [what, messages] of Object.entries(LIES))
+  for (const [what, messages] of Object.entries(INVALID_REPORTS))
     it(`refuses ${what}`, async () => {
       const [far, near] = await pair()
       for (const message of messages) far.send(frame(message))

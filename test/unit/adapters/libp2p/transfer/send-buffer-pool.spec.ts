@@ -6,20 +6,20 @@ import {
 } from '../../../../../src/adapters/libp2p/transfer/send-buffer-pool.ts'
 import { BLOCK_BYTES, MAX_STREAM_BYTES } from '../../../../../src/wire/limits.ts'
 
-const ROOM = 64
+const HEADROOM = 64
 
-/** One stream between a client that keeps the rules and a server, with what is under way in both directions. */
+/** Models one stream between a well-behaved client and a server, with the data in flight in both directions. */
 class Stream {
-  readonly memory = new SendBufferPool(ROOM)
-  /** Memory that was made. */
+  readonly memory = new SendBufferPool(HEADROOM)
+  /** The buffers that the pool has allocated. */
   readonly made = new Set<ArrayBufferLike>()
-  /** Said by the client, not read yet. */
-  readonly #said: Array<{ id: number; bytes: number } | { cancel: number }> = []
-  /** To be answered, in order. */
+  /** Client messages that the server has not read yet. */
+  readonly #clientMessages: Array<{ id: number; bytes: number } | { cancel: number }> = []
+  /** Blocks that the server has yet to send, in order. */
   #due: RequestedBlock[] = []
-  /** Sent, not received: these bytes must stay as they are. */
-  readonly #underWay: Array<{ id: number; buffer: ArrayBufferLike }> = []
-  /** What the client waits for. */
+  /** Buffers that were sent but not yet received, and must not be overwritten. */
+  readonly #inFlight: Array<{ id: number; buffer: ArrayBufferLike }> = []
+  /** The size in bytes of each outstanding request of the client, by id. */
   readonly #open = new Map<number, number>()
   #nextId = 1
 
@@ -28,44 +28,44 @@ class Stream {
     if (open + bytes > MAX_STREAM_BYTES || this.#open.size >= 16) return
     const id = this.#nextId++
     this.#open.set(id, bytes)
-    this.#said.push({ id, bytes })
+    this.#clientMessages.push({ id, bytes })
   }
 
   cancel(nth: number): void {
     const id = [...this.#open.keys()][nth % this.#open.size]
     if (id === undefined) return
     this.#open.delete(id)
-    this.#said.push({ cancel: id })
+    this.#clientMessages.push({ cancel: id })
   }
 
-  /** The server reads what the client said next. */
+  /** Lets the server read the next client message. */
   read(): void {
-    const said = this.#said.shift()
-    if (said === undefined) return
-    if ('cancel' in said) {
-      this.memory.cancel(said.cancel)
-      this.#due = this.#due.filter(({ id }) => id !== said.cancel)
-    } else this.#due.push(...this.memory.ask(said.id, [said.bytes]))
+    const message = this.#clientMessages.shift()
+    if (message === undefined) return
+    if ('cancel' in message) {
+      this.memory.cancel(message.cancel)
+      this.#due = this.#due.filter(({ id }) => id !== message.cancel)
+    } else this.#due.push(...this.memory.ask(message.id, [message.bytes]))
   }
 
   send(): void {
     const block = this.#due.shift()
     if (block === undefined) return
     const { buffer, length } = this.memory.memoryFor(block)
-    assert.equal(length, ROOM + block.bytes)
-    assert.ok(!this.#underWay.some(sent => sent.buffer === buffer), 'memory that is still under way')
+    assert.equal(length, HEADROOM + block.bytes)
+    assert.ok(!this.#inFlight.some(sent => sent.buffer === buffer), 'memory that is still under way')
     this.made.add(buffer)
-    this.#underWay.push({ id: block.id, buffer })
+    this.#inFlight.push({ id: block.id, buffer })
   }
 
   receive(): void {
-    const block = this.#underWay.shift()
+    const block = this.#inFlight.shift()
     if (block !== undefined) this.#open.delete(block.id)
   }
 }
 
 describe('SendBufferPool', () => {
-  it('serves a whole file out of a few MiB', () => {
+  it('serves a large file from a few MiB of buffers', () => {
     const stream = new Stream()
     for (let i = 0; i < 1_000; i++) {
       stream.ask(BLOCK_BYTES)
@@ -76,7 +76,7 @@ describe('SendBufferPool', () => {
     assert.ok(stream.made.size <= 5, `${stream.made.size} blocks of memory`)
   })
 
-  it('never lends memory whose bytes may be under way to a client that keeps the rules @slow', () => {
+  it('never reuses a buffer that may still be in flight to a well-behaved client @slow', () => {
     const step = fc.oneof(
       {
         weight: 4,
@@ -98,7 +98,7 @@ describe('SendBufferPool', () => {
     )
   })
 
-  it('keeps no list of blocks that grows, however small they are', () => {
+  it('does not pool the buffers of tiny blocks', () => {
     const stream = new Stream()
     stream.ask(BLOCK_BYTES)
     stream.read()

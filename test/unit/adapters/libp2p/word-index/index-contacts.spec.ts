@@ -5,12 +5,12 @@ import { isOnOurLan } from '../../../../../src/adapters/libp2p/host/addresses.ts
 import { IndexContacts } from '../../../../../src/adapters/libp2p/word-index/index-contacts.ts'
 import { PEER, peerOf } from '../../../wire/samples.ts'
 
-const ASKER = peerOf(new Uint8Array(32).fill(9))
+const REQUESTER = peerOf(new Uint8Array(32).fill(9))
 const LOOPBACK = '/ip4/127.0.0.1/tcp/4801'
 const PRIVATE = '/ip4/192.168.7.5/tcp/4801'
 const PUBLIC = '/ip4/8.8.4.4/tcp/4801'
 
-/** A host with these connections, by peer, and addresses of its own. */
+/** Creates contacts for a fake host with the given connections (remote address by peer) and own addresses. */
 function contacts(connected: Record<string, string> = {}, own: string[] = []): IndexContacts {
   const host = {
     getConnections: (peer: { toString(): string }) => {
@@ -31,30 +31,30 @@ describe('IndexContacts', () => {
     { from: '/ip4/127.0.0.1/tcp/1', told: [LOOPBACK, PRIVATE, PUBLIC] }
   ]
   for (const { from, told } of cases) {
-    it(`tells one who comes from ${from ?? 'nowhere'} of ${told.length} addresses, nearest first`, () => {
-      const known = contacts(from === undefined ? {} : { [ASKER]: from }, [LOOPBACK, PRIVATE, PUBLIC])
+    it(`gives a requester connected from ${from ?? 'nowhere'} ${told.length} addresses, narrowest scope first`, () => {
+      const known = contacts(from === undefined ? {} : { [REQUESTER]: from }, [LOOPBACK, PRIVATE, PUBLIC])
       known.add(PEER, [LOOPBACK, PUBLIC, PRIVATE])
-      assert.deepEqual(known.addressesFor(PEER, ASKER), told)
-      assert.deepEqual(known.ownAddressesFor(ASKER), told)
+      assert.deepEqual(known.addressesFor(PEER, REQUESTER), told)
+      assert.deepEqual(known.ownAddressesFor(REQUESTER), told)
     })
   }
 
-  it('knows no more than four addresses of a peer, those that were named last', () => {
+  it('stores only the four most recently added addresses of a peer', () => {
     const known = contacts()
     const ports = Array.from({ length: 6 }, (_, i) => `/ip4/8.8.4.4/tcp/${i + 1}`)
     for (const address of ports) known.add(PEER, [address])
-    assert.deepEqual(known.addressesFor(PEER, ASKER), ports.slice(3).reverse())
+    assert.deepEqual(known.addressesFor(PEER, REQUESTER), ports.slice(3).reverse())
     assert.equal(known.dialable(PEER).length, 4)
   })
 
-  it('leaves out what is no address, and one that ends in another peer', () => {
+  it('ignores malformed addresses and addresses that name a different peer', () => {
     const known = contacts()
-    known.add(PEER, ['/nothing', `${PUBLIC}/p2p/${ASKER}`, `${PUBLIC}/p2p/${PEER}`, '/ip4/8.8.4.4'])
+    known.add(PEER, ['/nothing', `${PUBLIC}/p2p/${REQUESTER}`, `${PUBLIC}/p2p/${PEER}`, '/ip4/8.8.4.4'])
     assert.deepEqual(known.dialable(PEER).map(String).slice(0, 1), [`${PUBLIC}/p2p/${PEER}`])
-    assert.ok(known.dialable(PEER).every(address => !address.toString().includes(ASKER)))
+    assert.ok(known.dialable(PEER).every(address => !address.toString().includes(REQUESTER)))
   })
 
-  it('dials no private address of a network that it is not on', () => {
+  it('does not dial a private address outside its own networks', () => {
     const known = contacts()
     const foreign = ['10.253.77.1', '172.31.254.77', '192.168.251.77'].find(ip => !isOnOurLan(ip))
     known.add(PEER, [`/ip4/${foreign}/tcp/4801`])
@@ -62,26 +62,26 @@ describe('IndexContacts', () => {
     assert.deepEqual(known.dialable(PEER), [])
   })
 
-  it('learns addresses of a LAN only from one who is on it', () => {
-    const stranger = contacts({ [ASKER]: '/ip4/9.9.9.9/tcp/1' })
-    stranger.learn({ peer: PEER, addresses: [LOOPBACK, PRIVATE, PUBLIC] }, ASKER)
-    assert.deepEqual(stranger.dialable(PEER).map(String), [`${PUBLIC}/p2p/${PEER}`])
-    const here = contacts({ [ASKER]: '/ip4/127.0.0.1/tcp/1' })
-    here.learn({ peer: PEER, addresses: [LOOPBACK] }, ASKER)
-    assert.equal(here.dialable(PEER).length, 1)
+  it('accepts loopback and LAN addresses only from a peer in that scope', () => {
+    const viaInternet = contacts({ [REQUESTER]: '/ip4/9.9.9.9/tcp/1' })
+    viaInternet.learn({ peer: PEER, addresses: [LOOPBACK, PRIVATE, PUBLIC] }, REQUESTER)
+    assert.deepEqual(viaInternet.dialable(PEER).map(String), [`${PUBLIC}/p2p/${PEER}`])
+    const viaLoopback = contacts({ [REQUESTER]: '/ip4/127.0.0.1/tcp/1' })
+    viaLoopback.learn({ peer: PEER, addresses: [LOOPBACK] }, REQUESTER)
+    assert.equal(viaLoopback.dialable(PEER).length, 1)
   })
 
-  it('puts peers of one subnet into one group, by the address that we see', () => {
-    const known = contacts({ [ASKER]: '/ip4/8.8.8.8/tcp/1' })
-    known.add(ASKER, ['/ip4/1.1.1.1/tcp/1'])
+  it('groups peers by subnet, preferring the observed address', () => {
+    const known = contacts({ [REQUESTER]: '/ip4/8.8.8.8/tcp/1' })
+    known.add(REQUESTER, ['/ip4/1.1.1.1/tcp/1'])
     known.add(PEER, [PRIVATE, '/ip4/8.8.8.9/tcp/1'])
-    assert.equal(known.groupOf(ASKER), '8.8.8')
+    assert.equal(known.groupOf(REQUESTER), '8.8.8')
     assert.equal(known.groupOf(PEER), '8.8.8')
   })
 
-  it('puts peers of a LAN, and unknown ones, into none', () => {
+  it('assigns no group to LAN peers and unknown peers', () => {
     const known = contacts()
     known.add(PEER, [PRIVATE, LOOPBACK])
-    assert.deepEqual([known.groupOf(PEER), known.groupOf(ASKER)], [undefined, undefined])
+    assert.deepEqual([known.groupOf(PEER), known.groupOf(REQUESTER)], [undefined, undefined])
   })
 })
