@@ -3,8 +3,8 @@ import { diskError } from '../../../src/adapters/files/common/disk-error.ts'
 import { noSource } from '../../../src/node/api/errors.ts'
 import { es } from '../../../src/page/words/es.ts'
 
-describe('the Spanish causes of errors', () => {
-  it('names what is wrong with the disk, whatever the file is called', () => {
+describe('Spanish error causes', () => {
+  it('identify the disk error, regardless of the file name', () => {
     const causes = {
       ENOSPC: /lleno/,
       EDQUOT: /lleno/,
@@ -18,8 +18,8 @@ describe('the Spanish causes of errors', () => {
     }
   })
 
-  it('tells the reasons for a missing source apart', () => {
-    const troubles = [
+  it('distinguish every reason for a missing source', () => {
+    const problems = [
       'lied',
       'refused',
       'not-dialled',
@@ -28,7 +28,7 @@ describe('the Spanish causes of errors', () => {
       'relay-used-up',
       'unreachable'
     ] as const
-    const causes = troubles.flatMap(trouble => es.causeOf(noSource('a.txt', trouble).reason ?? '') ?? [])
-    assert.equal(new Set(causes).size, troubles.length)
+    const causes = problems.flatMap(problem => es.causeOf(noSource('a.txt', problem).reason ?? '') ?? [])
+    assert.equal(new Set(causes).size, problems.length)
   })
 })

@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises'
 import { noSource } from '../../../src/node/api/errors.ts'
 import { COMMAND, withoutCommands } from '../../../src/page/ui/commands.ts'
 
-describe('messages of the node on the page', () => {
+describe('node messages shown in the web page', () => {
   const cases = {
     'a is blocked on this node; see: p2pnode blocks': 'a is blocked on this node',
     'Ben already has an invitation; choose another label, or revoke it with: p2pnode group remove Ben':
@@ -18,9 +18,9 @@ describe('messages of the node on the page', () => {
     '--update cannot be combined with --on-exists': ''
   }
   for (const [message, shown] of Object.entries(cases))
-    it(`drop the command of “${message}”`, () => assert.equal(withoutCommands(message), shown))
+    it(`omit the CLI hint in “${message}”`, () => assert.equal(withoutCommands(message), shown))
 
-  it('keep paths and sentences that only name the program', () => {
+  it('keep paths and sentences that merely mention the program', () => {
     for (const message of [
       '/home/ana/Downloads/p2pnode share is not a folder',
       'its older p2pnode ignores private modes; a--b.txt (2) stays'
@@ -29,14 +29,14 @@ describe('messages of the node on the page', () => {
   })
 
   it('keep the cause of a missing source', () => {
-    for (const trouble of ['not-dialled', 'behind-router', 'relay-used-up'] as const) {
-      const shown = withoutCommands(noSource('a.txt', trouble).message)
+    for (const problem of ['not-dialled', 'behind-router', 'relay-used-up'] as const) {
+      const shown = withoutCommands(noSource('a.txt', problem).message)
       assert.match(shown, /a\.txt/)
       assert.doesNotMatch(shown, /p2pnode|--/)
     }
   })
 
-  it('come with no words of the page that name a command', async () => {
+  it('contain no CLI command in the English or Spanish UI strings', async () => {
     for (const file of ['en.ts', 'es.ts', 'es-causes.ts']) {
       const text = await readFile(new URL(`../../../src/page/words/${file}`, import.meta.url), 'utf8')
       assert.doesNotMatch(text.replace(/[“«]/g, ' '), COMMAND, file)

@@ -24,8 +24,8 @@ const result = (row: number, path: string, more: Partial<ResultRow> = {}): Resul
   ...more
 })
 
-describe('the rows of search results', () => {
-  it('stand under their heading, and join the matches of several pages', () => {
+describe('search result rows', () => {
+  it('are grouped under their heading, and merge matches from several pages', () => {
     const album = (name: string) => ({ parent: 1, have: 'some' as const, matches: [result(9, name)] })
     const results = [
       result(1, 'M', { kind: 'heading' }),
@@ -46,11 +46,11 @@ describe('the rows of search results', () => {
   })
 })
 
-describe('the rows of a list', () => {
+describe('file list rows', () => {
   const folder = (path: string, files = 1, size = 1, place = 'ana') =>
     folderRow(place, path, 0, { files, size })
 
-  it('need a confirmation above 1,000 files or 5 GB together, or without a size', () => {
+  it('need confirmation if they total over 1,000 files or 5 GB, or have no size', () => {
     assert.equal(needsConfirmation([folder('a', 1_000, 5e9)]), false)
     for (const rows of [
       [folder('a', 1_000), folder('b')],
@@ -65,7 +65,7 @@ describe('the rows of a list', () => {
     assert.deepEqual(outermost(rows), rows.slice(1))
   })
 
-  it('leave the selection with the folders above them, whose other rows stay', () => {
+  it('are deselected with their parent folders, while their siblings stay selected', () => {
     const shown = ['a', 'a/b', 'a/b/1', 'a/b/2', 'a/c', 'd'].map(path => folder(path))
     assert.deepEqual(
       without([folder('a')], [folder('a/b/1')], shown).map(({ path }) => path),
@@ -74,7 +74,7 @@ describe('the rows of a list', () => {
     assert.deepEqual(without(shown, [folder('a')], shown), [folder('d')])
   })
 
-  it('need a listing to leave a selected folder that is shown only in part', () => {
+  it('need a folder listing to be deselected from a partly loaded folder', () => {
     const rows = ['a/b/1', 'a/b/2'].map(path => folder(path, 1))
     const toList = (files: number, removed = rows.slice(1)) =>
       foldersToList([folder('a', files)], removed, [folder('a/b', files), ...rows]).map(({ path }) => path)
@@ -93,8 +93,8 @@ describe('the rows of a list', () => {
   })
 })
 
-describe('the groups of downloads', () => {
-  it('begin with the running ones, and follow the queue of each peer', () => {
+describe('download groups', () => {
+  it('list running downloads first, then follow each peer’s queue order', () => {
     const downloads = (
       [
         ['done', 'ana', 'A/1', 0],
@@ -120,8 +120,8 @@ describe('the groups of downloads', () => {
   })
 })
 
-describe('the download of a selection', () => {
-  it('stands for its files, and not for their folder', () => {
+describe('a download of selected files', () => {
+  it('is identified by its files, not by their folder', () => {
     const place = { peerId: 'ana', path: 'M/A', isFolder: true }
     assert.deepEqual(namesOfDownload(aDownload({ cid: 'c', place })), ['c', 'ana/M/A'])
     const selection = aDownload({ place, names: ['1', '2', 'gone'], unmatched: ['gone'], filtered: true })

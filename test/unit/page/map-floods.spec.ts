@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { floods, keepFlood } from '../../../src/page/search/floods.ts'
 
-describe('the floods that the map can show', () => {
+describe('floods recorded for the map', () => {
   const visit = (peer: string, hops: number) => ({ peer, from: 'me', hops, hits: 0, again: false })
   const done = (visits: ReturnType<typeof visit>[]) => ({
     type: 'done' as const,
@@ -17,7 +17,7 @@ describe('the floods that the map can show', () => {
     floods.value = []
   })
 
-  it('believe nobody who says to be further away than the question went', () => {
+  it('omit peers that report more hops than the query’s ttl', () => {
     keepFlood({ text: 'lake', ttl: 3 }, [], done([visit('ann', 1), visit('liar', 4_000_000_000)]))
     assert.deepEqual(
       floods.value.map(({ visits }) => visits.map(({ peer }) => peer)),
@@ -25,7 +25,7 @@ describe('the floods that the map can show', () => {
     )
   })
 
-  it('are only those that asked somebody', () => {
+  it('exclude searches that reached no peer', () => {
     keepFlood({ text: 'lake', ttl: 3 }, [], done([]))
     assert.deepEqual(floods.value, [])
   })

@@ -3,19 +3,19 @@ import { boxAround, overlap } from '../../../src/page/network/map/labels.ts'
 import { type MapSize, mapLayout } from '../../../src/page/network/map/layout.ts'
 import { labelsFor, shortName, type Text } from '../../../src/page/network/map/names.ts'
 
-describe('the texts beside computers', () => {
+describe('node labels on the map', () => {
   const size: MapSize = { width: 900, height: 640, isNarrow: false }
-  const copies = Array.from({ length: 30 }, (_, i) => ({
+  const deliveries = Array.from({ length: 30 }, (_, i) => ({
     peer: `peer ${i}`,
     from: 'me',
     hops: 1,
     hits: i === 29 ? 2 : 0,
     again: false
   }))
-  const layout = mapLayout('me', copies, size)
+  const layout = mapLayout('me', deliveries, size)
   const widthOf = ({ name, rest }: Text): number => 8 * (name.length + rest.length)
 
-  it('go without the name before the number is left out', () => {
+  it('omit the name before the count when space runs out', () => {
     const labels = labelsFor(layout, size, () => ({ name: 'a rather long one', rest: '7' }), widthOf)
     assert.ok(labels.some(({ name }) => name !== ''))
     assert.ok(labels.some(({ name }) => name === ''))
@@ -27,12 +27,12 @@ describe('the texts beside computers', () => {
         assert.ok(!overlap(label, other))
   })
 
-  it('begin with those who have something', () => {
+  it('are positioned first for peers with hits', () => {
     const [first] = labelsFor(layout, size, ({ peer }) => ({ name: peer, rest: '' }), widthOf)
     assert.equal(first?.name, 'peer 29')
   })
 
-  it('are cut between letters, not inside one', () => {
+  it('are truncated between code points', () => {
     assert.equal(shortName('🦊'.repeat(20)), `${'🦊'.repeat(15)}…`)
     assert.equal(shortName('Ana'), 'Ana')
   })

@@ -1,29 +1,33 @@
 import assert from 'node:assert/strict'
 import { inferRoutes } from '../../../src/page/network/map/infer-routes.ts'
 
-describe('the ways to numbers', () => {
+describe('inferred routes to aggregate contributors', () => {
   const visit = (peer: string, from: string, hops: number) => ({ peer, from, hops, hits: 0, again: false })
-  const gives = (peerId: string) => ({ peerId, values: 1, value: '1' })
+  const contribution = (peerId: string) => ({ peerId, values: 1, value: '1' })
 
-  it('are those of the last search, where neighbours are still the same', () => {
+  it('follow the trace of the last search where the neighbour is still connected', () => {
     const visits = [visit('cat', 'ann', 2), visit('ann', 'me', 1), visit('old', 'gone', 2)]
-    const answer = { contributions: ['me', 'ann', 'cat', 'old'].map(gives), failedLinks: [] }
-    const ways = inferRoutes('me', ['ann'], visits, answer).map(({ peer, from, hops }) => [peer, from, hops])
-    assert.deepEqual(ways, [
+    const answer = { contributions: ['me', 'ann', 'cat', 'old'].map(contribution), failedLinks: [] }
+    const routes = inferRoutes('me', ['ann'], visits, answer).map(({ peer, from, hops }) => [
+      peer,
+      from,
+      hops
+    ])
+    assert.deepEqual(routes, [
       ['ann', 'me', 1],
       ['cat', 'ann', 2],
       ['old', 'ann', 3]
     ])
   })
 
-  it('lead to who did not answer, too', () => {
+  it('include peers that did not respond', () => {
     const failedLinks = [
       { from: 'ann', to: 'bob', reason: 'silent' as const },
       { from: 'me', to: 'dan', reason: 'gone' as const }
     ]
-    const ways = inferRoutes('me', ['ann'], [], { contributions: [gives('ann')], failedLinks })
+    const routes = inferRoutes('me', ['ann'], [], { contributions: [contribution('ann')], failedLinks })
     assert.deepEqual(
-      ways.map(({ peer, from, hops }) => [peer, from, hops]),
+      routes.map(({ peer, from, hops }) => [peer, from, hops]),
       [
         ['ann', 'me', 1],
         ['bob', 'ann', 2],

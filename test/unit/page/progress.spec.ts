@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { awaitedSources, progressOf } from '../../../src/page/transfers/progress.ts'
 import { en } from '../../../src/page/words/en.ts'
 
-describe('a stalled download in the page', () => {
+describe('the progress text of a stalled download', () => {
   const download = { state: 'downloading', size: 45e6, bytesDone: 9e6, etaS: null, error: null } as const
   const text = (states: Record<string, string>, online: string[]): string => {
     const sources = Object.entries(states).map(([peerId, state]) => ({ peerId, state, bytes: 0, rate: 0 }))
@@ -13,7 +13,7 @@ describe('a stalled download in the page', () => {
     )
   }
 
-  it('names the offline source only while no other can deliver', () => {
+  it('names the offline source only while no other source can deliver', () => {
     assert.match(text({ bob: 'left: timeout' }, []), /^Waiting for bob, who is offline\. 20 %/)
     assert.match(text({ bob: 'left: timeout', eve: 'joined' }, ['eve']), /^Starting/)
     assert.match(text({ bob: 'left: not-found' }, ['bob']), /^Looking for/)

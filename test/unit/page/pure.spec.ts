@@ -10,7 +10,7 @@ import { en } from '../../../src/page/words/en.ts'
 import { es } from '../../../src/page/words/es.ts'
 import { PEER } from '../../support/api-samples.ts'
 
-describe('the hits of the page', () => {
+describe('search hits in the web page', () => {
   it('are filtered by the node, as part of the query', () => {
     const query = (change: object) => filtered('night', { ...NO_FILTER, ...change })
     assert.deepEqual(query({}), { text: 'night' })
@@ -23,8 +23,8 @@ describe('the hits of the page', () => {
   })
 })
 
-describe('what the page shows of a file', () => {
-  it('is never a picture or text that could run', () => {
+describe('file display in the web page', () => {
+  it('never renders SVG, HTML or PDF as active content', () => {
     assert.equal(viewOf('image/svg+xml'), undefined)
     assert.equal(viewOf('text/html'), 'text')
     assert.equal(viewOf('application/pdf'), undefined)
@@ -32,7 +32,7 @@ describe('what the page shows of a file', () => {
     assert.equal(kindOf('inode/directory'), 'folder')
   })
 
-  it('marks the words of the search, whatever signs they have', () => {
+  it('highlights the search terms, even those with special characters', () => {
     const parts = marked('Road (map) of Iceland.pdf', 'iceland "(map)" -winter ext:pdf')
     assert.deepEqual(
       parts.filter(({ isMeant }) => isMeant).map(({ part }) => part),
@@ -42,13 +42,13 @@ describe('what the page shows of a file', () => {
   })
 })
 
-describe('what the page draws', () => {
-  it('gives each peer a shape of its own, always the same', () => {
+describe('SVG paths in the web page', () => {
+  it('give each peer a distinct, stable avatar', () => {
     assert.equal(avatarPath(PEER, 10), avatarPath(PEER, 10))
     assert.notEqual(avatarPath(PEER, 10), avatarPath(`${PEER}x`, 10))
   })
 
-  it('puts each piece into the path of its state', () => {
+  it('group pieces by state', () => {
     const { missing, arriving, checked } = stripPaths('2010')
     assert.deepEqual(
       [checked, missing, arriving].map(path => path.match(/M\d+/g)),
@@ -56,7 +56,7 @@ describe('what the page draws', () => {
     )
   })
 
-  it('keeps the graph inside its height', () => {
+  it('keep the rate graph within its height', () => {
     const samples = [0, 5e9, 100].map((down, i) => ({ at: i * 1_000, down, up: 0 }))
     const { down, middle } = graphPaths(samples, { width: 100, height: 100, now: 2_000, spanMs: 10_000 })
     const heights = [...down.matchAll(/[ML ]?[\d.]+ ([\d.]+)/g)].map(([, y]) => Number(y))
@@ -64,8 +64,8 @@ describe('what the page draws', () => {
   })
 })
 
-describe('events in pieces', () => {
-  it('are read however they were cut', () => {
+describe('the server-sent event parser', () => {
+  it('parses events regardless of chunk boundaries', () => {
     const text = ': hello\n\nid: 7\nevent: a\ndata: {"type":"a"}\n\nevent: b\ndata: {"type":"b"}\n\n'
     for (const size of [1, 5, text.length]) {
       const parser = new EventParser()
@@ -77,14 +77,14 @@ describe('events in pieces', () => {
   })
 })
 
-describe('the words of the page', () => {
-  it('write numbers as people of each language do', () => {
+describe('localised UI strings', () => {
+  it('format numbers according to the locale', () => {
     assert.deepEqual([en.f.bytes(1_400_000_000), es.f.bytes(1_400_000_000)], ['1.4 GB', '1,4 GB'])
     assert.deepEqual([en.f.bytes(999), en.f.bytes(999_700), en.f.bytes(54_000)], ['999 B', '1 MB', '54 KB'])
     assert.deepEqual([en.f.duration(40), es.f.duration(130)], ['40 seconds', '2 minutos'])
   })
 
-  it('have a form for one and one for several', () => {
+  it('have singular and plural forms', () => {
     assert.equal(en.shared(['Ana'], 0, 1), 'Ana shares 1 item with you.')
     assert.match(
       en.shared(['Ana', 'Tomás'], 3, 1_284),
@@ -93,7 +93,7 @@ describe('the words of the page', () => {
     assert.equal(es.shared(['Ana'], 1, 5), 'Ana y otra persona comparten 5 elementos contigo.')
   })
 
-  it('explain a left-out file without advice for the command line', () => {
+  it('explain an excluded file without command-line advice', () => {
     const errors = [
       { reason: 'possible-secret', rule: 'a private key' },
       { reason: 'ignored', rule: 'hidden' },
@@ -108,10 +108,10 @@ describe('the words of the page', () => {
   })
 })
 
-describe('the drawn part of a long list', () => {
+describe('the rendered range of a long list', () => {
   const view = { total: 50_000, columns: 1, rowHeight: 50, scrolled: 0, height: 500, spare: 2 }
 
-  it('covers the window and some spare rows', () => {
+  it('covers the viewport and some spare rows', () => {
     assert.deepEqual(drawnRange({ ...view, scrolled: 5_000 }), [98, 112])
     assert.deepEqual(drawnRange({ ...view, scrolled: 5_000, columns: 3 }), [294, 336])
   })

@@ -3,8 +3,8 @@ import { DialBackLimits } from '../../../src/reach/dial-back-limits.ts'
 
 const at = (ip: string, port = 4_801) => ({ ip, port })
 
-describe('calls that others ask for', () => {
-  it('go to one IP and to no port of another service', () => {
+describe('dial-back limits', () => {
+  it('allow only one IP per request, and no privileged port except 443', () => {
     const limits = new DialBackLimits()
     assert.equal(limits.take([], 0), 'unwilling')
     assert.equal(limits.take([at('5.6.7.8'), at('5.6.7.9')], 0), 'unwilling')
@@ -13,17 +13,17 @@ describe('calls that others ask for', () => {
     assert.equal(limits.take([at('5.6.7.8', 443), at('5.6.7.8', 1_024)], 0), 'call')
   })
 
-  it('go to the same IP once in 30 s', () => {
+  it('allow one dial-back per IP every 30 s', () => {
     const limits = new DialBackLimits()
     assert.equal(limits.take([at('5.6.7.8')], 0), 'call')
     assert.equal(limits.take([at('5.6.7.8', 5_000)], 29_999), 'over-rate')
     assert.equal(limits.take([at('5.6.7.8')], 30_000), 'call')
   })
 
-  it('are six a minute', () => {
+  it('allow six dial-backs per minute', () => {
     const limits = new DialBackLimits()
-    const asked = Array.from({ length: 8 }, (_, i) => limits.take([at(`5.6.7.${i}`)], i))
-    assert.deepEqual(asked, [...Array(6).fill('call'), 'over-rate', 'over-rate'])
+    const results = Array.from({ length: 8 }, (_, i) => limits.take([at(`5.6.7.${i}`)], i))
+    assert.deepEqual(results, [...Array(6).fill('call'), 'over-rate', 'over-rate'])
     assert.equal(limits.take([at('5.6.8.1')], 60_000), 'call')
   })
 })

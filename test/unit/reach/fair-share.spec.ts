@@ -9,26 +9,26 @@ import {
 
 const networkOf = (holder: string) => holder[0]!
 
-describe('a fair share', () => {
-  it('lets one network use whatever is free', () => {
+describe('fair slot eviction', () => {
+  it('lets one network use all free slots', () => {
     assert.deepEqual(fairEvictions(['a1', 'a2'], 3, networkOf, 'a'), [])
   })
 
-  it('takes the newest slot of the network that holds most', () => {
+  it('evicts the newest slot of the network that holds the most', () => {
     assert.deepEqual(fairEvictions(['a1', 'b1', 'a2', 'a3'], 4, networkOf, 'b'), ['a3'])
   })
 
-  it('refuses the largest network, and one that would only swap places', () => {
+  it('refuses the largest network, and a network that would merely become the largest', () => {
     for (const newcomer of ['a', 'b'])
       assert.equal(fairEvictions(['a1', 'b1', 'a2'], 3, networkOf, newcomer), undefined)
   })
 })
 
-describe('the circuits of a relay', () => {
+describe('relay circuits', () => {
   const circuits = (count: number, to: (i: number) => string): Circuit[] =>
     Array.from({ length: count }, (_, i) => ({ ends: [`hog${i}`, to(i)], network: 'hog', usedAt: 10_000 }))
 
-  it('give way to another network while they are all busy, in total and to one peer', () => {
+  it('are evicted for another network even if busy, at both the total and the per-peer limit', () => {
     for (const open of [circuits(MAX_CIRCUITS, i => `to${i}`), circuits(MAX_CIRCUITS_TO_PEER, () => 'ana')]) {
       assert.equal(circuitsToEvict({ ends: ['hog', 'ana'], network: 'hog' }, open, 10_000), undefined)
       assert.deepEqual(circuitsToEvict({ ends: ['ben', 'ana'], network: 'home' }, open, 10_000), [
@@ -37,7 +37,7 @@ describe('the circuits of a relay', () => {
     }
   })
 
-  it('of a small network survive a pause, but not disuse', () => {
+  it('of a small network are evicted after a long idle period, but not a short one', () => {
     const paused: Circuit = { ends: ['ben', 'ana'], network: 'home', usedAt: 5_000 }
     const open = [paused, ...circuits(MAX_CIRCUITS - 1, i => `to${i}`)]
     const next = { ends: ['hog', 'eve'], network: 'hog' } as const

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { PathRetries } from '../../../src/reach/path-retries.ts'
 
-it('a relayed pair tries again after 30 s, then after twice as long, up to 10 minutes', () => {
+it('a direct path to a relayed peer is retried after 30 s, with the backoff doubling up to 10 minutes', () => {
   const retries = new PathRetries()
   let now = 1_000
   assert.equal(retries.isDue(now), false)

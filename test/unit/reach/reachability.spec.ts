@@ -8,7 +8,7 @@ const [ANA, AMY, BEN] = [
 ] as const
 
 describe('reachability', () => {
-  it('asks another network at once after a failure, and needs two', () => {
+  it('tests through a second network immediately after a failure, and is unreachable only if both fail', () => {
     const own = new Reachability()
     assert.equal(own.nextTester([ANA, AMY, BEN], 0), ANA)
     own.onFailed('ana', 0)
@@ -18,18 +18,18 @@ describe('reachability', () => {
     assert.equal(own.verdict, 'unreachable')
   })
 
-  it('retries a lone tester as soon as its limit allows, and then ever more rarely', () => {
+  it('retries a lone tester as soon as its rate limit allows, then backs off', () => {
     const own = new Reachability()
-    const asked: number[] = []
+    const testedAt: number[] = []
     for (let s = 0; s < 1_000; s++)
       if (own.nextTester([ANA], s * 1_000) !== undefined) {
-        asked.push(s)
+        testedAt.push(s)
         own.onFailed('ana', s * 1_000)
       }
-    assert.deepEqual(asked, [0, 31, 62, 93, 124, 164, 244, 404, 704])
+    assert.deepEqual(testedAt, [0, 31, 62, 93, 124, 164, 244, 404, 704])
   })
 
-  it('takes an inbound connection as proof, even during a test that fails', () => {
+  it('accepts an inbound connection as proof, even during a test that fails', () => {
     const own = new Reachability()
     own.onDialled('ben', 5)
     own.onFailed('ana', 0)

@@ -4,8 +4,8 @@ import { RelayQuota } from '../../../src/reach/relay-quota.ts'
 const MIB = 1024 * 1024
 const DAY_MS = 24 * 60 * 60_000
 
-describe('what a relay passes on', () => {
-  it('is 64 MiB a day for a network, and then what a search takes', () => {
+describe('the relay quota', () => {
+  it('grants each network 64 MiB a day, then only enough for a search', () => {
     const quota = new RelayQuota(1024 * MIB, 0)
     const ends = ['5.6.7.8', '5.6.7.9']
     assert.deepEqual(quota.grant(ends, 0), { bytes: 64 * MIB })
@@ -17,7 +17,7 @@ describe('what a relay passes on', () => {
     assert.deepEqual(quota.grant(ends, DAY_MS), { bytes: 64 * MIB })
   })
 
-  it('is a sixteenth of a larger total for each network', () => {
+  it('grants each network a sixteenth of a larger total', () => {
     const quota = new RelayQuota(16_000 * MIB, 0)
     assert.deepEqual(quota.grant(['5.6.7.8'], 0), { bytes: 1_000 * MIB })
     assert.equal(quota.spend(['5.6.7.8'], 999 * MIB, 0), true)
@@ -25,13 +25,13 @@ describe('what a relay passes on', () => {
     assert.deepEqual(quota.grant(['9.9.9.9'], 0), { bytes: 1_000 * MIB })
   })
 
-  it('is counted once where both ends are in one network', () => {
+  it('counts traffic once if both ends are in the same network', () => {
     const quota = new RelayQuota(1024 * MIB, 0)
     quota.spend(['5.6.7.8', '5.6.7.8'], 10 * MIB, 0)
     assert.deepEqual(quota.grant(['5.6.7.8'], 0), { bytes: 54 * MIB })
   })
 
-  it('is no more than its owner gives, for all together', () => {
+  it('limits all networks together to the configured total', () => {
     const quota = new RelayQuota(10 * MIB, 0)
     assert.equal(quota.spend(['5.6.7.8'], 9 * MIB, 0), true)
     assert.equal(quota.spend(['9.9.9.9'], MIB, 0), false)

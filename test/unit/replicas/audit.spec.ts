@@ -22,7 +22,7 @@ function holding(size: number, copies = 1): RemoteReplica {
 }
 
 describe('the audit schedule', () => {
-  it('stretches with the rehashed bytes, the sampled bytes and the number of copies', () => {
+  it('lengthens its interval with the rehashed bytes, the sampled bytes and the number of replicas', () => {
     assert.equal(auditIntervalMs([holding(100 * MIB)], 1), 1)
     assert.equal(auditIntervalMs([holding(100 * 1024 * MIB, 3)], 1), 75)
     assert.equal(auditIntervalMs(Array(320).fill(holding(2 * MIB)), 1), 10)

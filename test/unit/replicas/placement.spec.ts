@@ -12,25 +12,25 @@ const anyPeers = fc.uniqueArray(
   { selector: ({ peer }) => peer }
 )
 
-describe('places for copies', () => {
-  it('are the same whoever looks, and stay when another peer goes', () => {
+describe('replica placement', () => {
+  it('is independent of input order, and stable when a peer leaves', () => {
     fc.assert(
       fc.property(anyOrder, anyPeers, fc.nat(), (order, peers, at) => {
-        const places = inPlacementOrder(peers, order)
-        assert.deepEqual(inPlacementOrder([...peers].reverse(), order), places)
-        const gone = peers[at % Math.max(1, peers.length)]
+        const ranked = inPlacementOrder(peers, order)
+        assert.deepEqual(inPlacementOrder([...peers].reverse(), order), ranked)
+        const departed = peers[at % Math.max(1, peers.length)]
         assert.deepEqual(
           inPlacementOrder(
-            peers.filter(peer => peer !== gone),
+            peers.filter(peer => peer !== departed),
             order
           ),
-          places.filter(peer => peer !== gone)
+          ranked.filter(peer => peer !== departed)
         )
       })
     )
   })
 
-  it('are one for each network of strangers, and none where there is a copy already', () => {
+  it('chooses at most one unknown peer per network, and skips networks that already hold a replica', () => {
     fc.assert(
       fc.property(anyOrder, anyPeers, (order, peers) => {
         const groups = chooseHolders(order, peers, new Set(['a'])).flatMap(({ group }) => group ?? [])
@@ -45,7 +45,7 @@ describe('places for copies', () => {
     )
   })
 
-  it('fall on all peers alike', () => {
+  it('distributes replicas evenly over peers', () => {
     const random = seededRandom(5)
     const peers = Array.from({ length: 10 }, (_, i) => ({ peer: `peer ${i}` }))
     const counts = new Map<string, number>()
@@ -53,7 +53,7 @@ describe('places for copies', () => {
       const [first] = inPlacementOrder(peers, { cid: `file ${i}`, salt: random.bytes(16) })
       counts.set(first?.peer ?? '', (counts.get(first?.peer ?? '') ?? 0) + 1)
     }
-    // 200 each; four standard deviations are 54.
+    // 200 per peer are expected; four standard deviations are 54.
     for (const [peer, count] of counts) assert.ok(Math.abs(count - 200) < 54, `${peer}: ${count}`)
     assert.equal(counts.size, 10)
   })

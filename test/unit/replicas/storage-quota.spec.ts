@@ -10,8 +10,8 @@ const anyOffer = fc.record({
   isKnown: fc.boolean()
 })
 
-/** Accepts what may be accepted, one offer after the other. */
-function taken(
+/** Processes the offers in order, and returns the accepted claims. */
+function acceptedClaims(
   offers: readonly (StorageClaim & { isKnown: boolean })[],
   freeBytes = 1e9
 ): (StorageClaim & { isKnown: boolean })[] {
@@ -24,27 +24,27 @@ function taken(
   return claims
 }
 
-describe('a pledge', () => {
-  it('never holds more than its size, and of a stranger or a strange network a tenth', () => {
+describe('a storage pledge', () => {
+  it('never exceeds its size, and gives an unknown peer or its network at most a tenth', () => {
     fc.assert(
       fc.property(fc.array(anyOffer, { maxLength: 60 }), offers => {
-        const claims = taken(offers)
+        const claims = acceptedClaims(offers)
         assert.ok(sizeOf(claims) <= PLEDGE.size)
-        const strange = claims.filter(({ isKnown }) => !isKnown)
+        const untrusted = claims.filter(({ isKnown }) => !isKnown)
         for (const key of [({ author }: StorageClaim) => author, ({ group }: StorageClaim) => group])
-          for (const part of Map.groupBy(strange, key).values()) assert.ok(sizeOf(part) <= PLEDGE.size / 10)
+          for (const part of Map.groupBy(untrusted, key).values()) assert.ok(sizeOf(part) <= PLEDGE.size / 10)
       })
     )
   })
 
-  it('is for those whom its owner knows, unless it is for all', () => {
+  it('accepts only known peers, unless it is open to all', () => {
     const offer = { author: 'eve', size: 10, group: '1.2.3' }
     const closed = { size: 1_000, forAll: false }
     assert.equal(checkCapacity({ ...offer, isKnown: false }, [], closed, 1_000), 'unwilling')
     assert.equal(checkCapacity({ ...offer, isKnown: true }, [], closed, 1_000), 'accept')
   })
 
-  it('takes nothing that the disk has no room for', () => {
+  it('refuses offers that exceed the free disk space', () => {
     const offer = { author: 'ann', size: 10, group: undefined, isKnown: true }
     assert.equal(checkCapacity(offer, [], PLEDGE, 9), 'full')
   })

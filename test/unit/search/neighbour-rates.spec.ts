@@ -6,10 +6,10 @@ import { NeighbourRates } from '../../../src/search/neighbour-rates.ts'
 
 const rates = (): NeighbourRates => new NeighbourRates(QUERY_RATE, 0)
 
-describe('NeighbourRates: what may be sent', () => {
-  it('is for one copy half of what is left of 80 % of the rate, and leaves a fifth of that for own queries', () => {
+describe('NeighbourRates: the send allowance', () => {
+  it('gives one query half of the remaining tokens, and reserves a fifth of the bucket for own queries', () => {
     const link = rates()
-    // 80 % of a burst of 4,096 are 3,276.8, of which 655.36 are kept.
+    // 80 % of the 4,096 burst is 3,276.8, of which 655.36 is reserved for own queries.
     assert.deepEqual([link.sendable(true, 0), link.sendable(false, 0)], [1_638, 1_310])
     link.spend(2_600, 0)
     assert.deepEqual([link.sendable(true, 0), link.sendable(false, 0)], [338, 10])
@@ -19,21 +19,21 @@ describe('NeighbourRates: what may be sent', () => {
     assert.deepEqual([link.sendable(true, 0), link.sendable(false, 0)], [0, 0])
   })
 
-  it('comes in again at 80 % of the rate, up to the burst', () => {
+  it('refills at 80 % of the rate, up to the burst', () => {
     const link = rates()
     link.spend(3_276, 0)
-    // 409.6 a second and the 0.8 that were left.
+    // One second adds 409.6 to the remaining 0.8.
     assert.equal(link.sendable(true, 1_000), 205)
     assert.equal(link.sendable(true, 60_000), 1_638)
   })
 
-  it('is a copy that costs one when there is no more', () => {
+  it('permits a query of cost 1 when only one token is left', () => {
     const link = rates()
     link.spend(3_275, 0)
     assert.equal(link.sendable(true, 0), 1)
   })
 
-  it('is given back when the copy cost less, never beyond the burst', () => {
+  it('is refunded when a query costs less than charged, but never beyond the burst', () => {
     const link = rates()
     link.spend(1_000, 0)
     link.refundSent(600, 0)
@@ -42,7 +42,7 @@ describe('NeighbourRates: what may be sent', () => {
     assert.equal(link.sendable(true, 0), 1_638)
   })
 
-  it('is never more than the other side takes, though messages are late by up to two seconds', () => {
+  it('never exceeds the receiver’s limit, even if messages are delayed by up to two seconds', () => {
     const step = fc.record({
       pauseMs: fc.nat({ max: 400 }),
       lateMs: fc.nat({ max: 2_000 }),
@@ -59,7 +59,7 @@ describe('NeighbourRates: what may be sent', () => {
           if (most === 0) continue
           const cost = Math.max(1, Math.floor(most * part))
           sender.spend(cost, now)
-          // One link keeps the order.
+          // A link delivers messages in order.
           arrivesAt = Math.max(arrivesAt, now + lateMs)
           assert.equal(receiver.receive(cost, arrivesAt), 'carry')
         }
@@ -69,19 +69,19 @@ describe('NeighbourRates: what may be sent', () => {
   })
 })
 
-describe('NeighbourRates: what comes', () => {
-  it('is carried up to the burst, dropped above it, and a strike beyond four times the rate of ten seconds', () => {
+describe('NeighbourRates: received traffic', () => {
+  it('is accepted up to the burst, dropped above it, and earns a strike above four times the rate over ten seconds', () => {
     const link = rates()
     assert.equal(link.receive(4_096, 0), 'carry')
     assert.equal(link.receive(1, 0), 'drop')
     assert.equal(link.receive(20_480 - 4_097, 0), 'drop')
     assert.equal(link.receive(1, 0), 'strike')
-    // Counting begins anew.
+    // A strike resets the count.
     assert.equal(link.receive(20_480, 0), 'drop')
     assert.equal(link.receive(1, 0), 'strike')
   })
 
-  it('is forgotten after ten seconds', () => {
+  it('stops counting towards a strike after ten seconds', () => {
     const link = rates()
     link.receive(20_480, 0)
     assert.equal(link.receive(20_480, 9_999), 'strike')
@@ -89,7 +89,7 @@ describe('NeighbourRates: what comes', () => {
     assert.equal(link.receive(20_480, 20_000), 'drop')
   })
 
-  it('costs less when it is given back, for the rate and for the strike', () => {
+  it('is refunded against both the rate limit and the strike threshold', () => {
     const link = rates()
     link.receive(4_096, 0)
     link.refundReceived(4_000, 0)
@@ -98,7 +98,7 @@ describe('NeighbourRates: what comes', () => {
     assert.equal(link.receive(1, 0), 'strike')
   })
 
-  it('counts for a strike also when nobody asked for it, and takes nothing from the rate of queries', () => {
+  it('counts towards a strike if unsolicited, but does not consume the query rate', () => {
     const link = rates()
     assert.equal(link.receiveUnasked(20_480, 0), false)
     assert.equal(link.receive(1, 0), 'strike')
@@ -108,7 +108,7 @@ describe('NeighbourRates: what comes', () => {
 })
 
 describe('fixedWaitMs', () => {
-  it('leaves each hop 300 ms more than the next, and 200 ms for what is slow', () => {
+  it('allows 300 ms per hop, plus 200 ms of slack', () => {
     assert.deepEqual([1, 2, 7].map(fixedWaitMs), [500, 800, 2_300])
   })
 })

@@ -5,10 +5,10 @@ import { entriesDigest, type SearchReceipt } from '../../../../src/wire/receipt.
 import { engine, feedHits, hitsSent, many, query, report, sentTo } from './engine-fixture.ts'
 import { peerId, sizeOf } from './virtual-network.ts'
 
-const ASK = { text: 'file', ttl: 7, budget: 512, ownOnly: true, report: true, waitMs: 10_000 }
+const REQUEST = { text: 'file', ttl: 7, budget: 512, ownOnly: true, report: true, waitMs: 10_000 }
 
-/** Its one neighbour has a round trip of 100 ms. */
-function asker(link: Partial<NeighbourInfo> = {}): SearchEngine<number> {
+/** Creates an engine whose only neighbour has a round-trip time of 100 ms. */
+function originEngine(link: Partial<NeighbourInfo> = {}): SearchEngine<number> {
   const linkOf = () => ({ rttMs: 100, hasLibrary: true, ...link })
   const node = new SearchEngine<number>({ answer: () => [], sizeOf, random: seededRandom(1), linkOf }, 0)
   node.addNeighbour(1, 0)
@@ -19,8 +19,8 @@ const endOf = (actions: SearchAction<number>[]) => actions.find(action => action
 const reportTo = (actions: SearchAction<number>[], peer: number) =>
   sentTo(actions, peer).find(message => message.type === 'report')
 
-/** Ticks until the flood ends. @param onPing - the neighbour's reaction */
-function runOut(node: SearchEngine<number>, onPing: (now: number) => void = () => {}) {
+/** Ticks until the flood ends. @param onPing - simulates the neighbour's reaction to a ping */
+function tickUntilEnd(node: SearchEngine<number>, onPing: (now: number) => void = () => {}) {
   const pings: number[] = []
   for (;;) {
     const now = node.nextDeadline ?? assert.fail('nothing is open')
@@ -37,45 +37,45 @@ describe('SearchEngine: deadlines', () => {
     [100, 9_800],
     [null, 9_200]
   ] as const) {
-    it(`passes ${waitMs} of 10,000 ms to a neighbour with the round trip ${rttMs}`, () => {
-      const [copy] = sentTo(asker({ rttMs }).ask(ASK, 0).actions, 1)
-      assert.equal(copy?.type === 'query' && copy.waitMs, waitMs)
+    it(`gives ${waitMs} of 10,000 ms to a neighbour whose round-trip time is ${rttMs}`, () => {
+      const [forwarded] = sentTo(originEngine({ rttMs }).ask(REQUEST, 0).actions, 1)
+      assert.equal(forwarded?.type === 'query' && forwarded.waitMs, waitMs)
     })
   }
 
-  it('pings a silent child, abandons it, and waits for it again only after it has spoken', () => {
-    const node = asker()
-    node.ask(ASK, 0)
-    assert.deepEqual(runOut(node), { pings: [450], endedAt: 1_450, truncated: true })
-    assert.equal(endOf(node.ask(ASK, 2_000).actions)?.truncated, true)
+  it('pings a silent child, abandons it, and waits for it again only after it sends a message', () => {
+    const node = originEngine()
+    node.ask(REQUEST, 0)
+    assert.deepEqual(tickUntilEnd(node), { pings: [450], endedAt: 1_450, truncated: true })
+    assert.equal(endOf(node.ask(REQUEST, 2_000).actions)?.truncated, true)
     node.onMessage(1, { type: 'pong', nonce: 0 }, 3_000)
-    assert.equal(endOf(node.ask(ASK, 3_000).actions), undefined)
+    assert.equal(endOf(node.ask(REQUEST, 3_000).actions), undefined)
   })
 
-  it('waits the whole time for a child that answers pings, with one ping for all floods', () => {
-    const node = asker()
-    node.ask(ASK, 0)
-    node.ask(ASK, 0)
-    const { pings, endedAt } = runOut(node, now => node.onMessage(1, { type: 'pong', nonce: 0 }, now))
+  it('waits until the deadline for a child that responds to pings, with one ping for all floods', () => {
+    const node = originEngine()
+    node.ask(REQUEST, 0)
+    node.ask(REQUEST, 0)
+    const { pings, endedAt } = tickUntilEnd(node, now => node.onMessage(1, { type: 'pong', nonce: 0 }, now))
     assert.deepEqual([pings.slice(0, 3), endedAt], [[450, 1_550, 2_650], 10_000])
   })
 
   it('keeps waiting while other data arrives on the connection', () => {
     const link = { bytesRead: 0 }
-    const node = asker(link)
-    node.ask(ASK, 0)
-    assert.equal(runOut(node, () => link.bytesRead++).endedAt, 10_000)
+    const node = originEngine(link)
+    node.ask(REQUEST, 0)
+    assert.equal(tickUntilEnd(node, () => link.bytesRead++).endedAt, 10_000)
   })
 
-  it('waits for a released child only as long as that waits itself, and reports it', () => {
-    const node = asker({ hasLibrary: false })
-    node.ask({ ...ASK, receipts: {} }, 0)
-    assert.equal(runOut(node, now => node.onMessage(1, { type: 'pong', nonce: 0 }, now)).endedAt, 2_600)
-    const { id } = node.ask({ ...ASK, receipts: {} }, 3_000)
+  it('waits for a legacy child only for its fixed timeout, and flags it in the report', () => {
+    const node = originEngine({ hasLibrary: false })
+    node.ask({ ...REQUEST, receipts: {} }, 0)
+    assert.equal(tickUntilEnd(node, now => node.onMessage(1, { type: 'pong', nonce: 0 }, now)).endedAt, 2_600)
+    const { id } = node.ask({ ...REQUEST, receipts: {} }, 3_000)
     assert.equal(endOf(node.onMessage(1, report(id), 3_010))?.released, true)
   })
 
-  it('reports a query beyond the rate of its link as busy', () => {
+  it('reports a query that exceeds its link’s rate as busy', () => {
     const node = engine()
     node.onMessage(1, query({ budget: 4_000, waitMs: 5_000 }), 0)
     const refusal = reportTo(node.onMessage(1, query({ budget: 4_000, waitMs: 5_000 }), 0), 1)
@@ -94,7 +94,7 @@ describe('SearchEngine: receipts', () => {
     signature: new Uint8Array(64)
   })
 
-  /** Node 2 sends `count` receipts. @returns how many go on to node 1 */
+  /** Delivers `count` receipts from node 2. @returns how many are relayed to node 1 */
   function relayed(node: SearchEngine<number>, id: string, count: number): number {
     const frames = Array.from({ length: count }, (_, i) =>
       node.onMessage(2, { type: 'hits', id, hits: [], receipt: receiptOf(i) }, 1)
@@ -102,35 +102,35 @@ describe('SearchEngine: receipts', () => {
     return sentTo(frames.flat(), 1).length
   }
 
-  it('relays receipts at once although the hits are used up, and at most the budget plus one', () => {
+  it('relays receipts immediately even after the hit limit is reached, up to the budget plus one', () => {
     const node = engine()
-    const asked = query({ budget: 10, receipts: {} })
-    node.onMessage(1, asked, 0)
-    feedHits(node, 2, asked.id, many(2, 200))
-    assert.equal(relayed(node, asked.id, 20), 9 + 1)
+    const incoming = query({ budget: 10, receipts: {} })
+    node.onMessage(1, incoming, 0)
+    feedHits(node, 2, incoming.id, many(2, 200))
+    assert.equal(relayed(node, incoming.id, 20), 9 + 1)
     assert.equal(node.drops.get('receipt-limit'), 10)
   })
 
-  it('relays none for a query that asked for none', () => {
+  it('relays no receipts for a query that requested none', () => {
     const node = engine()
-    const asked = query()
-    node.onMessage(1, asked, 0)
-    assert.equal(relayed(node, asked.id, 1), 0)
+    const incoming = query()
+    node.onMessage(1, incoming, 0)
+    assert.equal(relayed(node, incoming.id, 1), 0)
   })
 
-  it('holds back no hits of a flood for one provider', () => {
+  it('does not hold back hits in a flood that targets one provider', () => {
     const node = engine(4)
-    const asked = query({ receipts: { only: peerId(2) } })
-    node.onMessage(1, asked, 0)
-    assert.equal(hitsSent(feedHits(node, 2, asked.id, many(2, 200))).length, 200)
+    const incoming = query({ receipts: { only: peerId(2) } })
+    node.onMessage(1, incoming, 0)
+    assert.equal(hitsSent(feedHits(node, 2, incoming.id, many(2, 200))).length, 200)
   })
 
-  it('marks the report of a query without receipts when a relay drops hits', () => {
+  it('marks the report as truncated if a relay drops hits of a query without receipts', () => {
     const node = engine(3)
-    const asked = query()
-    node.onMessage(1, asked, 0)
-    for (const child of [2, 3]) feedHits(node, child, asked.id, many(child, 150))
-    node.onMessage(2, report(asked.id), 2)
-    assert.equal(reportTo(node.onMessage(3, report(asked.id), 2), 1)?.truncated, true)
+    const incoming = query()
+    node.onMessage(1, incoming, 0)
+    for (const child of [2, 3]) feedHits(node, child, incoming.id, many(child, 150))
+    node.onMessage(2, report(incoming.id), 2)
+    assert.equal(reportTo(node.onMessage(3, report(incoming.id), 2), 1)?.truncated, true)
   })
 })

@@ -10,27 +10,28 @@ import type { SearchMessage } from '../../../../src/wire/search-message.ts'
 import { engine, feedHits, hitsSent, many, query, report, sentTo, strikes } from './engine-fixture.ts'
 import { sizeOf, VirtualNetwork } from './virtual-network.ts'
 
-describe('SearchEngine: a forwarder for busy neighbours', () => {
-  it('keeps within what the next one takes, and is not punished, while eleven send all they may @slow', () => {
+describe('SearchEngine: forwarding for busy neighbours', () => {
+  it('stays within the next hop’s rate and gets no strike while eleven neighbours send at their limit @slow', () => {
     const forwarder = engine(12)
     const next = new SearchEngine<number>({ answer: () => [], sizeOf, random: seededRandom(2) }, 0)
-    // Those behind it say nothing, so that it reports late what a copy has cost.
+    // The next hop's other neighbours never respond, so it reports the cost of each query late.
     for (const peer of [0, 13, 14, 15]) next.addNeighbour(peer, 0)
     let forwarded = 0
     const deliver = (actions: SearchAction<number>[], now: number): void => {
       assert.equal(strikes(actions), 0, 'the forwarder punishes nobody')
       for (const message of sentTo(actions, 12)) {
         if (message.type === 'query') forwarded++
-        const answers = next.onMessage(0, message, now)
-        assert.equal(strikes(answers), 0, 'nobody punishes the forwarder')
-        for (const answer of sentTo(answers, 0)) deliver(forwarder.onMessage(12, answer, now), now)
+        const responseActions = next.onMessage(0, message, now)
+        assert.equal(strikes(responseActions), 0, 'nobody punishes the forwarder')
+        for (const response of sentTo(responseActions, 0))
+          deliver(forwarder.onMessage(12, response, now), now)
       }
     }
-    // Each neighbour sends 80 % of what it may, 409 cost a second, for 20 s.
+    // Each neighbour sends 80 % of its allowed rate, a cost of 409 per second, for 20 s.
     for (let now = 0; now < 20_000; now += 250) {
       for (let peer = 1; peer <= 11; peer++)
         deliver(forwarder.onMessage(peer, query({ ttl: 3, budget: 101 }), now), now)
-      for (const answer of sentTo(next.tick(now), 0)) deliver(forwarder.onMessage(12, answer, now), now)
+      for (const response of sentTo(next.tick(now), 0)) deliver(forwarder.onMessage(12, response, now), now)
       deliver(forwarder.tick(now), now)
     }
     assert.equal(forwarder.drops.get('over-rate'), 0)
@@ -41,7 +42,7 @@ describe('SearchEngine: a forwarder for busy neighbours', () => {
 })
 
 describe('SearchEngine: drops', () => {
-  it('sends an id that comes with growing ttl twice, and says why not more', () => {
+  it('forwards a query id at most twice as its ttl grows, and counts the rest as drops', () => {
     const node = engine(3)
     const first = query({ ttl: 2 })
     const sent = [2, 3, 4, 5, 6].map(ttl => {
@@ -53,23 +54,23 @@ describe('SearchEngine: drops', () => {
     assert.equal(node.drops.get('carried-enough'), 3)
   })
 
-  it('counts copies that came before, and tells their senders', () => {
+  it('counts duplicate queries, and reports them to their senders', () => {
     const node = engine(2)
     const first = query({ ttl: 3 })
     node.onMessage(1, first, 0)
-    const [told] = sentTo(node.onMessage(2, first, 0), 2)
+    const [reply] = sentTo(node.onMessage(2, first, 0), 2)
     assert.equal(node.drops.get('duplicate'), 1)
-    assert.ok(told?.type === 'report' && told.duplicates === 1)
+    assert.ok(reply?.type === 'report' && reply.duplicates === 1)
   })
 
-  it('counts neighbours for which there is no budget', () => {
+  it('counts neighbours that are skipped for lack of budget', () => {
     const node = engine(5)
-    const asked = node.ask({ text: 'file', ttl: 2, budget: 3, ownOnly: false, report: true }, 0)
-    assert.equal(asked.queries, 3)
+    const started = node.ask({ text: 'file', ttl: 2, budget: 3, ownOnly: false, report: true }, 0)
+    assert.equal(started.queries, 3)
     assert.equal(node.drops.get('no-budget'), 2)
   })
 
-  it('ends a query when all who sent it are gone, and counts hits that come after', () => {
+  it('ends a query when all its senders have disconnected, and counts later hits as drops', () => {
     const node = engine(3)
     const first = query({ ttl: 3, report: false })
     node.onMessage(1, first, 0)
@@ -79,7 +80,7 @@ describe('SearchEngine: drops', () => {
     assert.equal(node.drops.get('cancelled'), 3)
   })
 
-  it('closes the oldest round when too many wait for reports @slow', () => {
+  it('closes the oldest round when too many are waiting for reports @slow', () => {
     const limits = { ...FLOOD_LIMITS, rate: undefined }
     const node = new SearchEngine<number>({ answer: () => [], sizeOf, random: seededRandom(1), limits }, 0)
     for (const peer of [1, 2]) node.addNeighbour(peer, 0)
@@ -96,18 +97,18 @@ describe('SearchEngine: drops', () => {
 })
 
 describe('SearchEngine: a neighbour that swallows queries', () => {
-  /** Budgets of the copies to neighbours 1 and 2 of a query of ours, whose report only 2 sends. */
+  /** Floods a query, to which only the `reporting` neighbours respond. Returns the budgets given to neighbours 1 and 2. */
   const flood = (node: SearchEngine<number>, now: number, reporting: readonly number[]): number[] => {
-    const asked = node.ask({ text: 'file', ttl: 3, budget: 22, ownOnly: false, report: true }, now)
+    const started = node.ask({ text: 'file', ttl: 3, budget: 22, ownOnly: false, report: true }, now)
     const budgets = [1, 2].map(
-      peer => sentTo(asked.actions, peer).map(m => (m.type === 'query' ? m.budget : -1))[0] ?? -1
+      peer => sentTo(started.actions, peer).map(m => (m.type === 'query' ? m.budget : -1))[0] ?? -1
     )
-    for (const peer of reporting) node.onMessage(peer, report(asked.id), now)
+    for (const peer of reporting) node.onMessage(peer, report(started.id), now)
     node.tick(now + 10_000)
     return budgets
   }
 
-  it('gets no budget after five copies of which it reported nothing, until it reports again', () => {
+  it('gets no budget after five queries without a report, until it reports again', () => {
     const node = engine(2)
     const budgets = Array.from({ length: 7 }, (_, i) => flood(node, i * 20_000, [2]))
     assert.deepEqual(budgets, [...Array.from({ length: 5 }, () => [10, 10]), [0, 20], [0, 20]])
@@ -116,7 +117,7 @@ describe('SearchEngine: a neighbour that swallows queries', () => {
     assert.deepEqual(flood(node, 220_000, [2]), [10, 10])
   })
 
-  it('is not one that only left, or whose report came before the fifth was missing', () => {
+  it('keeps its budget if a report arrives before the fifth consecutive miss', () => {
     const node = engine(2)
     for (let i = 0; i < 4; i++) flood(node, i * 20_000, [2])
     flood(node, 100_000, [1, 2])
@@ -124,8 +125,8 @@ describe('SearchEngine: a neighbour that swallows queries', () => {
     assert.deepEqual(flood(node, 300_000, [2]), [10, 10])
   })
 
-  it('costs a flood its own part only', () => {
-    // 1 swallows what it gets; behind 2 there are as many more as the budget reaches.
+  it('costs a flood only its own share of the budget', () => {
+    // Node 1 drops every query. Node 2 has 20 more neighbours, enough to use the entire budget.
     const edges: Array<readonly [number, number]> = [
       [0, 1],
       [0, 2],

@@ -1,5 +1,5 @@
 /**
- * One engine and what comes and goes at it.
+ * Helpers that create a single search engine, build its messages and inspect its actions.
  */
 import { seededRandom } from '../../../../src/base/random.ts'
 import {
@@ -13,7 +13,7 @@ import { hitOf, sizeOf } from './virtual-network.ts'
 
 export type QueryMessage = Extract<SearchMessage, { type: 'query' }>
 
-/** An engine with neighbours 1 to `neighbours` and nothing to answer. */
+/** Creates an engine with neighbours 1 to `neighbours`. By default it has no local hits. */
 export function engine(
   neighbours = 2,
   answer: () => WireHit[] | undefined = () => [],

@@ -5,7 +5,7 @@ import { type Edge, line, randomGraph, ring, star, VirtualNetwork } from './virt
 const everyoneShares = (nodes: number): Map<number, number> =>
   new Map(Array.from({ length: nodes }, (_, node) => [node, 1]))
 
-describe('SearchEngine: what a flood reaches and reports', () => {
+describe('SearchEngine: flood coverage and reports', () => {
   const classic = { ownOnly: true, budget: 4_096 }
   const cases: Array<{
     name: string
@@ -15,7 +15,7 @@ describe('SearchEngine: what a flood reaches and reports', () => {
     reached: number
     copies: number
   }> = [
-    // Each link carries one copy, except that both ends of the link that closes a ring send one.
+    // Each link carries the query once, except the link that closes a ring, where both ends send it.
     { name: 'a line of 5 from its end', nodes: 5, edges: line(5), ttl: 7, reached: 4, copies: 4 },
     { name: 'a line of 5 with ttl 2', nodes: 5, edges: line(5), ttl: 2, reached: 2, copies: 2 },
     {
@@ -40,7 +40,7 @@ describe('SearchEngine: what a flood reaches and reports', () => {
   ]
 
   for (const { name, nodes, edges, ttl, reached, copies } of cases) {
-    it(`counts exactly on ${name}`, () => {
+    it(`reports exact counts on ${name}`, () => {
       const net = new VirtualNetwork({ nodes, edges, sharers: everyoneShares(nodes) })
       net.ask(0, { ...classic, ttl })
       net.run()
@@ -73,7 +73,7 @@ describe('SearchEngine: what a flood reaches and reports', () => {
       const report = net.report(0)
       assert.ok(report !== undefined, `seed ${seed}`)
       assert.deepEqual(net.totals(), pick(report), `seed ${seed}`)
-      // Every copy either was answered or came to a node that had the query.
+      // Every forwarded query either reached a new node or was a duplicate.
       assert.equal(report.nodes + report.duplicates, report.queries, `seed ${seed}`)
       assert.equal(net.messages('report').length, report.queries, `seed ${seed}: one report for each copy`)
       assert.equal(Math.max(...net.answered.values()), 1, `seed ${seed}`)
@@ -81,7 +81,7 @@ describe('SearchEngine: what a flood reaches and reports', () => {
     }
   })
 
-  it('has the neighbours answer again after a probe', () => {
+  it('gets hits from the neighbours again in the flood that follows a probe', () => {
     const net = new VirtualNetwork({ nodes: 6, edges: ring(6), sharers: everyoneShares(6) })
     net.ask(0, { ttl: 1, report: false })
     net.run()
@@ -93,8 +93,8 @@ describe('SearchEngine: what a flood reaches and reports', () => {
     assert.deepEqual([net.report(0)?.nodes, net.report(0)?.truncated], [5, false])
   })
 
-  it('carries a late copy on when it reaches further', () => {
-    // 0-1-2-3 is quicker than 0-3, but its copy has no hop left for 4.
+  it('forwards a late duplicate if it has a higher ttl', () => {
+    // Route 0-1-2-3 is faster than 0-3, but leaves the query no hop to reach node 4.
     const edges: Edge[] = [
       [0, 1],
       [1, 2],
@@ -111,8 +111,8 @@ describe('SearchEngine: what a flood reaches and reports', () => {
     assert.equal(net.hitsAt(0).length, 4)
   })
 
-  it('carries at most two copies', () => {
-    // 3 hears of the query with ttl 1, 2, 3 and 4, each later than the one before.
+  it('forwards a query at most twice', () => {
+    // Node 9 receives the query four times, each time with a higher ttl.
     const edges: Edge[] = [
       [0, 9],
       [0, 1],
@@ -136,9 +136,9 @@ describe('SearchEngine: what a flood reaches and reports', () => {
     const net = new VirtualNetwork({ nodes: 14, edges, latency })
     net.ask(0, { ...classic, ttl: 5 })
     net.run()
-    const carried = net.messages('query').filter(({ from, to }) => from === 9 && to === 10)
+    const forwarded = net.messages('query').filter(({ from, to }) => from === 9 && to === 10)
     assert.deepEqual(
-      carried.map(({ message }) => message.type === 'query' && message.ttl),
+      forwarded.map(({ message }) => message.type === 'query' && message.ttl),
       [1, 2]
     )
     assert.equal(net.engine(9).drops.get('carried-enough'), 2)
@@ -147,7 +147,7 @@ describe('SearchEngine: what a flood reaches and reports', () => {
 })
 
 describe('SearchEngine: budget', () => {
-  it('sends no more copies than the budget says, and says that it was cut', () => {
+  it('sends no more queries than the budget allows, and reports truncation', () => {
     for (const budget of [1, 2, 7, 20, 60]) {
       const net = new VirtualNetwork({
         nodes: 60,
@@ -162,26 +162,26 @@ describe('SearchEngine: budget', () => {
     }
   })
 
-  it('chooses other neighbours each time when there are more than budget', () => {
+  it('varies the chosen neighbours when they outnumber the budget', () => {
     const net = new VirtualNetwork({ nodes: 21, edges: star(21) })
-    const asked = new Set<number>()
+    const queried = new Set<number>()
     for (let i = 0; i < 12; i++) {
       net.ask(0, { budget: 5, text: `file ${i}` })
       net.run()
     }
-    for (const { to } of net.messages('query')) asked.add(to)
+    for (const { to } of net.messages('query')) queried.add(to)
     assert.equal(net.messages('query').length, 60)
-    assert.ok(asked.size > 12, `only ${asked.size} neighbours were ever asked`)
+    assert.ok(queried.size > 12, `only ${queried.size} neighbours were ever asked`)
   })
 
-  it('splits what is left evenly', () => {
+  it('splits the remaining budget evenly', () => {
     const net = new VirtualNetwork({ nodes: 5, edges: star(5) })
     net.ask(0, { budget: 104 + 2 })
     const budgets = net.messages('query').map(({ message }) => message.type === 'query' && message.budget)
     assert.deepEqual(budgets, [26, 26, 25, 25])
   })
 
-  it('gives no query that is not classic more than 512', () => {
+  it('caps the budget of a non-classic query at 512', () => {
     const net = new VirtualNetwork({ nodes: 3, edges: line(3) })
     net.apply(
       1,
@@ -192,8 +192,8 @@ describe('SearchEngine: budget', () => {
   })
 })
 
-describe('SearchEngine: nodes that leave or say nothing', () => {
-  it('ends in time when a child is silent, and says that something is missing', () => {
+describe('SearchEngine: departed and silent nodes', () => {
+  it('ends in time when a child is silent, and reports truncation', () => {
     const net = new VirtualNetwork({ nodes: 6, edges: line(6), sharers: everyoneShares(6) })
     net.mute(4)
     net.ask(0)
@@ -214,8 +214,8 @@ describe('SearchEngine: nodes that leave or say nothing', () => {
     assert.ok(net.now < 100, `took ${net.now} ms`)
   })
 
-  it('returns hits by the second way when the first one left', () => {
-    // 3 hears first from 1 with ttl 1, then from 2 with more; 1 leaves before the hits of 4 come back.
+  it('delivers hits although the query’s first route disconnects', () => {
+    // Node 3 receives the query from node 1 first, then from node 2 with a higher ttl. Node 1 then disconnects.
     const edges: Edge[] = [
       [0, 5],
       [5, 1],
@@ -233,7 +233,7 @@ describe('SearchEngine: nodes that leave or say nothing', () => {
     assert.equal(net.hitsAt(0).length, 1)
   })
 
-  it('stops working on a query when all who sent it are gone', () => {
+  it('cancels a query when all its senders have disconnected', () => {
     const net = new VirtualNetwork({ nodes: 4, edges: line(4) })
     net.ask(0)
     net.run(25)
@@ -249,7 +249,7 @@ describe('SearchEngine: nodes that leave or say nothing', () => {
     assert.equal(net.messages('report').length, 1, 'only the last node had reported')
   })
 
-  it('ends at once without neighbours', () => {
+  it('ends immediately if there are no neighbours', () => {
     const net = new VirtualNetwork({ nodes: 1, edges: [] })
     net.ask(0)
     assert.deepEqual(net.report(0), {
@@ -264,7 +264,7 @@ describe('SearchEngine: nodes that leave or say nothing', () => {
 })
 
 describe('SearchEngine: cancel', () => {
-  it('follows the query, and nothing more comes back', () => {
+  it('propagates along the query’s route, and no hits or report reach the origin', () => {
     const net = new VirtualNetwork({ nodes: 7, edges: line(7), sharers: new Map([[6, 1]]) })
     const id = net.ask(0)
     net.run(45)
@@ -278,7 +278,7 @@ describe('SearchEngine: cancel', () => {
     assert.ok(net.messages('cancel').length >= 2)
   })
 
-  it('is not sent where a probe has been answered', () => {
+  it('is not sent for a completed probe', () => {
     const net = new VirtualNetwork({ nodes: 4, edges: star(4) })
     const id = net.ask(0, { ttl: 1, report: false })
     net.run()
@@ -286,7 +286,7 @@ describe('SearchEngine: cancel', () => {
     assert.equal(net.messages('cancel').length, 0)
   })
 
-  it('is taken only from a peer that sent the query', () => {
+  it('is accepted only from a peer that sent the query', () => {
     const net = new VirtualNetwork({ nodes: 4, edges: line(4), sharers: everyoneShares(4) })
     const id = net.ask(0)
     net.run(15)

@@ -61,7 +61,7 @@ const steps: fc.Arbitrary<Step> = fc.oneof(
 )
 
 describe('SearchEngine among hostile neighbours', () => {
-  it('keeps its promises whatever they send @slow', () => {
+  it('keeps its invariants for arbitrary message sequences @slow', () => {
     fc.assert(
       fc.property(fc.array(steps, { maxLength: 80 }), plan => {
         let now = 0
@@ -69,7 +69,7 @@ describe('SearchEngine among hostile neighbours', () => {
         const engine = new SearchEngine<number>({ answer, sizeOf, random: seededRandom(1) }, now)
         const neighbours = new Set([1, 2, 3, 4])
         for (const each of neighbours) engine.addNeighbour(each, now)
-        const asked = new Map<string, number>()
+        const queriesReceived = new Map<string, number>()
         const reported = new Map<string, number>()
         const returned = new Map<string, number>()
         const tally = (map: Map<string, number>, key: string, by = 1): number => {
@@ -84,7 +84,10 @@ describe('SearchEngine among hostile neighbours', () => {
             assert.ok(encodeSearchMessage(message).length <= 65_536)
             if (message.type === 'report') {
               const reports = tally(reported, `${to} ${message.id}`)
-              assert.ok(reports <= (asked.get(`${to} ${message.id}`) ?? 0), 'a report for each copy at most')
+              assert.ok(
+                reports <= (queriesReceived.get(`${to} ${message.id}`) ?? 0),
+                'a report for each copy at most'
+              )
             }
             if (message.type === 'hits') {
               assert.ok(tally(returned, `${to} ${message.id}`, message.hits.length) <= 200)
@@ -95,7 +98,7 @@ describe('SearchEngine among hostile neighbours', () => {
           if (step.what === 'message') {
             const { message, from } = step
             if (neighbours.has(from) && message.type === 'query' && message.report)
-              tally(asked, `${from} ${message.id}`)
+              tally(queriesReceived, `${from} ${message.id}`)
             check(engine.onMessage(from, message, now))
           } else if (step.what === 'wait') {
             now += 1_000
@@ -141,17 +144,23 @@ describe('SearchEngine among hostile neighbours', () => {
 })
 
 describe('budgetShare', () => {
-  it('gives away exactly what is left, in parts that differ by at most one', () => {
+  it('distributes exactly the remaining budget, in shares that differ by at most one', () => {
     fc.assert(
-      fc.property(fc.integer({ min: 1, max: 32 }), fc.integer({ min: 0, max: 4_096 }), (copies, extra) => {
-        const shares = Array.from({ length: copies }, (_, i) => budgetShare(copies + extra, copies, i))
-        assert.equal(shares.length, copies)
-        assert.equal(
-          shares.reduce((sum, share) => sum + share, 0),
-          extra
-        )
-        assert.ok(Math.max(...shares) - Math.min(...shares) <= 1)
-      })
+      fc.property(
+        fc.integer({ min: 1, max: 32 }),
+        fc.integer({ min: 0, max: 4_096 }),
+        (recipients, extra) => {
+          const shares = Array.from({ length: recipients }, (_, i) =>
+            budgetShare(recipients + extra, recipients, i)
+          )
+          assert.equal(shares.length, recipients)
+          assert.equal(
+            shares.reduce((sum, share) => sum + share, 0),
+            extra
+          )
+          assert.ok(Math.max(...shares) - Math.min(...shares) <= 1)
+        }
+      )
     )
   })
 })

@@ -22,28 +22,28 @@ const receivers = (actions: SearchAction<number>[]) =>
   actions.flatMap(action => (action.kind === 'send' && action.message.type === 'query' ? action.to : []))
 
 describe('A sweep', () => {
-  it('goes to all neighbours for two hops, and then to those that want it or cannot say', () => {
+  it('goes to all neighbours for two hops, then only to subscribed and legacy neighbours', () => {
     assert.deepEqual(receivers(node().ask({ ...TERMS, text: 'file', ttl: 7 }, 0).actions), [1, 2, 3, 4, 5])
     assert.deepEqual(receivers(node().onMessage(3, sweep(0), 0)), [1, 2, 4, 5])
     assert.deepEqual(receivers(node().onMessage(3, sweep(1), 0)), [1, 2, 5])
     assert.deepEqual(receivers(node().onMessage(3, sweep(6), 0)), [])
   })
 
-  it('is forwarded once, even if a later copy has more hops left', () => {
+  it('is forwarded once, even if a later duplicate has more hops left', () => {
     const [engine, first] = [node(), sweep(4)]
     engine.onMessage(3, first, 0)
     assert.deepEqual(engine.onMessage(4, { ...first, ttl: 6, hops: 1 }, 0), [])
     assert.equal(engine.hasDeadlines, false)
   })
 
-  it('can be started five times at once, and then again after a pause', () => {
+  it('can be started five times in a burst, and again after a second', () => {
     const engine = node()
-    const copies = (now: number) => engine.ask({ ...TERMS, text: 'file', ttl: 7 }, now).queries
-    assert.deepEqual([0, 0, 0, 0, 0, 0, 1_000].map(copies), [5, 5, 5, 5, 5, 0, 5])
+    const queriesSent = (now: number) => engine.ask({ ...TERMS, text: 'file', ttl: 7 }, now).queries
+    assert.deepEqual([0, 0, 0, 0, 0, 0, 1_000].map(queriesSent), [5, 5, 5, 5, 5, 0, 5])
   })
 
   for (const hops of [0, 1, 3])
-    it(`of another neighbour is forwarded while one sends as many as it can and claims ${hops} hops`, () => {
+    it(`from an honest neighbour is forwarded while another neighbour floods sweeps that claim ${hops} hops`, () => {
       const engine = node()
       const forwarded = { greedy: 0, honest: 0 }
       for (let now = 0; now < 60_000; now += 50) {
@@ -62,26 +62,26 @@ describe('A sweep', () => {
     assert.deepEqual(receivers(engine.onMessage(4, late, 0)), [1, 2, 5])
   })
 
-  it('returns a bounded number of receipts from one link, without a strike for the rest', () => {
-    const [engine, asked] = [node(), sweep(3)]
-    engine.onMessage(3, asked, 0)
-    const said = { count: 0, digest: '00'.repeat(16), busy: false, listing: 'whole', files: 1 } as const
-    const receipt: SearchReceipt = { ...said, provider: peerId(9), signature: new Uint8Array(64) }
+  it('relays a bounded number of receipts from one link, without a strike for the rest', () => {
+    const [engine, incoming] = [node(), sweep(3)]
+    engine.onMessage(3, incoming, 0)
+    const summary = { count: 0, digest: '00'.repeat(16), busy: false, listing: 'whole', files: 1 } as const
+    const receipt: SearchReceipt = { ...summary, provider: peerId(9), signature: new Uint8Array(64) }
     const actions = Array.from({ length: 25_000 }, () =>
-      engine.onMessage(1, { type: 'hits', id: asked.id, hits: [], receipt }, 0)
+      engine.onMessage(1, { type: 'hits', id: incoming.id, hits: [], receipt }, 0)
     ).flat()
     assert.deepEqual([actions.length, strikes(actions)], [513, 0])
   })
 })
 
 describe('Feeders', () => {
-  it('are the four neighbours with the lowest lots among those that forward sweeps', () => {
+  it('are the four neighbours with the lowest `lot` among those that forward sweeps', () => {
     const links = [5, 1, 7, 3, 6, 4, 2].map(lot => ({ lot, wantsSweeps: lot === 2 ? undefined : false }))
     const feeders = links.filter(link => link.wantsSweeps !== undefined && isFeeder(link, links))
     assert.deepEqual(feeders.map(({ lot }) => lot).sort(), [1, 3, 4, 5])
   })
 
-  it('must be available among more than a third of the neighbours', () => {
+  it('are usable only if more than a third of the neighbours forward sweeps', () => {
     assert.equal(canSweep([{ wantsSweeps: false }, {}, {}]), false)
     assert.equal(canSweep([{ wantsSweeps: false }, {}]), true)
   })

@@ -18,7 +18,7 @@ const many = (node: number, count: number): WireHit[] =>
 
 const counts = ({ pass, repeated, dropped }: Relayed): object => ({ passed: pass.length, repeated, dropped })
 
-/** Takes hits of `bytes` each, of which there are `sources`. */
+/** Feeds the relay hits of `bytes` each from one of `sources` sources, and returns the resulting counts. */
 function take(
   relay: HitRelay<string>,
   source: string,
@@ -29,13 +29,13 @@ function take(
 }
 
 describe('HitRelay', () => {
-  it('holds nothing when there is one source: it may use up the limit', () => {
+  it('holds nothing back from a single source, which may use the entire limit', () => {
     const relay = new HitRelay<string>()
     assert.deepEqual(take(relay, 'a', many(1, 210)), { passed: MAX_QUERY_HITS, repeated: 0, dropped: 10 })
     assert.equal(relay.heldBytes, 0)
   })
 
-  it('passes 64 KiB of one query, however few hits these are', () => {
+  it('relays at most 64 KiB per query, however few hits that is', () => {
     const relay = new HitRelay<string>()
     const bytes = MAX_QUERY_HIT_BYTES / 4
     assert.deepEqual(take(relay, 'a', many(1, 5), { bytes }), { passed: 4, repeated: 0, dropped: 1 })
@@ -47,7 +47,7 @@ describe('HitRelay', () => {
     { name: 'what others leave room for', given: { room: 95 }, passed: 50, kept: 9 }
   ]
   for (const { name, given, passed, kept } of held) {
-    it(`holds ${name}, and no more, until all four sources of a query have answered`, () => {
+    it(`holds back at most ${name} until all four sources of a query have responded`, () => {
       const relay = new HitRelay<string>()
       const count = passed + kept + 7
       const taken = take(relay, 'a', many(1, count), { sources: 4, ...given })
@@ -56,7 +56,7 @@ describe('HitRelay', () => {
     })
   }
 
-  it('passes of what it held as much as the limit leaves, once', () => {
+  it('releases held hits only once, up to the limit', () => {
     const relay = new HitRelay<string>()
     take(relay, 'a', many(1, 450), { sources: 4 })
     take(relay, 'b', many(2, 50), { sources: 4 })
@@ -65,7 +65,7 @@ describe('HitRelay', () => {
     assert.deepEqual(counts(relay.release()), { passed: 0, repeated: 0, dropped: 0 })
   })
 
-  it('passes on at once what comes when all had their time, within the limit', () => {
+  it('relays hits that arrive after the release immediately, within the limit', () => {
     const relay = new HitRelay<string>()
     take(relay, 'a', many(1, 40), { sources: 4 })
     relay.release()
@@ -74,7 +74,7 @@ describe('HitRelay', () => {
     assert.equal(relay.heldBytes, 0)
   })
 
-  it('remembers 1,600 pairs of a file and its provider, to pass each on once', () => {
+  it('deduplicates up to 1,600 file-provider pairs', () => {
     const relay = new HitRelay<string>()
     const providers = Array.from({ length: 8 }, (_, i) => hitOf(100 + i).providers).flat()
     const hits = many(1, MAX_MERGE_KEYS / 8 + 1).map(({ entry }) => ({ entry, providers }))
@@ -84,7 +84,7 @@ describe('HitRelay', () => {
 })
 
 describe('HitReturn', () => {
-  it('holds 16 MiB of all queries together, and has room again when one is over', () => {
+  it('holds at most 16 MiB across all queries, and frees capacity when a query ends', () => {
     const drops = new Counters<never>()
     const options = { drops, sizeOf: () => 1_000, send: () => 0, isNeighbour: () => true }
     const back = new HitReturn<number>(options)

@@ -1,5 +1,5 @@
 /**
- * Engines joined by links in virtual time. Messages of one link keep their order; latencies are given or seeded.
+ * A network of search engines in virtual time. Each link preserves message order; latencies are given or seeded.
  */
 import { hash } from 'node:crypto'
 import { base58btc } from 'multiformats/bases/base58'
@@ -21,9 +21,9 @@ export interface NetworkOptions {
   nodes: number
   edges: readonly Edge[]
   seed?: number
-  /** One way, ms. Without it every link takes 10. */
+  /** The one-way latency of a link, in ms. Defaults to 10. */
   latency?: (a: number, b: number) => number
-  /** Nodes that have something to answer; the number of hits of each. */
+  /** The number of hits that each sharing node returns. */
   sharers?: ReadonlyMap<number, number>
 }
 
@@ -44,7 +44,7 @@ export const ring = (nodes: number): Edge[] => [...line(nodes), [nodes - 1, 0]]
 export const star = (nodes: number): Edge[] =>
   Array.from({ length: nodes - 1 }, (_, i) => [0, i + 1] as const)
 
-/** A random tree with `extra` further links. */
+/** Builds a random tree with `extra` additional links. */
 export function randomGraph(nodes: number, extra: number, random: Random): Edge[] {
   const edges: Edge[] = []
   for (let i = 1; i < nodes; i++) edges.push([Math.floor(random.next() * i), i])
@@ -58,7 +58,7 @@ export function randomGraph(nodes: number, extra: number, random: Random): Edge[
 
 export const sizeOf = (message: SearchMessage): number => encodeSearchMessage(message).length + 1
 
-/** Hit `i` of `node`. */
+/** Returns the `i`th hit of `node`. */
 export function hitOf(node: number, i = 0): WireHit {
   const name = `file ${node} ${i}.txt`
   return {
@@ -74,7 +74,7 @@ export function hitOf(node: number, i = 0): WireHit {
   }
 }
 
-/** Looks like a PeerId to the codec: base58 of a sha2-256 multihash. */
+/** Returns an id that the codec accepts as a PeerId: the base58 encoding of a sha2-256 multihash. */
 export function peerId(node: number): string {
   return base58btc.encode(sha256(`node ${node}`).bytes).slice(1)
 }
@@ -124,16 +124,16 @@ export class VirtualNetwork {
 
   ask(node: number, ask: Partial<FloodRequest<number>> = {}): string {
     const full = { text: 'file', ttl: 7, budget: 512, ownOnly: false, report: true, ...ask }
-    const asked = this.engine(node).ask(full, this.now)
-    this.apply(node, asked.actions)
-    return asked.id
+    const started = this.engine(node).ask(full, this.now)
+    this.apply(node, started.actions)
+    return started.id
   }
 
   cancel(node: number, id: string): void {
     this.apply(node, this.engine(node).cancel(id, this.now))
   }
 
-  /** The node's links break; what is under way is lost. */
+  /** Breaks the node's links. Messages in flight are lost. */
   kill(node: number): void {
     for (const [a, b] of this.#options.edges) {
       if (a !== node && b !== node) continue
@@ -143,7 +143,7 @@ export class VirtualNetwork {
     }
   }
 
-  /** From here on nothing comes out of the node, and nobody notices. */
+  /** Drops all further messages from the node, without notifying its neighbours. */
   mute(node: number): void {
     for (const [a, b] of this.#options.edges) {
       if (a === node) this.#down.add(`${a} ${b}`)
@@ -151,7 +151,7 @@ export class VirtualNetwork {
     }
   }
 
-  /** Runs until `until` (virtual ms), or until nothing is left to happen. */
+  /** Runs until `until` (virtual ms), or until no message or deadline is pending. */
   run(until = Number.POSITIVE_INFINITY): void {
     for (;;) {
       const deadlines = this.engines.map(engine => engine.nextDeadline ?? Number.POSITIVE_INFINITY)
@@ -192,7 +192,7 @@ export class VirtualNetwork {
     return this.sent.filter(({ message }) => message.type === type)
   }
 
-  /** All messages sent so far, counted as the report should. */
+  /** Counts all messages sent so far, as a flood report should count them. */
   totals(): Pick<FloodReport, 'queries' | 'answers' | 'bytes'> {
     return {
       queries: this.messages('query').length,
@@ -201,7 +201,7 @@ export class VirtualNetwork {
     }
   }
 
-  /** The report with which the first query of `node` ended. */
+  /** Returns the final report of the first query that ended at `node`. */
   report(node: number): FloodReport | undefined {
     for (const { node: at, action } of this.actions) {
       if (at === node && action.kind === 'ended') return action.report

@@ -6,7 +6,7 @@ import { wireQueryText } from '../../../../src/search/index.ts'
 const NOW = Date.UTC(2026, 5, 1)
 const none = () => 0
 
-describe('the text that other nodes are asked', () => {
+describe('the query text sent to peers', () => {
   const cases: Array<{ typed: string; asked: string }> = [
     { typed: 'Beach "summer tour" -live ext:jpg', asked: 'Beach "summer tour" -live ext:jpg' },
     { typed: 'beach “summer tour', asked: 'beach "summer tour"' },
@@ -30,13 +30,13 @@ describe('the text that other nodes are asked', () => {
     })
   }
 
-  it('has the words that the fewest entries have', () => {
+  it('keeps the eight rarest words', () => {
     const title = 'one two three four five six seven eight nine ten'
     const frequency = (word: string) => title.split(' ').indexOf(word)
     assert.equal(wireQueryText(parseQuery(title, NOW), frequency), 'one two three four five six seven eight')
   })
 
-  it('has all values of a filter, or none', () => {
+  it('includes all values of a filter, or none', () => {
     const exts = Array.from({ length: 20 }, (_, i) => `ending${i}`)
     assert.equal(
       wireQueryText(parseQuery(`beach ext:${exts.join(',')} size:>1MB`, NOW), none),
@@ -44,7 +44,7 @@ describe('the text that other nodes are asked', () => {
     )
   })
 
-  it('is never more than the wire takes, and can be read', () => {
+  it('is never empty and stays within 128 bytes and eight words', () => {
     const words = fc.array(fc.string({ unit: 'grapheme', maxLength: 60 }), { maxLength: 20 })
     fc.assert(
       fc.property(words, given => {

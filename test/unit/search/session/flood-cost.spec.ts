@@ -11,15 +11,15 @@ const visit = (peer: string, hops: number, again = false): Visit => ({
   again
 })
 
-/** What a flood to `asked` neighbours cost. */
-function charged(given: Partial<FloodReport>, asked: number): StageReport {
+/** Returns the stage report of a flood that was sent to `queried` neighbours. */
+function charged(given: Partial<FloodReport>, queried: number): StageReport {
   const flood: StageReport = {
     stage: 'flood',
     messages: 0,
     bytes: 0,
     hits: 0,
     elapsedMs: 0,
-    peersByHop: [asked]
+    peersByHop: [queried]
   }
   const report = { nodes: 0, queries: 0, answers: 0, bytes: 0, duplicates: 0, truncated: false, ...given }
   recordReach(flood, report)
@@ -43,24 +43,24 @@ describe('peersByHop', () => {
 })
 
 describe('the cost of a flood', () => {
-  it('knows the neighbours without a trace, and only how many others answered', () => {
+  it('counts only neighbours by hop without a trace, and gives a total for the other peers', () => {
     const { peersByHop, peersUntold } = charged({ nodes: 61 }, 8)
     assert.deepEqual([peersByHop, peersUntold], [[8], 53])
   })
 
-  it('places with a trace whoever reported, and says how many did not', () => {
+  it('counts traced peers by hop, and gives a total for the untraced peers', () => {
     const visits = [visit('a', 1), visit('b', 2), visit('c', 2), visit('c', 3, true)]
     const { peersByHop, peersUntold } = charged({ nodes: 5, visits }, 1)
     assert.deepEqual([peersByHop, peersUntold], [[1, 2], 2])
   })
 
-  const copies = [
+  const queryCases = [
     { name: 'all are accounted for', report: { queries: 7, nodes: 5, duplicates: 2 }, expect: undefined },
     { name: 'two got lost', report: { queries: 9, nodes: 5, duplicates: 2 }, expect: { 'no-report': 2 } },
     { name: 'somebody claims more', report: { queries: 3, nodes: 5, duplicates: 2 }, expect: undefined }
   ]
-  for (const { name, report, expect } of copies) {
-    it(`counts copies of which nothing was heard when ${name}`, () => {
+  for (const { name, report, expect } of queryCases) {
+    it(`counts unreported queries when ${name}`, () => {
       assert.deepEqual(charged(report, 1).droppedCopies, expect)
     })
   }

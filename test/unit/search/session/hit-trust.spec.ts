@@ -20,16 +20,16 @@ function hit(cid: string, from: string, stage: SearchStage): StageHit {
 
 const cids = (shown: readonly StageHit[]): string[] => shown.map(({ entry }) => entry.cid)
 
-const WAYS = { catalogue: undefined, neighbours: 'probe', index: 'index', flood: 'find' } as const
+const DECOY_METHODS = { catalogue: undefined, neighbours: 'probe', index: 'index', flood: 'find' } as const
 
-/** A search that began at 0. */
+/** Creates the trust state of a search that started at time 0. */
 function search(reputation = new Reputation(0)) {
   const trust = new HitTrust({ reputation })
   return {
     trust,
     reputation,
     send: (cid: string, from: string, now = 100, stage: SearchStage = 'index') =>
-      cids(trust.onHit(hit(cid, from, stage), WAYS[stage], 0, now)),
+      cids(trust.onHit(hit(cid, from, stage), DECOY_METHODS[stage], 0, now)),
     due: (now: number, isFinalRound = false) => trust.due(now, isFinalRound).map(({ peer }) => peer),
     answer: (peer: string, hits: number | null, now = 500) => cids(trust.onAnswer(peer, hits, now)),
     lies: (peer: string, now = 1_000) => assert.deepEqual(trust.onAnswer(peer, 1, now), [])
@@ -37,19 +37,19 @@ function search(reputation = new Reputation(0)) {
 }
 
 describe('HitTrust', () => {
-  it('shows the hits of a sender that cannot be tested at once', () => {
+  it('immediately shows hits from a sender that cannot be tested', () => {
     const { send, due } = search()
     assert.deepEqual(send('a', 'ann', 0, 'catalogue'), ['a'])
     assert.deepEqual(due(10_000, true), [])
   })
 
-  it('tests the provider of a flood hit at once', () => {
+  it('tests the provider of a flood hit immediately', () => {
     const { trust, send } = search()
     assert.deepEqual(send('a', 'ann', 100, 'flood'), [])
     assert.deepEqual(trust.due(100, false), [{ peer: 'ann', way: 'find', stage: 'flood' }])
   })
 
-  it('shows a file when a second peer names it, with the hits of both, without a decoy', () => {
+  it('shows both peers’ hits, without a decoy, when a second peer returns the same file', () => {
     const { send, due } = search()
     assert.deepEqual(send('a', 'ann'), [])
     assert.deepEqual(send('a', 'bob', 100, 'neighbours'), ['a', 'a'])
@@ -57,14 +57,14 @@ describe('HitTrust', () => {
     assert.deepEqual(due(10_000, true), [])
   })
 
-  it('does not take one peer for two, though it answers as neighbour and as holder', () => {
+  it('counts a peer once even if it responds both as a neighbour and as an index holder', () => {
     const { send, due } = search()
     send('a', 'ann', 100, 'neighbours')
     assert.deepEqual(send('a', 'ann', 200, 'index'), [])
     assert.deepEqual(due(10_000), ['ann'])
   })
 
-  it('sends one decoy to a peer that alone names a file, after a wait for a second peer', () => {
+  it('sends one decoy to the only peer that returned a file, after waiting for a second peer', () => {
     const { send, due } = search()
     send('a', 'ann', 100)
     send('b', 'ann', 200)
@@ -73,7 +73,7 @@ describe('HitTrust', () => {
     assert.deepEqual(due(10_000, true), [])
   })
 
-  it('believes no untested peer while a liar is remembered, and sends decoys at once', () => {
+  it('trusts no untested peer while a liar is remembered, and sends decoys immediately', () => {
     const reputation = new Reputation(0)
     reputation.note('liar', 'liar', 0)
     const { send, due, answer } = search(reputation)
@@ -86,28 +86,28 @@ describe('HitTrust', () => {
     assert.deepEqual(later.send('b', 'dan', LIAR_MS), ['b', 'b'])
   })
 
-  it('never shows the hits of accomplices, who all answer their decoys', () => {
+  it('never shows hits from accomplices that all return hits for their decoys', () => {
     const reputation = new Reputation(0)
     reputation.note('liar', 'liar', 0)
     const { trust, send, due, answer } = search(reputation)
     for (const from of ['x', 'y', 'z']) send('fake', from)
-    const tried: string[] = []
-    for (let asks = due(100); asks.length > 0; asks = due(100)) {
-      tried.push(...asks)
-      for (const peer of asks) assert.deepEqual(answer(peer, 5), [])
+    const tested: string[] = []
+    for (let peersDue = due(100); peersDue.length > 0; peersDue = due(100)) {
+      tested.push(...peersDue)
+      for (const peer of peersDue) assert.deepEqual(answer(peer, 5), [])
     }
-    assert.deepEqual(tried, ['x', 'y', 'z'])
+    assert.deepEqual(tested, ['x', 'y', 'z'])
     assert.equal(trust.held, 0)
     assert.deepEqual(trust.rest(), [])
   })
 
-  it('sends it without a wait when no more hits will come', () => {
+  it('sends the decoy without delay in the final round', () => {
     const { send, due } = search()
     send('a', 'ann', 100)
     assert.deepEqual(due(100, true), ['ann'])
   })
 
-  it('shows the hits of an honest peer when it has passed, and from then on at once', () => {
+  it('shows a peer’s held hits once it passes, and its later hits immediately', () => {
     const { send, due, answer, reputation } = search()
     send('a', 'ann')
     send('b', 'ann')
@@ -118,7 +118,7 @@ describe('HitTrust', () => {
     assert.deepEqual(search(reputation).send('d', 'ann', 1_200), ['d'], 'in the next search')
   })
 
-  it('never shows a hit of a liar, not even at the end, and counts it', () => {
+  it('never shows a liar’s hits, even at the end, and counts them', () => {
     const { trust, send, due, lies, reputation } = search()
     send('fake', 'liar')
     send('true', 'ann')
@@ -132,7 +132,7 @@ describe('HitTrust', () => {
     assert.deepEqual([next.due(9_000, true), cids(next.trust.rest())], [[], []])
   })
 
-  it('shows a file that a liar named when an honest peer names it, too', () => {
+  it('shows a file returned by a liar if an honest peer also returns it', () => {
     const { send, due, answer, lies } = search()
     send('a', 'liar')
     due(1_000)
@@ -151,7 +151,7 @@ describe('HitTrust', () => {
     assert.deepEqual(send('a', 'liar', 1_200), [])
   })
 
-  it('shows the hits of a holder last that does not answer its decoy', () => {
+  it('shows a holder’s hits last if it does not respond to its decoy', () => {
     for (const isSilent of [true, false]) {
       const { trust, send, due, answer, reputation } = search()
       send('a', 'mute')
@@ -167,7 +167,7 @@ describe('HitTrust', () => {
     }
   })
 
-  it('takes the silence of a neighbour for an answer after twice the time that its hits took', () => {
+  it('passes a neighbour that stays silent on a decoy for twice the latency of its hits', () => {
     for (const { tookMs, patienceMs } of [
       { tookMs: 10, patienceMs: 200 },
       { tookMs: 300, patienceMs: 600 },
@@ -181,7 +181,7 @@ describe('HitTrust', () => {
     }
   })
 
-  it('takes a neighbour for a liar whose answer came after its time', () => {
+  it('marks a neighbour as a liar if it returns hits for a decoy after the timeout', () => {
     const { trust, send, due, answer, reputation } = search()
     send('a', 'late', 10, 'neighbours')
     due(1_000)
@@ -191,7 +191,7 @@ describe('HitTrust', () => {
     assert.deepEqual(send('b', 'late', 1_400), [])
   })
 
-  it('accepts the answer of a holder after its time', () => {
+  it('accepts a holder’s decoy response after the timeout', () => {
     const { trust, send, due, answer, lies, reputation } = search()
     send('a', 'slow')
     send('b', 'liar')
@@ -202,7 +202,7 @@ describe('HitTrust', () => {
     assert.equal(reputation.of('liar', 2_500), 'liar')
   })
 
-  it('sends no more decoys than the first ten rows take, unless some of them were lies', () => {
+  it('sends decoys only for the first ten rows, and more if some rows prove false', () => {
     const { send, due, answer } = search()
     for (const from of ['ann', 'bob', 'cid']) for (let i = 0; i < 5; i++) send(`${from} ${i}`, from)
     assert.deepEqual(due(1_000), ['ann', 'bob'])
@@ -214,18 +214,18 @@ describe('HitTrust', () => {
     const { trust, send, due, answer } = search()
     for (let i = 0; i < 300; i++) for (let j = 0; j < 2; j++) send(`${i} ${j}`, `liar${i}`, 100, 'flood')
     const open = () => trust.due(1_000, false, true).map(({ peer }) => peer)
-    let tried = 0
-    for (let asks = open(); asks.length > 0; asks = open()) {
-      tried += asks.length
-      assert.ok(asks.length <= MAX_DECOYS)
+    let tested = 0
+    for (let peersDue = open(); peersDue.length > 0; peersDue = open()) {
+      tested += peersDue.length
+      assert.ok(peersDue.length <= MAX_DECOYS)
       assert.deepEqual(due(1_000), [])
-      for (const peer of asks) answer(peer, 1)
+      for (const peer of peersDue) answer(peer, 1)
     }
-    assert.equal(tried, MAX_DECOYS_AMONG_LIARS)
+    assert.equal(tested, MAX_DECOYS_AMONG_LIARS)
     assert.equal(trust.rest().length, (300 - MAX_DECOYS_AMONG_LIARS) * 2)
   })
 
-  it('tests the members of a gang together once one of them has lied', () => {
+  it('tests all senders of a file concurrently once one of them has lied', () => {
     const { trust, reputation, send, answer } = search()
     reputation.note('met before', 'liar', 0)
     for (const from of ['a', 'b', 'c', 'd']) send('fake', from, 100, 'flood')
@@ -235,18 +235,18 @@ describe('HitTrust', () => {
     assert.deepEqual(open(), ['b', 'c', 'd'])
   })
 
-  it('shows every cid of honest peers in the end, and none that only a liar named', () => {
+  it('eventually shows every cid from honest peers, and none returned only by a liar', () => {
     const step = fc.record({ cid: fc.nat(8), from: fc.nat(4) })
     fc.assert(
       fc.property(fc.array(step), fc.nat(3), (steps, liars) => {
         const { trust, send, due, answer } = search()
         const shown = new Set<string>()
         const show = (some: readonly string[]): void => some.forEach(cid => void shown.add(cid))
-        // Each liar invents cids of its own, as one without accomplices does.
+        // Each liar invents its own cids, as a liar without accomplices would.
         const isLiar = (from: number): boolean => from < liars
         for (const { cid, from } of steps) show(send(isLiar(from) ? `${from} ${cid}` : `${cid}`, `${from}`))
-        for (let asks = due(1_000, true); asks.length > 0; asks = due(1_000, true)) {
-          for (const peer of asks) show(answer(peer, isLiar(Number(peer)) ? 1 : 0))
+        for (let peersDue = due(1_000, true); peersDue.length > 0; peersDue = due(1_000, true)) {
+          for (const peer of peersDue) show(answer(peer, isLiar(Number(peer)) ? 1 : 0))
         }
         if (trust.isWaiting) return false
         show(cids(trust.rest()))
@@ -259,7 +259,7 @@ describe('HitTrust', () => {
 })
 
 describe('Reputation', () => {
-  it('forgets who passed after minutes and who lied after an hour, so that they are tried again', () => {
+  it('forgets a pass after minutes and a lie after an hour, so that peers are tested again', () => {
     const reputation = new Reputation(0)
     reputation.note('ann', 'passed', 1_000)
     reputation.note('liar', 'liar', 1_000)
@@ -269,14 +269,14 @@ describe('Reputation', () => {
     assert.equal(reputation.isLiar('liar', 1_000 + LIAR_MS), false)
   })
 
-  it('does not believe a liar that has passed since', () => {
+  it('keeps a peer marked as a liar even if it passes later', () => {
     const reputation = new Reputation(0)
     reputation.note('liar', 'liar', 0)
     reputation.note('liar', 'passed', 1_000)
     assert.equal(reputation.of('liar', 1_000), 'liar')
   })
 
-  it('takes bounded memory, and those who pass push out no liar', () => {
+  it('uses bounded memory, and never evicts a liar for peers that passed', () => {
     const reputation = new Reputation(0)
     reputation.note('liar', 'liar', 0)
     for (let i = 0; i < 20_000; i++) reputation.note(`peer ${i}`, 'passed', 0)

@@ -26,7 +26,7 @@ const indexHit = (name: string, peer = 'ann') => ({
   providers: [{ peer, nickname: peer }]
 })
 
-/** A search for `kernel` by a node with two neighbours; servers of the index answer decoys with `answer`. */
+/** Starts a search for `kernel` on a node with two neighbours. Index servers respond to decoys with `answer`. */
 function searchOf({
   answer = (_decoy: string): IndexHit[] | null => null,
   hasIndex = false,
@@ -89,21 +89,21 @@ function searchOf({
     counts,
     ports
   })
-  const pass = (ms: number): void => {
+  const advance = (ms: number): void => {
     now += ms
     search.tick()
   }
   search.start()
-  /** Ann alone answers the query, which makes her the one to be tried. */
+  /** Delivers a hit from Ann only, so that she is sent a decoy. */
   const answerAsAnn = (): void => {
     const [query] = sent
     const hits = [
       { entry: entry('kernel.iso'), providers: [{ peer: 'ann', nickname: 'ann', how: 'own' as const }] }
     ]
     search.onNews({ kind: 'hits', id: query?.message.id ?? '', from: 'ann', hits, bytes: 80 })
-    pass(DECOY_DELAY_MS)
+    advance(DECOY_DELAY_MS)
   }
-  return { search, sent, events, cancelled, counts, pass, answerAsAnn }
+  return { search, sent, events, cancelled, counts, pass: advance, answerAsAnn }
 }
 
 function stageOf(events: SessionEvent[], name: string) {
@@ -112,31 +112,31 @@ function stageOf(events: SessionEvent[], name: string) {
 }
 
 describe('SearchRun', () => {
-  it('sends a decoy to one neighbour alone, in the way of any other query', () => {
+  it('sends a decoy to a single neighbour, with the same fields as a real query', () => {
     const { sent, answerAsAnn } = searchOf()
     answerAsAnn()
     const [first, , decoy] = sent
     assert.deepEqual([sent.length, decoy?.to], [3, 'ann'])
     assert.match(decoy?.message.text ?? '', /^[a-z]{8,10} [a-z]{8,10}$/)
-    const looksOf = (message?: QueryMessage) =>
+    const fieldsOf = (message?: QueryMessage) =>
       message && [message.ttl, message.hops, message.ownOnly, message.report, message.trace]
-    assert.deepEqual(looksOf(decoy?.message), looksOf(first?.message))
+    assert.deepEqual(fieldsOf(decoy?.message), fieldsOf(first?.message))
   })
 
-  it('counts only the hits that fit the decoy', () => {
+  it('counts only hits that match the decoy as lies', () => {
     const { search, sent, counts, answerAsAnn } = searchOf()
     answerAsAnn()
     const id = sent[2]?.message.id ?? ''
     const answer = (name: string) => ({ entry: entry(name), providers: [] })
-    const news = { kind: 'hits' as const, id, from: 'ann', bytes: 80 }
-    assert.equal(search.onNews({ ...news, hits: [answer('casino.exe')] }), true)
+    const event = { kind: 'hits' as const, id, from: 'ann', bytes: 80 }
+    assert.equal(search.onNews({ ...event, hits: [answer('casino.exe')] }), true)
     assert.deepEqual([counts.get('decoy-passed'), counts.get('decoy-bitten')], [1, 0])
-    assert.equal(search.onNews({ ...news, hits: [answer(`${sent[2]?.message.text}.exe`)] }), true)
+    assert.equal(search.onNews({ ...event, hits: [answer(`${sent[2]?.message.text}.exe`)] }), true)
     assert.equal(counts.get('decoy-bitten'), 1)
-    assert.equal(search.onNews({ ...news, id: 'of another search', hits: [] }), false)
+    assert.equal(search.onNews({ ...event, id: 'of another search', hits: [] }), false)
   })
 
-  it('forgets its decoys when it is over', () => {
+  it('cancels and forgets its decoys when it stops', () => {
     const { search, sent, cancelled, answerAsAnn } = searchOf()
     answerAsAnn()
     search.stop()
@@ -145,16 +145,16 @@ describe('SearchRun', () => {
     assert.equal(search.onNews({ kind: 'hits', id, from: 'ann', hits: [], bytes: 80 }), false)
   })
 
-  it('charges a decoy and its answer to the stage of the tested hits', () => {
-    const { search, sent, events, pass, answerAsAnn } = searchOf()
+  it('charges a decoy and its response to the stage of the tested hits', () => {
+    const { search, sent, events, pass: advance, answerAsAnn } = searchOf()
     answerAsAnn()
     search.onNews({ kind: 'hits', id: sent[2]?.message.id ?? '', from: 'ann', hits: [], bytes: 30 })
-    pass(1_000)
+    advance(1_000)
     const { messages, bytes, decoys } = stageOf(events, 'neighbours')
     assert.deepEqual([messages, bytes, decoys], [2 + 1 + 2, 2 * 50 + 80 + 50 + 30, 1])
   })
 
-  it('counts copies that went nowhere, and peers that got one', () => {
+  it('counts dropped queries and the peers reached', () => {
     const { search, sent, events } = searchOf({ strategy: 'flood' })
     const id = sent[0]?.message.id ?? ''
     search.onNews({ kind: 'copies-dropped', id, reason: 'no-budget', count: 2 })
@@ -165,13 +165,13 @@ describe('SearchRun', () => {
     assert.deepEqual([flood.peersByHop, flood.peersUntold, flood.truncated], [[1], 8, true])
   })
 
-  it('cancels its queries when nobody listens any more', () => {
+  it('cancels its queries when it is stopped', () => {
     const { search, sent, cancelled } = searchOf({ strategy: 'flood' })
     search.stop()
     assert.deepEqual(cancelled, [sent[0]?.message.id])
   })
 
-  it('takes a decoy as unanswered when its neighbour has left', () => {
+  it('counts a decoy as unanswered if the neighbour has left', () => {
     const { sent, counts, answerAsAnn } = searchOf({ hasLeft: true })
     answerAsAnn()
     assert.deepEqual([sent.length, counts.get('decoy-unanswered')], [2, 1])
@@ -183,9 +183,9 @@ describe('SearchRun', () => {
     { name: 'does not answer', answer: () => null, counted: 'decoy-unanswered' }
   ]
   for (const { name, answer, counted } of servers) {
-    it(`tries a server of the index that ${name}`, () => {
-      const { counts, pass } = searchOf({ answer, hasIndex: true })
-      pass(DECOY_DELAY_MS)
+    it(`tests an index server that ${name}`, () => {
+      const { counts, pass: advance } = searchOf({ answer, hasIndex: true })
+      advance(DECOY_DELAY_MS)
       assert.ok(counts.get(counted) > 0)
     })
   }

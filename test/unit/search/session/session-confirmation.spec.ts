@@ -17,7 +17,7 @@ describe('SearchSession: confirmation', () => {
       return [{ cid: command.cid, peer: command.peer }]
     })
 
-  it('asks three providers of each of the first ten rows that others told of', () => {
+  it('queries three providers for each of the first ten rows reported by third parties', () => {
     const search = session()
     search.begin(canConfirm())
     const rows = Array.from({ length: 12 }, (_, i) => claims(`c${i}`, 'p1', 'p2', 'p3', 'p4'))
@@ -31,7 +31,7 @@ describe('SearchSession: confirmation', () => {
     assert.deepEqual(confirmsOf(search.hits([claims('c1', 'p9')], 10, 6)), [])
   })
 
-  it('asks nobody about own files, about providers that said so just now, in a classic flood, or when it cannot', () => {
+  it('skips own files, confirmed providers, classic floods and nodes that cannot confirm', () => {
     const known = session()
     const own = hitOf('a', SELF)
     own.providers.push(...hitOf('a', 'ann').providers)
@@ -50,16 +50,16 @@ describe('SearchSession: confirmation', () => {
     return { ...(all[0] as Hit), providers: all.flatMap(each => each.providers) }
   }
 
-  it('asks the providers of the first rows of the catalogue one after the other, until one has it', () => {
+  it('queries the providers of the first catalog rows one at a time, until one confirms', () => {
     const search = session()
     const rows = Array.from({ length: 12 }, (_, i) => known(`c${i}`, ['p1'], ['p2'], ['p3'], ['p4']))
-    const asked = confirmsOf(search.begin({ ...canConfirm(), hits: rows }))
+    const requests = confirmsOf(search.begin({ ...canConfirm(), hits: rows }))
     assert.deepEqual(
-      asked,
+      requests,
       rows.slice(0, 10).map(({ entry }) => ({ cid: entry.cid, peer: 'p1' }))
     )
     const next = (cid: string, peer: string, has: boolean | null) =>
-      confirmsOf(search.onConfirmed({ cid, peer }, has, 10)).map(ask => ask.peer)
+      confirmsOf(search.onConfirmed({ cid, peer }, has, 10)).map(request => request.peer)
     assert.deepEqual(next('c0', 'p1', true), [])
     assert.deepEqual(confirmsOf(search.hits([claims('c0', 'p9')], 10, 20)), [], 'somebody has it')
     assert.deepEqual(next('c1', 'p1', false), ['p2'])
@@ -72,7 +72,7 @@ describe('SearchSession: confirmation', () => {
     )
   })
 
-  it('asks those of the catalogue first that are connected, and believes what they say more than that', () => {
+  it('queries connected catalog providers first, and lets their denial override the connection', () => {
     const search = session()
     const hits = [known('a', ['p1'], ['p2'], ['live', true])]
     assert.deepEqual(confirmsOf(search.begin({ ...canConfirm(), hits })), [{ cid: 'a', peer: 'live' }])
@@ -86,7 +86,7 @@ describe('SearchSession: confirmation', () => {
     })
   })
 
-  it('waits for the providers of the catalog only as long as for the probe, and asks nobody when it is enough', () => {
+  it('waits for catalog providers only as long as for the probe, and skips them if there are enough hits', () => {
     const search = session()
     search.begin({ ...canConfirm(), hits: [known('a', ['p1'])] })
     assert.equal(done(search.tick(200))?.elapsedMs, 200)
@@ -97,7 +97,7 @@ describe('SearchSession: confirmation', () => {
     assert.deepEqual([confirmsOf(alone), done(alone)?.elapsedMs], [[], 0])
   })
 
-  it('asks all at once about records of the index that this node keeps for others, unless somebody announced the file', () => {
+  it('queries all providers of a locally stored index record concurrently, unless the file is in the catalog', () => {
     const record = claims('a', 'p1', 'p2')
     for (const provider of record.providers) provider.how = 'index'
     assert.deepEqual(confirmsOf(session().begin({ ...canConfirm(), hits: [record] })), [
@@ -108,7 +108,7 @@ describe('SearchSession: confirmation', () => {
     assert.deepEqual(confirmsOf(session().begin({ ...canConfirm(), hits })), [{ cid: 'a', peer: 'ann' }])
   })
 
-  it('shows who has it first, and who has not last', () => {
+  it('lists providers that confirm first, and providers that deny last', () => {
     const search = session()
     search.begin(canConfirm())
     search.hits([claims('a', 'p1', 'p2', 'p3')], 10, 5)
@@ -121,7 +121,7 @@ describe('SearchSession: confirmation', () => {
     assert.deepEqual(shown(search.onConfirmed({ cid: 'a', peer: 'p3' }, null, 12)), [])
   })
 
-  it('keeps the only provider that is known, and says that it denies', () => {
+  it('keeps the only known provider when it denies, and marks it as denied', () => {
     const search = session()
     search.begin(canConfirm())
     search.hits([claims('a', 'p1')], 10, 5)
@@ -133,7 +133,7 @@ describe('SearchSession: confirmation', () => {
     assert.deepEqual(search.hits(again, 10, 20).events, [], 'whoever says so now')
   })
 
-  it('gives the answers a moment at the end, in which nobody else is asked for results', () => {
+  it('waits briefly for confirmations at the end, and drops hits that arrive meanwhile', () => {
     const search = session()
     search.begin(canConfirm())
     search.hits([claims('a', 'p1', 'p2')], 10, 5)
@@ -147,7 +147,7 @@ describe('SearchSession: confirmation', () => {
     assert.equal(search.tick(5_000).events.length, 0)
   })
 
-  it('waits for them 1.5 s, and never beyond its own time', () => {
+  it('waits up to 1.5 s for confirmations, but never beyond the search timeout', () => {
     for (const { timeoutMs, at } of [
       { timeoutMs: 10_000, at: 1_700 },
       { timeoutMs: 600, at: 600 }
@@ -161,7 +161,7 @@ describe('SearchSession: confirmation', () => {
     }
   })
 
-  it('waits for nobody when nobody listens any more', () => {
+  it('does not wait for confirmations once it is stopped', () => {
     const search = session()
     search.begin(canConfirm())
     search.hits([claims('a', 'p1')], 10, 5)
