@@ -29,7 +29,7 @@ describe('p2pnode simulate', () => {
     assert.deepEqual(Object.keys(singleton.firstHitMs), ['p50', 'p99'])
   })
 
-  it('takes spammers for a gang when it is told to', async () => {
+  it('makes the spammers collude only with --gang', async () => {
     for (const [flags, gang] of [
       ['--spammers 20%', false],
       ['--spammers 20% --gang', true]
@@ -40,7 +40,7 @@ describe('p2pnode simulate', () => {
     }
   })
 
-  it('prints a table for people, and writes JSON and a picture where it is told to', async () => {
+  it('prints a table, and writes JSON and SVG files to the --out folder', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'p2pnode-simulate-'))
     try {
       const line = `simulate --nodes 60 --queries 1 --strategies auto,flood-2 --churn 1h --out ${join(folder, 'new')}`
@@ -56,7 +56,7 @@ describe('p2pnode simulate', () => {
     }
   })
 
-  it('reads the path of the results as it is typed, and keeps its table within the terminal @slow', async () => {
+  it('expands ~ in --out, rejects an empty --out, and fits the table to the terminal width @slow', async () => {
     const home = await mkdtemp(join(tmpdir(), 'p2pnode-simulate-'))
     try {
       let out = ''
@@ -74,7 +74,7 @@ describe('p2pnode simulate', () => {
     assert.match(err, /--out must be a path, got ""/)
   })
 
-  it('draws the number on a bar below the title of its panel, however high the bar is', async () => {
+  it('draws the label of a 100 % bar below the panel title', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'p2pnode-simulate-'))
     try {
       await command(`simulate --nodes 50 --queries 1 --strategies flood-2 --out ${folder}`)
@@ -121,14 +121,14 @@ describe('p2pnode simulate', () => {
     ['--nat 80% --topology ring', 'nat']
   ]
   for (const [flags, field] of wrong) {
-    it(`refuses ${flags} and names ${field}`, async () => {
+    it(`rejects ${flags} with an error for the field ${field}`, async () => {
       const { code, err } = await command(`simulate ${flags} --json`)
       assert.equal(code, 2)
       assert.equal(JSON.parse(err).field, field)
     })
   }
 
-  it('takes 10% and 10 for the same part', async () => {
+  it('parses 10% and 10 as the same percentage', async () => {
     const [one, other] = await Promise.all(
       ['10%', '10'].map(part => command(`simulate --nodes 40 --queries 1 --spammers ${part} --json`))
     )

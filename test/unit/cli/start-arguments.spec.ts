@@ -6,8 +6,8 @@ import { startArguments } from '../../../src/daemon/core/start-arguments.ts'
 import type { DaemonOptions } from '../../../src/daemon.ts'
 import { aWorld } from '../../support/cli-world.ts'
 
-/** What `start` would make of these words, with nothing in its environment and from another folder. */
-function understood(args: readonly string[]): DaemonOptions {
+/** Returns the options that `start` parses from `args`, with an empty environment and a different working directory. */
+function parseStartArguments(args: readonly string[]): DaemonOptions {
   const command = addStartOptions(new Command().option('--data <dir>'))
   const flags = command.parse([...args], { from: 'user' }).opts<StartFlags & { data: string }>()
   return daemonOptions(
@@ -45,10 +45,10 @@ describe('startArguments', () => {
     'its defaults': {},
     'all that can be set': { ...env, ...off }
   })) {
-    it(`start the same node anywhere: ${what}`, () => {
+    it(`reproduces the options in another folder and environment: ${what}`, () => {
       const options = daemonOptions({}, resolve('/data'), aWorld({ env: given, cwd: resolve('/here') }))
       const withFixedKeys = (all: DaemonOptions) => ({ ...all, fixedBy: Object.keys(all.fixedBy ?? {}) })
-      assert.deepEqual(withFixedKeys(understood(startArguments(options))), withFixedKeys(options))
+      assert.deepEqual(withFixedKeys(parseStartArguments(startArguments(options))), withFixedKeys(options))
     })
   }
 })

@@ -37,7 +37,7 @@ describe('daemonOptions', () => {
     assert.throws(() => daemonOptions({ join: '' }, '/data', aWorld()), /--join must be an invitation link/)
   })
 
-  it('takes the environment where there is no flag', () => {
+  it('falls back to environment variables for flags that are not given', () => {
     const env = {
       P2PNODE_BOOTSTRAP: `${ADDRESS}, ${ADDRESS}`,
       P2PNODE_SHARE: 'music',
@@ -56,7 +56,7 @@ describe('daemonOptions', () => {
     assert.equal(options.logLevel, 'debug')
   })
 
-  it('takes limits as sizes per second', () => {
+  it('parses rate limits as sizes per second', () => {
     const env = { P2PNODE_PEER_UPLOAD_RATE: '1MiB' }
     const flags = { uploadRate: '2MB/s', downloadRate: '500KB' }
     const { rates } = daemonOptions(flags, '/data', aWorld({ env }))
@@ -101,13 +101,13 @@ describe('daemonOptions', () => {
     [{}, { P2PNODE_API: 'here' }, 'P2PNODE_API']
   ]
   for (const [flags, env, field] of wrong) {
-    it(`names ${field} when it is wrong`, () => {
+    it(`reports bad-input for an invalid ${field}`, () => {
       assert.throws(() => daemonOptions(flags, '/data', aWorld({ env })), { code: 'bad-input', field })
     })
   }
 })
 
-describe('what daemonOptions says of a value that is wrong', () => {
+describe('the daemonOptions error for an invalid value', () => {
   const cases: Array<[field: string, value: string, example: RegExp]> = [
     ['listen', '4801', /\/ip4\/0\.0\.0\.0\/tcp\/4801/],
     ['api', 'here', /127\.0\.0\.1:4800/],
@@ -116,7 +116,7 @@ describe('what daemonOptions says of a value that is wrong', () => {
     ['name', 'x'.repeat(65), /ana/]
   ]
   for (const [field, value, example] of cases) {
-    it(`names a right one for ${field} ${value.slice(0, 40)}`, () => {
+    it(`includes the value and a valid example for ${field} ${value.slice(0, 40)}`, () => {
       const given = field === 'listen' ? [value] : value
       assert.throws(
         () => daemonOptions({ [field]: given }, '/data', aWorld()),
@@ -126,18 +126,18 @@ describe('what daemonOptions says of a value that is wrong', () => {
   }
 })
 
-it('an --aggregate that is wrong is told what its help says', () => {
+it('the error for an invalid --aggregate lists the allowed values', () => {
   const options = () => daemonOptions({ aggregate: 'maybe' }, '/data', aWorld())
   assert.throws(options, /--aggregate must be on or off, got "maybe"; for example: off/)
 })
 
-it('a --data that a script left empty does not mean the default', () => {
+it('an empty --data is rejected instead of selecting the default folder', () => {
   assert.throws(() => contextOf(aWorld(), { data: '' }), { code: 'bad-input', field: 'data' })
 })
 
-describe('paths', () => {
+describe('path options', () => {
   const home = { env: {}, home: '/home/ana' }
-  it('finds the data folder of each system', () => {
+  it("default to the platform's data folder", () => {
     assert.equal(defaultDataFolder({ ...home, platform: 'linux' }), join('/home/ana/.local/share/p2pnode'))
     assert.equal(
       defaultDataFolder({ ...home, platform: 'linux', env: { XDG_DATA_HOME: '/x' } }),
@@ -149,9 +149,9 @@ describe('paths', () => {
     )
   })
 
-  it('finds the folder for downloads that the desktop has, in whatever language', async function () {
+  it("default to the desktop's localised downloads folder", async function () {
     requires(this, 'POSIX paths')
-    // Written as in user-dirs.dirs(5).
+    // The file format is that of user-dirs.dirs(5).
     const folder = await mkdtemp(join(tmpdir(), 'p2pnode-home-'))
     const at = (env = {}) => defaultDownloadsFolder({ env, platform: 'linux', home: folder })
     try {
@@ -164,7 +164,7 @@ describe('paths', () => {
       assert.equal(at({ XDG_CONFIG_HOME: join(folder, 'other') }), '/media/big one/p2pnode')
       await writeFile(join(folder, 'other/user-dirs.dirs'), 'XDG_DOWNLOAD_DIR="$HOME/"\n')
       assert.equal(at({ XDG_CONFIG_HOME: join(folder, 'other') }), join(folder, 'Downloads/p2pnode'))
-      // Where an earlier version has put downloads they go on.
+      // A downloads folder created by an earlier version stays in use.
       await mkdir(join(folder, 'Downloads/p2pnode'), { recursive: true })
       assert.equal(at(), join(folder, 'Downloads/p2pnode'))
     } finally {
@@ -172,16 +172,16 @@ describe('paths', () => {
     }
   })
 
-  it('are asked of a user who has no home folder, in one line', () => {
-    const nobody = aWorld({ home: '' })
-    assert.throws(() => contextOf(nobody, {}), {
+  it('require --data if the user has no home folder', () => {
+    const withoutHome = aWorld({ home: '' })
+    assert.throws(() => contextOf(withoutHome, {}), {
       code: 'usage',
       message: /no home folder was found; set HOME, or use --data/
     })
-    assert.equal(contextOf(nobody, { data: '/data' }).dataFolder, resolve('/data'))
+    assert.equal(contextOf(withoutHome, { data: '/data' }).dataFolder, resolve('/data'))
   })
 
-  it('reads paths that no shell has read', () => {
+  it('expand ~ and strip quotes in environment variables', () => {
     const env = { P2PNODE_SHARE: '~/music', P2PNODE_DOWNLOADS: "'~/my files'" }
     const { shares, downloads } = daemonOptions({}, '/data', aWorld({ env }))
     assert.deepEqual([shares, downloads], [[resolve('/home/ana/music')], resolve('/home/ana/my files')])

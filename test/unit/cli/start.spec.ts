@@ -23,7 +23,7 @@ describe('start', () => {
   let interrupt: AbortController
   let world: KeptWorld
   let stopped: number
-  let leave: () => void
+  let closeDaemon: () => void
 
   beforeEach(() => {
     node = new FakeNode()
@@ -35,7 +35,7 @@ describe('start', () => {
 
   const daemon = async () => {
     const closed = new Promise<void>(resolve => {
-      leave = resolve
+      closeDaemon = resolve
     })
     const stop = async () => void stopped++
     return { ready, node, closed, stop, failure: () => undefined } as unknown as RunningDaemon
@@ -82,21 +82,21 @@ describe('start', () => {
     assert.equal(stopped, 1)
   })
 
-  it('tells people what is shared, and what to type on another machine', async () => {
+  it('prints the shared paths and the command to run on another machine', async () => {
     node.offered = [{ path: '/home/ana/Music' } as Share]
     world.stdout.write = text => {
       world.printed.out += text
-      leave()
+      closeDaemon()
     }
     assert.equal(await start(false), 0)
     assert.match(world.printed.out, /^shares +\/home\/ana\/Music$/m)
     assert.match(world.printed.out, /p2pnode --bootstrap \/ip4\/10\.0\.0\.1\/tcp\/1\n/)
   })
 
-  it('says that others see the name of this machine, unless it was given one', async () => {
+  it('notes that peers see the host name, unless a name is set', async () => {
     world.stdout.write = text => {
       world.printed.out += text
-      leave()
+      closeDaemon()
     }
     assert.equal(await start(false), 0)
     assert.match(world.printed.out, /^node +ana~zBHj, the host name, visible to peers \(--name\)$/m)
@@ -105,8 +105,8 @@ describe('start', () => {
     assert.match(world.printed.out, /^node +ana~zBHj$/m)
   })
 
-  it('warns of an API that others can listen to, and of no other', async () => {
-    world.stdout.write = () => leave()
+  it('warns about an unencrypted API only on a non-loopback address', async () => {
+    world.stdout.write = () => closeDaemon()
     for (const api of ['127.0.0.1:4800', 'localhost:4800', '[::1]:4800']) {
       Object.assign(world.env, { P2PNODE_API: api })
       assert.equal(await start(false), 0)
@@ -117,55 +117,55 @@ describe('start', () => {
     assert.match(world.printed.err, /^warning: the API sends its token unencrypted: .+\n$/)
   })
 
-  it('says what it was told not to do', async () => {
+  it('prints that LAN discovery and resharing are disabled', async () => {
     Object.assign(world.env, { P2PNODE_NO_LAN: '1', P2PNODE_NO_RESHARE: '1', P2PNODE_DOWNLOADS: '/got' })
     world.stdout.write = text => {
       world.printed.out += text
-      leave()
+      closeDaemon()
     }
     assert.equal(await start(false), 0)
     assert.match(world.printed.out, /^LAN +discovery off \(--no-lan\)$/m)
     assert.match(world.printed.out, /^downloads +(\w:)?[/\\]got, not reshared$/m)
   })
 
-  it('tells of a neighbour that came before it was ready', async () => {
+  it('reports a neighbour that joined before the node was ready', async () => {
     node.events = async function* ({ sinceId }) {
       if (sinceId === 0)
         yield { id: 1, at: 1_000, event: { type: 'neighbour:joined', peerId: PEER, nickname: 'bob' } }
-      leave()
+      closeDaemon()
     }
     assert.equal(await start(false), 0)
     assert.match(world.printed.out, /\nnew neighbour bob~zBHj\n/)
   })
 
-  it('tells that a fetched file was changed and is offered no more', async () => {
+  it('reports a downloaded file that was modified and is no longer shared', async () => {
     node.events = async function* () {
       yield { id: 1, at: 1_000, event: { type: 'share:withheld', id: 's1', path: '/got/a.txt' } }
-      leave()
+      closeDaemon()
     }
     assert.equal(await start(false), 0)
     assert.match(world.printed.out, /\n.*\/got\/a\.txt.*\n$/)
   })
 
-  it('shows people the log as sentences', async () => {
+  it('prints log records as readable lines', async () => {
     const run = async ({ logTo }: DaemonOptions) => {
       logTo?.write('{"level":40,"time":0,"msg":"cannot share: /x is not there"}\n')
       const running = await daemon()
-      leave()
+      closeDaemon()
       return running
     }
     assert.equal(await start(false, run), 0)
     assert.match(world.printed.err, /^[\d:]{8} warning: cannot share: \/x is not there\n$/)
   })
 
-  it('stops a node that stands only after the signal', async () => {
+  it('stops a node that finishes starting after the interrupt', async () => {
     interrupt.abort()
     assert.equal(await start(true), 0)
     assert.equal(stopped, 1)
     assert.equal(world.printed.out, '')
   })
 
-  it('passes on why a node cannot start', async () => {
+  it('propagates the error if the node fails to start', async () => {
     await assert.rejects(
       start(true, () => Promise.reject(new Error('no disk'))),
       /no disk/

@@ -6,12 +6,12 @@ import { aDownload } from '../../support/api-samples.ts'
 import { startCliNode } from '../../support/cli-node.ts'
 import { plainHints } from '../../support/cli-world.ts'
 
-const GOES_ON = `the download continues in the background; see: p2pnode downloads
+const CONTINUES_HINT = `the download continues in the background; see: p2pnode downloads
 cancel it with: p2pnode cancel d1
 `
 
-describe('commands that move files', () => {
-  it('get says that the node goes on when it is interrupted, and how to end that', async () => {
+describe('transfer commands', () => {
+  it('an interrupted get prints that the download continues and how to cancel it', async () => {
     await using cli = await startCliNode()
     cli.node.endless = true
     const interrupt = new AbortController()
@@ -22,13 +22,13 @@ describe('commands that move files', () => {
     }
     const { code } = await cli.command('get 1', { signal: interrupt.signal, stderr: { write } })
     assert.equal(code, 130)
-    assert.ok(err.endsWith(`${GOES_ON}p2pnode: interrupted\n`), err)
+    assert.ok(err.endsWith(`${CONTINUES_HINT}p2pnode: interrupted\n`), err)
   })
 
-  it('get that gives up says how to follow the download and how to end it, unless it has ended', async () => {
+  it('a failed get prints how to monitor and cancel the download, unless the download has ended', async () => {
     await using cli = await startCliNode()
     for (const [state, left] of [
-      ['finding', GOES_ON],
+      ['finding', CONTINUES_HINT],
       ['failed', '']
     ] as const) {
       const download = aDownload({ size: 4_096, state })
@@ -43,7 +43,7 @@ describe('commands that move files', () => {
     }
   })
 
-  it('get says once what a paused download waits for', async () => {
+  it('get prints the reason for a pause only once', async () => {
     await using cli = await startCliNode()
     const error = 'cannot write /films/clip.mp4: the disk is full'
     cli.node.get = async function* () {
@@ -59,7 +59,7 @@ describe('commands that move files', () => {
     ])
   })
 
-  it('pause, resume and cancel take the name of a download as well as its id', async () => {
+  it("pause and cancel accept a download's name as well as its id", async () => {
     await using cli = await startCliNode()
     cli.node.running = [aDownload({ id: 'd1', name: 'film.mkv' }), aDownload({ id: 'd2', name: 'film.mkv' })]
     const several = await cli.command('cancel film.mkv')
@@ -72,7 +72,7 @@ describe('commands that move files', () => {
     assert.match((await cli.command('cancel film.mkv')).out, /removed from the list; the file stays/)
   })
 
-  it('cancel says where the saved files of a folder remain', async () => {
+  it('cancel prints where the completed files of a folder remain', async () => {
     await using cli = await startCliNode()
     cli.node.running = [aDownload({ id: 'd1', name: 'Trip', path: '/dl/Trip', isFolder: true, bytesDone: 9 })]
     assert.equal((await cli.command('cancel d1')).out, 'Trip: cancelled; complete files remain in /dl/Trip\n')
@@ -122,7 +122,7 @@ describe('commands that move files', () => {
     }
   })
 
-  it('get of rows sends each number once, and then waits by id', async () => {
+  it('get with several result numbers sends one batch, then watches each download by id', async () => {
     await using cli = await startCliNode()
     assert.equal((await cli.command('get 1,3 --timeout 5s')).code, 0)
     assert.deepEqual(cli.node.asked, [
@@ -146,7 +146,7 @@ describe('commands that move files', () => {
     assert.equal(await notes(true), 'Trip: the files were already there, so nothing was downloaded\n')
   })
 
-  it('get says at which place of a queue it waits', async () => {
+  it('get prints its best queue position among the sources', async () => {
     await using cli = await startCliNode()
     const busy = { peerId: 'bob', bytes: 0, rate: 0, state: 'busy' }
     const sources = [4, 2].map(position => ({ ...busy, position }))
@@ -158,13 +158,13 @@ describe('commands that move files', () => {
     assert.match((await cli.command('get 1')).err, /2 sources, position 2 in the queue$/m)
   })
 
-  it('get writes to the place that people mean by ~', async () => {
+  it('get expands ~ in the output path', async () => {
     await using cli = await startCliNode()
     await cli.command('get 1 -o ~/Music/')
     assert.deepEqual(cli.node.asked, [['get', { target: '1', output: resolve('/home/ana/Music') + sep }]])
   })
 
-  it('get writes to no file called -, and says what prints', async () => {
+  it('get rejects -o - and suggests cat', async () => {
     await using cli = await startCliNode()
     const { code, err } = await cli.command('get 1 -o -')
     assert.deepEqual(
@@ -174,12 +174,12 @@ describe('commands that move files', () => {
     assert.deepEqual(cli.node.asked, [])
   })
 
-  it('uploads calls peers by their names', async () => {
+  it('uploads shows peers by nickname', async () => {
     await using cli = await startCliNode()
     assert.match((await cli.command('uploads')).out, /^ana~zBHj /m)
   })
 
-  it('uploads tells what arrived, the last ones below', async () => {
+  it('uploads lists the most recent completed uploads above the active ones', async () => {
     await using cli = await startCliNode()
     const [upload] = cli.node.uploads() as [Upload]
     const arrived = Array.from({ length: 22 }, (_, i) => ({

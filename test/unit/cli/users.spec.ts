@@ -28,7 +28,7 @@ describe('user', () => {
     assert.match((await cli.command('user ls')).err, /user add NAME/)
   })
 
-  it('says what is wrong with a password, a role or a name', async () => {
+  it('rejects a short or missing password, an unknown role and an unknown user', async () => {
     const short = await cli.command('user add ana', typed('short\n'))
     assert.equal(short.code, 2)
     assert.match(short.err, /password/)
@@ -39,7 +39,7 @@ describe('user', () => {
   })
 })
 
-describe('a password that is typed', () => {
+describe('the password prompt', () => {
   const type = async (...lines: string[]) => {
     const stdin = Object.assign(new PassThrough(), { isTTY: true })
     const world = aWorld({ stdin })
@@ -48,13 +48,13 @@ describe('a password that is typed', () => {
     return { password: await password, shown: world.printed.err + world.printed.out }
   }
 
-  it('is asked for twice, and not shown', async () => {
+  it('prompts twice and does not echo the password', async () => {
     const { password, shown } = await type('blue danube', 'blue danube')
     assert.equal(password, 'blue danube')
     assert.equal(shown, 'password: \nconfirm password: \n')
   })
 
-  it('must be the same both times, and may be given up', async () => {
+  it('rejects mismatched passwords, and aborts on Ctrl-C', async () => {
     await assert.rejects(type('blue danube', 'blue donau'), /do not match/)
     await assert.rejects(type('blue\x03'), { code: 'interrupted' })
   })

@@ -11,7 +11,7 @@ import {
 
 const HOUR = 3_600_000
 
-describe('values', () => {
+describe('option value parsing', () => {
   const durations: [string, number | undefined][] = [
     ['10', 10_000],
     ['10s', 10_000],
@@ -25,7 +25,7 @@ describe('values', () => {
     ['', undefined]
   ]
   for (const [text, ms] of durations) {
-    it(`reads the duration ${JSON.stringify(text)} as ${ms ?? 'nonsense'}`, () => {
+    it(`parses the duration ${JSON.stringify(text)} as ${ms ?? 'nonsense'}`, () => {
       if (ms === undefined) assert.throws(() => parseDurationMs('--timeout', text, HOUR))
       else assert.equal(parseDurationMs('--timeout', text, HOUR), ms)
     })
@@ -45,7 +45,7 @@ describe('values', () => {
     ['big', undefined]
   ]
   for (const [text, bytes] of sizes) {
-    it(`reads the size ${JSON.stringify(text)} as ${bytes ?? 'nonsense'}`, () => {
+    it(`parses the size ${JSON.stringify(text)} as ${bytes ?? 'nonsense'}`, () => {
       if (bytes === undefined) assert.throws(() => parseSizeBytes('--pledge', text))
       else assert.equal(parseSizeBytes('--pledge', text), bytes)
     })
@@ -62,13 +62,13 @@ describe('values', () => {
     ['http://localhost:1', undefined]
   ]
   for (const [text, expected] of addresses) {
-    it(`reads the API address ${text} as ${JSON.stringify(expected) ?? 'nonsense'}`, () => {
+    it(`parses the API address ${text} as ${JSON.stringify(expected) ?? 'nonsense'}`, () => {
       if (expected === undefined) assert.throws(() => parseHostPort('--api', text))
       else assert.deepEqual(parseHostPort('--api', text), expected)
     })
   }
 
-  it('names the field, the value and a right one in a refusal', () => {
+  it('includes the field, the value and a valid example in the error', () => {
     const field = (error: CliError) => {
       assert.equal(error.code, 'bad-input')
       assert.equal(error.field, 'ttl')
@@ -114,7 +114,7 @@ describe('values', () => {
     })
   }
 
-  it('reads yes and no', () => {
+  it('parses boolean values', () => {
     assert.deepEqual(
       ['1', 'yes', 'TRUE', '0', 'off', '', undefined].map(text => parseYesNo('X', text)),
       [true, true, true, false, false, undefined, undefined]

@@ -4,13 +4,13 @@ import { ContentError, parseCid, sha256, sha256OfPieces } from '../../../src/con
 const RAW = 'bafkreihdwdcefgh4dqkjv67uzcmw7ojee6xedzdetojuzjevtenxquvyku'
 
 describe('parseCid', () => {
-  it('tells a raw leaf from an inner node', () => {
+  it('distinguishes a raw leaf from an inner node', () => {
     assert.equal(parseCid(RAW).codec, 'raw')
     assert.equal(parseCid('bafybeihd4yzq7n5umhjngdum4r6k2to7egxfkf2jz6thvwzf6djus22cmq').codec, 'dag-pb')
     assert.equal(Buffer.from(parseCid(RAW).digest).toString('hex').slice(0, 8), 'e3b0c442')
   })
 
-  it('takes a CIDv0 for the CIDv1 of the same node', () => {
+  it('converts a CIDv0 to the equivalent CIDv1', () => {
     const { text, codec } = parseCid('QmdfTbBqBPQ7VNxZEYEj14VmRuZBkqFbiwReogJgS1zR1n')
     assert.equal(text, 'bafybeihdwdcefgh4dqkjv67uzcmw7ojee6xedzdetojuzjevtenxquvyku')
     assert.equal(codec, 'dag-pb')
@@ -28,12 +28,12 @@ describe('parseCid', () => {
     ['a book', 'b'.repeat(100_000)]
   ]
   for (const [name, text] of wrong) {
-    it(`refuses ${name}`, () => assert.throws(() => parseCid(text), isBadCid))
+    it(`rejects ${name}`, () => assert.throws(() => parseCid(text), isBadCid))
   }
 })
 
 describe('sha256OfPieces', () => {
-  it('is the same however the bytes came', () => {
+  it('returns the same hash however the input is chunked', () => {
     const bytes = Uint8Array.from({ length: 1_000 }, (_, i) => i)
     const whole = sha256(bytes)
     for (const cuts of [[], [0], [1], [1, 999], [333, 666]]) {

@@ -61,7 +61,7 @@ async function assertLikeImporter(files: ReadonlyMap<string, Uint8Array>): Promi
   const { cids, store } = await importTree(files)
   assert.equal(built.get('')?.cid, cids.get('')?.cid)
   for (const [path, { cid, dagSize, nodes }] of built) {
-    // The importer gives folders inside a sharded one no path; the cid of that one proves theirs.
+    // The importer reports no path for folders inside a sharded folder; the parent's cid covers theirs.
     if (cids.has(path)) assert.deepEqual({ path, cid, dagSize }, { path, ...cids.get(path) })
     assert.deepEqual(nodes.map(hex), (await directoryNodes(store, cid)).map(hex), `nodes of ${path}`)
   }
@@ -74,7 +74,7 @@ function verify(directory: Directory): DirectoryVerifier {
   return verifier
 }
 
-function flaw(run: () => void): string {
+function flawOf(run: () => void): string {
   try {
     run()
   } catch (error) {
@@ -84,8 +84,8 @@ function flaw(run: () => void): string {
   return 'none'
 }
 
-/** A verifier that asks for `node`, which has the right hash and maybe nothing else right. */
-function offer(node: Uint8Array): void {
+/** Feeds `node` to a verifier for its own cid, so the hash matches even if the node is otherwise invalid. */
+function verifyRoot(node: Uint8Array): void {
   new DirectoryVerifier(cidText('dag-pb', sha256(node))).add(node)
 }
 
@@ -94,7 +94,7 @@ const text = (from: string): Uint8Array => Uint8Array.from(Buffer.from(from))
 const many = (count: number, name: (i: number) => string): Map<string, Uint8Array> =>
   new Map(Array.from({ length: count }, (_, i) => [name(i), text(`${i % 10}`)]))
 
-/** Names of a folder in the test vectors of IPIP-499: of 11 characters, the last one longer. */
+/** Returns the file names of the IPIP-499 folder test vectors: 11 characters each, except the last, which has `lastLength`. */
 function vectorNames(lastLength: number): string[] {
   const letters = 'abcdefghijklmnopqrstuvwxyz01234567890-_'
   const stream = vectorBytes('hamt-unixfs-v1-2025', 4_765 * 11 + lastLength)
@@ -103,12 +103,12 @@ function vectorNames(lastLength: number): string[] {
 }
 
 describe('buildDirectory', () => {
-  it('gives the cids that IPFS tools give', () => {
-    // The empty folder of every IPFS tool, as CIDv1.
+  it('computes the same cid for an empty folder as IPFS tools', () => {
+    // The well-known cid of the empty folder, as CIDv1.
     assert.equal(buildDirectory([]).cid, 'bafybeiczsscdsbs7ffqz55asqdf3smv6klcw3gofszvwlyarci47bgf354')
   })
 
-  it('agrees with the importer on small trees, sorted by the bytes of the names', async () => {
+  it('matches the reference importer on small trees, sorting names bytewise', async () => {
     await assertLikeImporter(
       new Map([
         ['b', text('b')],
@@ -123,38 +123,38 @@ describe('buildDirectory', () => {
     )
   })
 
-  it('agrees with the importer on random trees @slow', async () => {
+  it('matches the reference importer on random trees @slow', async () => {
     const name = fc.string({ unit: 'grapheme', minLength: 1, maxLength: 12 }).filter(
-      // The importer splits at these, takes a backslash before a slash for an escape, and leaves a '.' out. No folder
-      // has a '.' or '..' in it.
+      // The importer splits names at slashes, treats a backslash before a slash as an escape, and drops '.'. No real folder has
+      // an entry named '.' or '..'.
       part => part.isWellFormed() && !/^\.\.?$|[/\\]/.test(part)
     )
     const path = fc.array(name, { minLength: 1, maxLength: 4 }).map(parts => parts.join('/'))
     const files = fc.array(fc.tuple(path, fc.uint8Array({ maxLength: 200 })), { minLength: 1, maxLength: 30 })
     await fc.assert(
       fc.asyncProperty(files, async given => {
-        const taken = new Map(given)
-        // What is a folder is not a file as well.
-        for (const one of [...taken.keys()]) {
-          if ([...taken.keys()].some(other => other.startsWith(`${one}/`))) taken.delete(one)
+        const filesOnly = new Map(given)
+        // A path cannot be both a folder and a file.
+        for (const one of [...filesOnly.keys()]) {
+          if ([...filesOnly.keys()].some(other => other.startsWith(`${one}/`))) filesOnly.delete(one)
         }
-        await assertLikeImporter(taken)
+        await assertLikeImporter(filesOnly)
       }),
       { numRuns: 60 }
     )
   })
 
-  it('shards where the importer does: one name more or less decides @slow', async () => {
+  it('starts sharding at exactly the same entry count as the reference importer @slow', async () => {
     const name = (i: number): string => `file-number-${String(i).padStart(6, '0')}.txt`
     const nodesOf = async (count: number): Promise<number> =>
       (await assertLikeImporter(many(count, name))).get('')!.nodes.length
-    // A link takes 66 bytes, the rest of the node 4.
+    // Each link takes 66 bytes, and the rest of the node takes 4.
     const fits = Math.floor((256 * 1024 - 4) / 66)
     assert.equal(await nodesOf(fits), 1)
     assert.ok((await nodesOf(fits + 1)) > 256)
   }).timeout(60_000)
 
-  it('agrees with the importer on sharded folders with folders in them @slow', async () => {
+  it('matches the reference importer on sharded folders with subfolders @slow', async () => {
     const files = many(5_000, i => `a long enough name to fill the node with, number ${i}`)
     for (let i = 0; i < 300; i++) files.set(`folder ${i}/file`, text(`${i}`))
     const built = await assertLikeImporter(files)
@@ -166,21 +166,22 @@ describe('buildDirectory', () => {
     { lastName: 21, bytes: 262_144, cid: 'bafybeic3h7rwruealwxkacabdy45jivq2crwz6bufb5ljwupn36gicplx4' },
     { lastName: 22, bytes: 262_145, cid: 'bafybeiegvuterwurhdtkikfhbxcldohmxp566vpjdofhzmnhv6o4freidu' }
   ]) {
-    it(`gives the cid of IPIP-499 to a folder whose node would have ${bytes} bytes`, () => {
+    it(`matches the IPIP-499 cid of a folder whose unsharded node would have ${bytes} bytes`, () => {
       const file = fileEntry('', text('x'))
       const entries = vectorNames(lastName).map(name => ({ ...file, name }))
       assert.equal(buildDirectory(entries).cid, cid)
     })
   }
 
-  // What Kubo 0.43.1 gives with `ipfs add -r` and the profile. IPIP-499, HAMTDirectory threshold: `block-bytes`, of all links.
+  // The cids from Kubo 0.43.1 with `ipfs add -r` and this profile. IPIP-499, HAMTDirectory threshold: `block-bytes`, counted over
+  // all links.
   for (const { folders, files, cid } of [
     { folders: 3_000, files: 0, cid: 'bafybeic4lgwa7r7qxzr3plyghwc7wykazvmwrzbxbcn3mffmdpot5o7zpu' },
     { folders: 0, files: 5_000, cid: 'bafybeifs7xihs7wlr5qlt5l3jpgck6xjsvyqcmqpp5q2ngg7jmzruqbvta' },
     { folders: 3_000, files: 2_000, cid: 'bafybeieri4izbvlp2sswle4giswol2qrn3exe2qq2agg5ws4evg7xwk66m' },
     { folders: 5_000, files: 0, cid: 'bafybeidheu5ynihj3wvwrn7v2mxrpuegcd6qdldzb73zh2afmuho7m6xwm' }
   ]) {
-    it(`gives ${folders} folders and ${files} files the cid that Kubo gives them`, () => {
+    it(`matches Kubo's cid for ${folders} folders and ${files} files`, () => {
       const { digest, dagSize } = buildDirectory([fileEntry('a.txt', text('x\n'))])
       const entries = Array.from({ length: folders }, (_, i): DirectoryEntry => {
         const name = `folder-${String(i).padStart(5, '0')}`
@@ -192,7 +193,7 @@ describe('buildDirectory', () => {
     })
   }
 
-  it('knows the size of the DAG of a file from its bytes alone @slow', async () => {
+  it("computes a file's DAG size from the file size alone @slow", async () => {
     for (const size of [0, 1, MIB, MIB + 1, 5 * MIB - 1, 1_024 * MIB, 1_025 * MIB + 3, 3_000 * MIB]) {
       const { innerNodes } = zeroManifest(size)
       assert.equal(
@@ -220,7 +221,7 @@ describe('DirectoryVerifier', () => {
     )
   )
 
-  it('takes the nodes of a folder breadth first and gives what is in it @slow', () => {
+  it("accepts a folder's nodes in breadth-first order and returns its entries @slow", () => {
     const folder = buildDirectory([fileEntry('b', text('2')), fileEntry('a', text('1'))])
     const { entries, done } = verify(folder)
     assert.equal(done, true)
@@ -237,14 +238,14 @@ describe('DirectoryVerifier', () => {
     assert.ok(names.every(name => name.startsWith('a long enough')))
   })
 
-  it('refuses a node that was not asked for, and goes on with the right one', () => {
+  it('rejects an unexpected node, and then continues with the expected node', () => {
     const verifier = new DirectoryVerifier(sharded.cid)
     verifier.add(sharded.nodes[0]!)
     assert.throws(() => verifier.add(sharded.nodes[2]!), isSendersFault)
     for (const node of sharded.nodes.slice(1)) verifier.add(node)
     assert.equal(verifier.done, true)
     assert.equal(
-      flaw(() => verifier.add(sharded.nodes[0]!)),
+      flawOf(() => verifier.add(sharded.nodes[0]!)),
       'unexpected'
     )
   })
@@ -290,13 +291,13 @@ describe('DirectoryVerifier', () => {
   for (const { name, node, expect } of cases) {
     it(`${expect === 'none' ? 'takes' : 'refuses'} ${name}`, () => {
       assert.equal(
-        flaw(() => offer(node)),
+        flawOf(() => verifyRoot(node)),
         expect
       )
     })
   }
 
-  it('refuses shards that never end', () => {
+  it('rejects shards that are nested too deeply', () => {
     let node = shard([0x30, 0x80, 2], [])
     const chain = [node]
     for (let i = 0; i < 30; i++) {
@@ -306,19 +307,19 @@ describe('DirectoryVerifier', () => {
     }
     const verifier = new DirectoryVerifier(cidText('dag-pb', sha256(chain[0]!)))
     assert.equal(
-      flaw(() => {
+      flawOf(() => {
         for (const one of chain) verifier.add(one)
       }),
       'not-this-profile'
     )
   })
 
-  it('throws nothing but ContentError, whatever comes', () => {
+  it('throws only ContentError on arbitrary input', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 200 }), fc.uint8Array({ maxLength: 60 }), (bytes, data) => {
         for (const node of [bytes, dagPb.encode({ Data: data, Links: [{ Hash, Name: 'x', Tsize: 1 }] })]) {
           assert.notEqual(
-            flaw(() => offer(node)),
+            flawOf(() => verifyRoot(node)),
             undefined
           )
         }
@@ -326,12 +327,12 @@ describe('DirectoryVerifier', () => {
     )
   })
 
-  it('is told from a file by its first node, whoever asked for which', () => {
+  it('distinguishes a folder from a file by the root node', () => {
     const [root] = sharded.nodes as [Uint8Array]
     assert.equal(isDirectoryNode(root), true)
     assert.equal(isDirectoryNode(zeroManifest(2 * MIB).innerNodes[0]!), false)
     assert.equal(
-      flaw(() => new ManifestVerifier(sharded.cid).add(root)),
+      flawOf(() => new ManifestVerifier(sharded.cid).add(root)),
       'a-folder'
     )
   })

@@ -1,23 +1,23 @@
 /**
- * Made-up files: only sizes and digests, no bytes on disk.
+ * Synthetic files for tests: only sizes and digests, with no bytes on disk.
  */
 import { createCipheriv } from 'node:crypto'
 import { blockCount, blockLength, buildManifest, type Manifest, sha256 } from '../../../src/content/index.ts'
 import { BLOCK_BYTES, HASH_BYTES } from '../../../src/wire/limits.ts'
 
-/** Bytes of the test vectors of IPIP-499: the key stream of ChaCha20 with the hash of a text for its key. */
+/** Returns the bytes of an IPIP-499 test vector: the ChaCha20 key stream, keyed with the SHA-256 of `seed`. */
 export function vectorBytes(seed: string, length: number): Uint8Array {
   return createCipheriv('chacha20', sha256(Buffer.from(seed)), Buffer.alloc(16)).update(Buffer.alloc(length))
 }
 
 const ZEROS = new Uint8Array(BLOCK_BYTES)
 
-/** Pieces of at most one block, all zeros and all of one buffer. */
+/** Yields `size` zero bytes in chunks of at most one block, all backed by one buffer. */
 export function* zeros(size: number): Generator<Uint8Array> {
   for (let left = size; left > 0; left -= BLOCK_BYTES) yield ZEROS.subarray(0, Math.min(left, BLOCK_BYTES))
 }
 
-/** Packed leaf digests of a file of zeros. */
+/** Returns the packed leaf digests of a file of zeros. */
 export function zeroDigests(size: number): Uint8Array {
   const blocks = blockCount(size)
   const digests = new Uint8Array(blocks * HASH_BYTES)

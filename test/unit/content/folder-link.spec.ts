@@ -6,13 +6,13 @@ describe('a link to a shared folder', () => {
   const folder = { share: '0123abcd', path: 'año 2026/p2p:a+b&c/Photos.' }
   const link = { cid: CID, name: 'Photos.', size: 7, folder, addresses: ['/ip4/127.0.0.1/tcp/1'] }
 
-  it('keeps its share and path, also when it is wrapped', () => {
+  it('preserves the share and path, even when line-wrapped', () => {
     const plain = formatPlainLink(link)
     for (const text of [formatLink(link), plain, plain.replaceAll('+', ' '), plain.replace(/.{60}/g, '$&\n')])
       assert.deepEqual(readPasted(text), link)
   })
 
-  it('names no other folder when it is cut', () => {
+  it('never points to a different folder when truncated', () => {
     const plain = formatPlainLink(link)
     for (let end = plain.indexOf('path='); end < plain.length; end++)
       assert.deepEqual(readPasted(plain.slice(0, end)).folder ?? folder, folder)

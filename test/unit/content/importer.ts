@@ -1,5 +1,5 @@
 /**
- * What ipfs-unixfs-importer makes of a file: the implementation that ours must agree with.
+ * Runs ipfs-unixfs-importer, the reference implementation that this project's cids must match.
  */
 import { MemoryBlockstore } from 'blockstore-core/memory'
 import { importer } from 'ipfs-unixfs-importer'
@@ -14,7 +14,7 @@ export interface Imported {
 export async function importFile(
   content: AsyncIterable<Uint8Array> | Iterable<Uint8Array>
 ): Promise<Imported> {
-  // Leaves are not kept: a file of zeros of any size costs one buffer.
+  // Leaves are not stored, so a file of zeros of any size needs only one buffer.
   const store = new MemoryBlockstore()
   const keep = store.put.bind(store)
   store.put = (cid, bytes, options) => (cid.code === 0x70 ? keep(cid, bytes, options) : cid)
@@ -55,7 +55,7 @@ export interface ImportedTree {
   store: MemoryBlockstore
 }
 
-/** Imports files below one folder. `files`: content by path, such as `a/b.txt`. */
+/** Imports files under one root folder. `files` maps a path, such as `a/b.txt`, to its content. */
 export async function importTree(files: ReadonlyMap<string, Uint8Array>): Promise<ImportedTree> {
   const store = new MemoryBlockstore()
   const source = [...files].map(([path, content]) => ({ path: `root/${path}`, content }))
@@ -67,7 +67,7 @@ export async function importTree(files: ReadonlyMap<string, Uint8Array>): Promis
   return { cids, store }
 }
 
-/** The nodes of one folder, root first, breadth first. */
+/** Returns the nodes of one folder, root first, in breadth-first order. */
 export async function directoryNodes(store: MemoryBlockstore, root: string): Promise<Uint8Array[]> {
   const { decode } = await import('@ipld/dag-pb')
   const { CID } = await import('multiformats/cid')

@@ -6,16 +6,16 @@ import { isLink } from '../../../src/content/link.ts'
 const CID = 'bafkreihdwdcefgh4dqkjv67uzcmw7ojee6xedzdetojuzjevtenxquvyku'
 
 describe('link', () => {
-  it('reads as people expect', () => {
+  it('is formatted as a readable p2p: URI', () => {
     const link = { cid: CID, name: 'café & co.txt', size: 7, addresses: ['/ip4/10.0.0.1/tcp/4801'] }
     assert.equal(formatLink(link), `p2p:${CID}?name=caf%C3%A9%20%26%20co.txt&size=7&p=/ip4/10.0.0.1/tcp/4801`)
     assert.deepEqual(parseLink(formatLink(link)), link)
     assert.equal(formatLink({ cid: CID, addresses: [] }), `p2p:${CID}`)
-    const forSome = { cid: CID, restricted: true as const, addresses: ['/ip4/10.0.0.1/tcp/4801'] }
-    assert.equal(formatLink(forSome), `p2p:${CID}?restricted=1&p=/ip4/10.0.0.1/tcp/4801`)
+    const restrictedLink = { cid: CID, restricted: true as const, addresses: ['/ip4/10.0.0.1/tcp/4801'] }
+    assert.equal(formatLink(restrictedLink), `p2p:${CID}?restricted=1&p=/ip4/10.0.0.1/tcp/4801`)
   })
 
-  it('comes back as it was', () => {
+  it('round-trips through formatLink and parseLink', () => {
     const text = fc.string({ unit: 'grapheme', minLength: 1, maxLength: 20 })
     const links = fc.record(
       {
@@ -30,7 +30,7 @@ describe('link', () => {
     fc.assert(fc.property(links, (link: Link) => assert.deepEqual(parseLink(formatLink(link)), { ...link })))
   })
 
-  it('ignores what it does not know and normalises the cid', () => {
+  it('ignores unknown parameters and normalises the cid', () => {
     const { cid, addresses } = parseLink('P2P:QmdfTbBqBPQ7VNxZEYEj14VmRuZBkqFbiwReogJgS1zR1n?x=1')
     assert.equal(cid, 'bafybeihdwdcefgh4dqkjv67uzcmw7ojee6xedzdetojuzjevtenxquvyku')
     assert.deepEqual(addresses, [])
@@ -51,6 +51,6 @@ describe('link', () => {
     `p2p:${CID}?${'x'.repeat(40_000)}`
   ]
   for (const text of wrong) {
-    it(`refuses ${text.slice(0, 90)}`, () => assert.throws(() => parseLink(text), ContentError))
+    it(`rejects ${text.slice(0, 90)}`, () => assert.throws(() => parseLink(text), ContentError))
   }
 })

@@ -12,8 +12,8 @@ import {
 import { MAX_FILE_BLOCKS, MAX_INNER_NODE_BYTES, BLOCK_BYTES as MIB } from '../../../src/wire/limits.ts'
 import { zeroManifest } from './files.ts'
 
-/** A verifier that asks for `root`, and `root` itself: a node with the right hash and maybe nothing else right. */
-function offer(root: Uint8Array): void {
+/** Feeds `root` to a verifier for its own cid, so the hash matches even if the node is otherwise invalid. */
+function verifyRoot(root: Uint8Array): void {
   new ManifestVerifier(cidText('dag-pb', sha256(root))).add(root)
 }
 
@@ -27,14 +27,14 @@ function flaw(run: () => void): string {
   return 'none'
 }
 
-/** The node of a 3 MiB + 5 file, changed. */
+/** Returns the root node of a file of 3 MiB + 5 bytes, modified by `change`. */
 function changed(change: (node: dagPb.PBNode & { Data: Uint8Array }) => void): Uint8Array {
   const node = dagPb.decode(zeroManifest(3 * MIB + 5).innerNodes[0]!)
   change(node as dagPb.PBNode & { Data: Uint8Array })
   return dagPb.encode(node)
 }
 
-/** UnixFS message of a file: type, file size, block sizes, as given. */
+/** Encodes a UnixFS file message with the given type, file size and block sizes, without validating them. */
 function unixfs(fileSize: number, sizes: number[], type = 2): Uint8Array {
   return Uint8Array.from([
     0x08,
@@ -50,7 +50,7 @@ function varint(value: number): number[] {
 }
 
 describe('ManifestVerifier', () => {
-  it('takes the nodes of a file breadth first and gives its manifest @slow', () => {
+  it("accepts a file's nodes in breadth-first order and returns the manifest @slow", () => {
     const manifest = zeroManifest(2_050 * MIB + 1)
     const verifier = new ManifestVerifier(manifest.root)
     for (const node of manifest.innerNodes) {
@@ -64,7 +64,7 @@ describe('ManifestVerifier', () => {
   })
 
   // SPEC.md, section 5, get_manifest.
-  it('takes a node once for each place in which it stands @slow', () => {
+  it('expects a repeated node once for each position in the tree @slow', () => {
     const { root, innerNodes } = zeroManifest(2_048 * MIB)
     assert.deepEqual(innerNodes[1], innerNodes[2])
     const verifier = new ManifestVerifier(root)
@@ -74,7 +74,7 @@ describe('ManifestVerifier', () => {
     assert.equal(verifier.done, true)
   })
 
-  it('is done at once with a raw root, and takes its size from the leaf', () => {
+  it('needs no nodes for a raw root, and takes the size from the caller', () => {
     const { root, digests } = zeroManifest(300)
     const verifier = new ManifestVerifier(root)
     assert.equal(verifier.done, true)
@@ -88,7 +88,7 @@ describe('ManifestVerifier', () => {
     )
   })
 
-  it('goes on with the right node after a wrong one', () => {
+  it('continues with the expected node after rejecting a wrong node', () => {
     const manifest = zeroManifest(3 * MIB)
     const verifier = new ManifestVerifier(manifest.root)
     assert.throws(() => verifier.add(zeroManifest(2 * MIB).innerNodes[0]!), isSendersFault)
@@ -203,17 +203,17 @@ describe('ManifestVerifier', () => {
     { name: 'a node over the limit', node: new Uint8Array(MAX_INNER_NODE_BYTES + 1), flaw: 'too-long' }
   ]
   for (const { name, node, flaw: expected } of hostile) {
-    it(`refuses ${name}`, () =>
+    it(`rejects ${name}`, () =>
       assert.equal(
-        flaw(() => offer(node)),
+        flaw(() => verifyRoot(node)),
         expected
       ))
   }
 
-  it('throws nothing but ContentError, whatever comes', () => {
+  it('throws only ContentError on arbitrary input', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 200 }), bytes => {
-        assert.throws(() => offer(bytes), ContentError)
+        assert.throws(() => verifyRoot(bytes), ContentError)
       })
     )
   })

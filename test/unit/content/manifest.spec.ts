@@ -14,7 +14,7 @@ describe('manifest', () => {
     [3 * MIB + 5, 'bafybeiayxwb54rnxpofwvtqrlwuuy45oxvliezr7ryekoimjfagbs6p5gi']
   ]
   for (const [size, cid] of golden) {
-    it(`names ${size} zeros ${cid.slice(0, 16)}… as the importer does, node by node`, async () => {
+    it(`matches the reference importer's nodes and cid for ${size} zero bytes (${cid.slice(0, 16)}…)`, async () => {
       const manifest = zeroManifest(size)
       const imported = await importFile(size === 0 ? [new Uint8Array(0)] : zeros(size))
       assert.equal(manifest.root, cid)
@@ -35,13 +35,13 @@ describe('manifest', () => {
       cid: 'bafybeigmix7t42i6jacydtquhet7srwvgpizfg7gjbq7627d35mjomtu64'
     }
   ]) {
-    it(`gives the cid of IPIP-499 to ${bytes.length} bytes`, () => {
+    it(`matches the IPIP-499 cid for ${bytes.length} bytes`, () => {
       const blocks = bytes.length > MIB ? [bytes.subarray(0, MIB), bytes.subarray(MIB)] : [bytes]
       assert.equal(buildManifest(blocks.map(sha256), bytes.length).root, cid)
     })
   }
 
-  it('agrees with the importer where a second level of inner nodes begins @slow', async function () {
+  it('matches the reference importer at the size that needs a second level of inner nodes @slow', async function () {
     this.timeout(60_000)
     const manifest = zeroManifest(1_025 * MIB)
     const imported = await importFile(zeros(1_025 * MIB))
@@ -50,27 +50,27 @@ describe('manifest', () => {
     assert.deepEqual(manifest.innerNodes, imported.innerNodes)
   })
 
-  it('takes digests one by one or packed', () => {
+  it('accepts digests as an array or packed in one buffer', () => {
     const packed = zeroManifest(3 * MIB + 5)
     const digests = [0, 1, 2, 3].map(i => packed.digest(i))
     assert.equal(buildManifest(digests, 3 * MIB + 5).root, packed.root)
   })
 
-  it('refuses digests that do not fit the size', () => {
+  it('rejects a size that is invalid or does not match the digest count', () => {
     const { digests } = zeroManifest(3 * MIB)
     for (const size of [2 * MIB, 3 * MIB + 1, -1, 1.5, Number.NaN, 2 ** 50]) {
       assert.throws(() => buildManifest(digests, size), RangeError)
     }
   })
 
-  it('knows the length of each block', () => {
+  it('computes the length of each block', () => {
     const lengths = [0, 1, 2, 3].map(i => blockLength(3 * MIB + 5, i))
     assert.deepEqual(lengths, [MIB, MIB, MIB, 5])
     assert.equal(blockLength({ size: 0 }, 0), 0)
     assert.throws(() => blockLength(3 * MIB, 3), RangeError)
   })
 
-  it('accepts a block, whole or in pieces, and nothing else', () => {
+  it('verifies a block given as one buffer or as chunks, and rejects wrong length or content', () => {
     const manifest = zeroManifest(2 * MIB + 5)
     const block = new Uint8Array(MIB)
     assert.equal(verifyBlock(manifest, 1, block), true)
@@ -81,7 +81,7 @@ describe('manifest', () => {
     assert.equal(verifyBlock(manifest, 1, block.with(9, 1)), false)
   })
 
-  it('lets the hash alone decide about the only block of a file, whose size is hearsay', () => {
+  it('verifies a single-block file by hash only, because its size is untrusted', () => {
     const { digests } = zeroManifest(300)
     assert.equal(verifyBlock(buildManifest(digests, 500), 0, new Uint8Array(300)), true)
     assert.equal(verifyBlock(buildManifest(digests, 500), 0, new Uint8Array(500)), false)

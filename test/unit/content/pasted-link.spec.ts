@@ -13,8 +13,8 @@ const ADDRESS = '/ip4/10.0.0.1/tcp/4801/p2p/12D3KooWBtp1AcgwQyaJ7ZWyKQ3HRDUYdKdU
 const LINK: Link = { cid: CID, name: 'café (2009) & co.txt', size: 7, addresses: [ADDRESS] }
 const PLAIN = `p2p:${CID}+p=${ADDRESS.slice(1)}+size=7+name=caf:C3:A9:20:282009:29:20:26:20co.txt`
 
-describe('links that are pasted', () => {
-  it('have what matters first, in characters that no shell reads', () => {
+describe('pasted links', () => {
+  it('put the essential fields first and contain no shell metacharacters', () => {
     assert.equal(formatPlainLink(LINK), PLAIN)
     assert.equal(formatPlainLink({ cid: CID, addresses: [] }), `p2p:${CID}`)
     const restricted = { ...LINK, restricted: true } as const
@@ -22,7 +22,7 @@ describe('links that are pasted', () => {
     assert.deepEqual(readPasted(formatPlainLink(restricted)), restricted)
   })
 
-  it('come back as they were, whatever the name', () => {
+  it('round-trip with any file name', () => {
     const links = fc.record(
       {
         cid: fc.constant(CID),
@@ -41,13 +41,13 @@ describe('links that are pasted', () => {
     )
   })
 
-  it('end where a sentence follows them', () => {
+  it('end before a sentence on the next line', () => {
     for (const link of [PLAIN, `${PLAIN.slice(0, -20)}\n${PLAIN.slice(-20)}`, formatLink(LINK)])
       assert.deepEqual(readPasted(`${link}\nthe terminal is too small for a QR code`), LINK)
     assert.equal(readPasted(`p2p:${CID}?name=my own tax papers&restricted=1`).restricted, true)
   })
 
-  it('lead there when they are cut, wherever that is', () => {
+  it('still yield the cid and any complete address when truncated', () => {
     for (let end = `p2p:${CID}`.length; end < PLAIN.length; end++) {
       const { cid, addresses } = readPasted(PLAIN.slice(0, end))
       assert.equal(cid, CID)
@@ -75,7 +75,7 @@ describe('links that are pasted', () => {
       `> ${half}\r\n> ${rest}`
     ]
     for (const text of pasted)
-      it(`are read as ${JSON.stringify(text)}`, () => assert.deepEqual(readPasted(text), LINK))
+      it(`are parsed from ${JSON.stringify(text)}`, () => assert.deepEqual(readPasted(text), LINK))
   }
 
   const cids = [
@@ -90,7 +90,8 @@ describe('links that are pasted', () => {
     `https://${CID}.ipfs.example/`
   ]
   for (const text of cids)
-    it(`are cids, too: ${text}`, () => assert.deepEqual(readPasted(text), { cid: CID, addresses: [] }))
+    it(`may be a bare cid or an IPFS URL: ${text}`, () =>
+      assert.deepEqual(readPasted(text), { cid: CID, addresses: [] }))
 
   const wrong: Array<[text: string, why: RegExp]> = [
     ['p2p:', /link|content id/],
@@ -101,7 +102,7 @@ describe('links that are pasted', () => {
     [`https://example.org/${CID}`, /not a content id/]
   ]
   for (const [text, message] of wrong)
-    it(`are refused when they are none: ${text}`, () =>
+    it(`are rejected if invalid: ${text}`, () =>
       assert.throws(
         () => readPasted(text),
         (error: Error) => error instanceof ContentError && message.test(error.message)

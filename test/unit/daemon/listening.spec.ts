@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { checkAddresses } from '../../../src/daemon/core/listening.ts'
 
-describe('an address that is none', () => {
+describe('an invalid multiaddr', () => {
   const cases = [
     ['bootstrap', '/ip4/999.0.0.1/tcp/1'],
     ['bootstrap', '/ip4/127.0.0.1/tcp/1/p2p/nobody'],
@@ -14,7 +14,7 @@ describe('an address that is none', () => {
   }
 
   for (const [field, address] of cases) {
-    it(`is refused with a right one: ${address} for ${field}`, () => {
+    it(`is rejected with a valid example: ${address} for ${field}`, () => {
       assert.throws(() => checkAddresses(field, [address]), { name: 'NodeError', message: examples[field] })
     })
   }

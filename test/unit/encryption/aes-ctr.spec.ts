@@ -5,7 +5,7 @@ import { ctrFrom } from '../../../src/encryption/index.ts'
 const bytesOf = (hex: string) => new Uint8Array(Buffer.from(hex, 'hex'))
 
 describe('AES-256 in counter mode', () => {
-  it('gives what NIST SP 800-38A says in F.5.5, whole and from each byte on', () => {
+  it('matches the NIST SP 800-38A F.5.5 test vector from every byte offset', () => {
     const key = bytesOf('603deb1015ca71be2b73aef0857d77811f352c073b6108d72d9810a30914dff4')
     const plain = bytesOf(
       '6bc1bee22e409f96e93d7e117393172aae2d8a571e03ac9c9eb76fac45af8e5130c81c46a35ce411e5fbc1191a0a52eff69f2445df4f9b17ad2b417be66c3710'
@@ -22,7 +22,7 @@ describe('AES-256 in counter mode', () => {
       )
   })
 
-  it('decrypts any part by itself', () => {
+  it('decrypts from any offset independently', () => {
     const anyBytes = fc.uint8Array({ maxLength: 200 })
     const anyKey = fc.uint8Array({ minLength: 32, maxLength: 32 })
     fc.assert(

@@ -12,14 +12,14 @@ const LINK = {
 }
 
 describe('links to encrypted files', () => {
-  it('are read as they are written, and need no quotes in a shell', () => {
+  it('round-trip, and need no shell quoting', () => {
     const text = formatEncryptedLink(LINK)
     assert.match(text, /^p2pe:/)
     assert.deepEqual(parseEncryptedLink(` ${text}\n`), LINK)
     assert.match(text, /^p2pe:[\w:/.+=-]+$/)
   })
 
-  it('are refused when the key was cut', () => {
+  it('are rejected if the key is truncated or missing', () => {
     const text = formatEncryptedLink(LINK)
     assert.throws(() => parseEncryptedLink(text.slice(0, text.indexOf('+p=') - 1)), ContentError)
     assert.throws(() => parseEncryptedLink(`p2pe:${CID_TEXT}`), {
@@ -33,7 +33,7 @@ describe('links to encrypted files', () => {
     assert.deepEqual(parseEncryptedLink(text.replace(/\+check=\w+/, '')), LINK)
   })
 
-  it('are no links for whoever cannot decrypt', () => {
+  it('are rejected by the parser for unencrypted links', () => {
     assert.throws(() => readPasted(formatEncryptedLink(LINK)), ContentError)
   })
 })

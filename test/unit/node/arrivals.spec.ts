@@ -42,7 +42,7 @@ describe('recent arrivals', () => {
   })
   afterEach(() => arrivals.stop())
 
-  it('joins the updates of a folder until a pause, and skips those without new files', () => {
+  it("merges a folder's updates until ARRIVAL_GAP_MS passes, and skips updates without new files", () => {
     update('1', 2)
     update('2', 1)
     now += ARRIVAL_GAP_MS
@@ -66,7 +66,7 @@ describe('recent arrivals', () => {
     assert.deepEqual(arrivals.list(), [{ kind: 'upload', name: 'b.jpg', path: '/in', files: 2, at: 1 }])
   })
 
-  it('keeps the latest downloads, and forgets one that is removed', () => {
+  it('keeps only the latest downloads, and drops a download that is removed', () => {
     for (let i = 0; i <= MAX_ARRIVALS; i++) finish({ id: `${i}`, name: `${i}`, path: `/${i}` })
     report({ id: `${MAX_ARRIVALS}`, state: 'done' }, true)
     assert.equal(arrivals.list().length, MAX_ARRIVALS - 1)

@@ -6,14 +6,14 @@ function member(id: string, label: string | null, peerId: string, nickname: stri
   return { id, label, isRemoved: false, devices: [{ peerId, nickname, isConnected: true, isOnline: true }] }
 }
 
-describe('the member that a name means', () => {
+describe('namedMember', () => {
   const ana = member('12D3aaaAAA', 'ana', '12D3x1111', 'laptop')
   const ben = member('12D3bbbBBB', null, '12D3x2222', 'ben')
   const impostor = member('12D3cccCCC', null, '12D3x3333', 'ana')
   const offline = member('12D3dddDDD', null, '12D3y3333', null)
   const all = [ana, ben, impostor, offline]
 
-  it('is found by label, id or device', () => {
+  it('finds a member by label, id or device', () => {
     for (const typed of [
       '12D3bbbBBB',
       '~bbbBBB',
@@ -29,21 +29,21 @@ describe('the member that a name means', () => {
     assert.equal(namedMember(all, 'dee~3333'), offline)
   })
 
-  it('is never guessed', () => {
+  it('rejects partial and ambiguous names', () => {
     for (const typed of ['~', '~BBB', '2222', 'laptop', 'ana~2222'])
       assert.throws(() => namedMember(all, typed), { code: 'not-found' }, typed)
     assert.throws(() => namedMember(all, '~3333'), /several invitations; use one of ~cccCCC, ~dddDDD/)
     assert.throws(() => namedMember([{ ...ana, isRemoved: true }, impostor], 'ana'), /several invitations/)
   })
 
-  it('is found by its label in another case, unless that fits several', () => {
+  it('matches labels case-insensitively, unless several members match', () => {
     const removed = { ...member('12D3eeeEEE', 'ana', '12D3x5555', null), isRemoved: true }
     assert.equal(namedMember([removed, ana, ben], 'ANA'), ana)
     assert.throws(() => namedMember(all, 'ANA'), /use one of ~aaaAAA \(ana\), ~cccCCC /)
     assert.throws(() => namedMember([{ ...removed, isRemoved: false }, ana], 'ana'), /several invitations/)
   })
 
-  it('is suggested for the bare name of a device', () => {
+  it("suggests the member's invitation when given a bare device name", () => {
     assert.throws(() => namedMember(all, 'Laptop'), /laptop~1111 uses the invitation ana/)
   })
 })

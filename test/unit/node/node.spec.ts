@@ -26,7 +26,7 @@ function nodeOf(given: object) {
   }
 }
 
-/** A node of which only the shares are more than a stand-in. */
+/** Returns a node API with real shares and stubs for everything else. */
 function nodeWith({ shares }: ShareFixture) {
   const parts = {
     self: 'me',
@@ -51,7 +51,7 @@ function nodeWith({ shares }: ShareFixture) {
   return nodeOf(parts)
 }
 
-describe('The requests of a node', () => {
+describe('The node API', () => {
   it('reports the reason of a warning in status and doctor @slow', async () => {
     await using net = await ShareFixture.start()
     const path = net.folder.join('s')
@@ -92,7 +92,7 @@ describe('The requests of a node', () => {
     }
   ]
   for (const { name, watch, expected } of watchers) {
-    it(`says in status and doctor that a share is only looked at now and then, when ${name} @slow`, async () => {
+    it(`warns in status and doctor that a share's changes are detected late when ${name} @slow`, async () => {
       await using net = await ShareFixture.start({ ports: { watcher: { watch } } })
       const path = net.folder.join('s')
       await net.folder.write('s/a', 'x')
@@ -108,14 +108,14 @@ describe('The requests of a node', () => {
     })
   }
 
-  it('fetches nothing into its data folder, but for the downloads that are kept there', async () => {
+  it('refuses to download into the data folder, except into the downloads folder inside it', async () => {
     await using net = await ShareFixture.start()
     const get = (output: string) => nodeWith(net).get({ target: 'p2p:bafk', output }, { signal }).next()
     await assert.rejects(get('/data/key'), { message: '/data/key is inside the data folder of this node' })
     for (const output of ['/data/got/key', '/database']) await assert.rejects(get(output), /not a content id/)
   })
 
-  it('says once what is wrong with many shares @slow', async () => {
+  it('merges the same warning for several shares into one @slow', async () => {
     await using net = await ShareFixture.start({ ports: { watcher: { watch: watchPart } } })
     const paths = await Promise.all(['a', 'b', 'c'].map(name => net.folder.write(name)))
     for (const path of paths) await net.shares.share(path)
@@ -123,9 +123,9 @@ describe('The requests of a node', () => {
     assert.deepEqual(nodeWith(net).status().warnings, [`${paths[0]} and 2 more: ${warning}`])
   })
 
-  it('fetches by number what a search or browse of the same terminal listed last', async () => {
+  it('resolves a row number against the last search or browse of the same terminal', async () => {
     const fetched: string[] = []
-    const offered = ['b', 'c', 'a'].map(path => entry(path))
+    const entries = ['b', 'c', 'a'].map(path => entry(path))
     const parts = {
       rows: new ListedRows({ load: async () => [], save: async () => {} }, assert.ifError),
       clock: completeClock({ now: () => 0 }),
@@ -141,7 +141,7 @@ describe('The requests of a node', () => {
       },
       catalog: {},
       store: { byCid: () => [] },
-      peerFolders: { entries: () => byPath(Readable.from(offered)) },
+      peerFolders: { entries: () => byPath(Readable.from(entries)) },
       downloads: {
         async *get({ target }: { target: { name: string } }) {
           fetched.push(target.name)
@@ -166,7 +166,7 @@ describe('The requests of a node', () => {
     )
     await get('3', 'two')
     await get('2')
-    // Programs that only read the list change no rows.
+    // A browse without a terminal does not change the row numbers.
     await search('z', '')
     await Array.fromAsync(node.browse('bob', { signal }))
     await get('1')

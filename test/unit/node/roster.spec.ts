@@ -5,7 +5,7 @@ import { MAX_HOPS, MAX_ROSTER, Roster } from '../../../src/node/group/roster.ts'
 
 const NAMES = ['a', 'b', 'c', 'd', 'e', 'f', 'g']
 
-/** Rosters whose links can be switched. The envelope of a record is its signer's name. */
+/** A network of rosters whose links can be toggled. The envelope of a record is its signer's name. */
 class Mesh {
   readonly rosters = new Map(NAMES.map(name => [name, new Roster(name)]))
   readonly #links = new Set<string>()
@@ -26,7 +26,7 @@ class Mesh {
     this.rosters.get(b)!.onDisconnected(a)
   }
 
-  /** Exchanges messages until nobody has any. */
+  /** Exchanges messages until no roster has anything left to send. */
   settle(): void {
     for (let round = 0, isQuiet = false; !isQuiet; round++) {
       assert.ok(round < 4 * MAX_HOPS, 'the exchange ends')
@@ -60,7 +60,7 @@ function record(name: string) {
 }
 
 describe('the roster of a group', () => {
-  it('shows exactly the devices as online to which connections lead, and knows their names', () => {
+  it('marks exactly the transitively connected devices as online, and knows their nicknames', () => {
     const link = fc.shuffledSubarray(NAMES, { minLength: 2, maxLength: 2 })
     fc.assert(
       fc.property(fc.array(fc.array(link, { maxLength: 6 }), { maxLength: 8 }), steps => {
@@ -82,7 +82,7 @@ describe('the roster of a group', () => {
     )
   })
 
-  it('tells a newcomer when an absent device was last online', () => {
+  it('sends a newly connected device the last-seen time of an offline device', () => {
     const mesh = new Mesh()
     mesh.toggle('a', 'b')
     mesh.settle()
@@ -105,11 +105,11 @@ describe('the roster of a group', () => {
 })
 
 describe('the Internet option of a group', () => {
-  const place = { secret: new Uint8Array(32), nodes: ['dht.example.org:1'] }
-  const on = { ...place, seq: 5, isOn: true }
+  const rendezvous = { secret: new Uint8Array(32), nodes: ['dht.example.org:1'] }
+  const on = { ...rendezvous, seq: 5, isOn: true }
 
   it('is used only with consent to the same DHT', () => {
-    const answer = { isYes: true, nodes: place.nodes }
+    const answer = { isYes: true, nodes: rendezvous.nodes }
     assert.equal(internetUse(on), 'asking')
     assert.equal(internetUse({ ...on, answer }), 'on')
     assert.equal(internetUse({ ...on, answer: { ...answer, isYes: false } }), 'declined')
@@ -117,14 +117,14 @@ describe('the Internet option of a group', () => {
     assert.equal(internetUse({ ...on, isOn: false, answer }), undefined)
   })
 
-  it('follows the higher number, and off wins a tie', () => {
+  it('prefers the higher sequence number, and the off state in a tie', () => {
     const off = { ...on, isOn: false }
     assert.deepEqual([supersedes(off, on), supersedes(on, off), supersedes(on, on)], [true, false, false])
     assert.deepEqual([supersedes({ ...on, seq: 6 }, off), supersedes({ ...off, seq: 4 }, on)], [true, false])
   })
 
-  it('takes consent from an invitation that names a DHT, but not from an earlier membership', () => {
-    const joined = stateAfterInvitation(place, undefined, false)
+  it('infers consent from an invitation that names a DHT, but not from an earlier membership', () => {
+    const joined = stateAfterInvitation(rendezvous, undefined, false)
     assert.equal(internetUse(joined), 'on')
     assert.ok(supersedes({ ...on, seq: 1, isOn: false }, joined))
     assert.equal(internetUse(stateAfterInvitation(undefined, joined, true)), 'on')

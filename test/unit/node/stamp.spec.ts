@@ -10,7 +10,7 @@ describe('The stamp of a file', () => {
     assert.equal(stampOf({ ...FILE, inode: 2n ** 64n - 3n }), '5-6--3-8')
   })
 
-  it('has only the size and date on a renumbered disk', () => {
+  it('has only the size and mtime on a disk with unstable inode numbers', () => {
     assert.equal(stampOf({ ...FILE, isRenumbered: true }), '5-6')
   })
 
@@ -25,6 +25,6 @@ describe('The stamp of a file', () => {
     ['exfat', 'rw', false, false]
   ] as const
   for (const [type, options, inode, ctime] of DISKS)
-    it(`uses only attributes that last on ${type} (${options})`, () =>
+    it(`uses only attributes that are stable on ${type} (${options})`, () =>
       assert.deepEqual(stableAttributesOn(type, options), { inode, ctime }))
 })

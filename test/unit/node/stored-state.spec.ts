@@ -6,12 +6,12 @@ import { STATE } from '../../../src/node/stored-state.ts'
 const ROOT = join(import.meta.dirname, '../../..')
 
 describe('the table of stored state', () => {
-  it('has the files of docs/reference/data-folder.md, with the same durability', () => {
+  it('lists the same files and durability as docs/reference/data-folder.md', () => {
     const [, page = ''] = readFileSync(join(ROOT, 'docs/reference/data-folder.md'), 'utf8').split(
       '\n## Files\n'
     )
     const documented = new Map<string, boolean>()
-    // Of a folder, the first row counts.
+    // If a folder has several rows, the first row is used.
     for (const [, name = '', durable] of page.matchAll(/^\| `([\w.-]+)[^|]*\|[^|]*\| ([^|]*) \|/gm))
       if (!documented.has(name)) documented.set(name, durable !== 'no')
     const declared = Object.entries(STATE).map(([name, { durable }]) => [name, durable])

@@ -15,8 +15,8 @@ const LISTED: LibraryMessage = {
   items: ['x', 'y'].map(cid => ({ ...NOTES, cid, share: cid, hasNamesake: true }))
 }
 
-/** The name that the first of these rows is saved under, if their peer answers after `delayMs`. */
-async function savedName(cids: string[], delayMs: number, answer = LISTED) {
+/** Returns the name that the first row is saved under if the rows' peer responds after `delayMs`. */
+async function savedName(cids: string[], delayMs: number, response = LISTED) {
   const clock = new ManualClock()
   const rows = new ListedRows({ load: async () => [], save: async () => {} }, assert.ifError)
   const list = rows.begin()
@@ -27,7 +27,7 @@ async function savedName(cids: string[], delayMs: number, answer = LISTED) {
     ownPage: () => assert.fail(),
     wholeList: () => assert.fail(),
     reach: async () => undefined,
-    request: (_peer, _request, signal) => sleep(clock, delayMs, { signal }).then(() => answer),
+    request: (_peer, _request, signal) => sleep(clock, delayMs, { signal }).then(() => response),
     restrictedCids: { add: async () => {} },
     isBlocked: () => false,
     nameOf: String,
@@ -50,14 +50,14 @@ describe('A search row for a share', () => {
     assert.equal(await savedName(['x', 'y'], 7_000), 'Notes~x')
   })
 
-  it('is refused if another row has the same name and the peer does not answer', async () => {
+  it('is rejected if another row has the same name and the peer does not respond', async () => {
     await assert.rejects(
       savedName(['x', 'y'], 10_000),
       /ana .*did not answer.*: p2pnode get x -o DIRECTORY\/$/
     )
   })
 
-  it('does not depend on the peer otherwise', async () => {
+  it('does not wait for the peer if its name is unambiguous', async () => {
     assert.equal(await savedName(['x'], 60_000), 'Notes')
     assert.equal(await savedName(['x', 'ana/Notes'], 60_000), 'Notes')
   })

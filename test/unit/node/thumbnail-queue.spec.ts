@@ -5,7 +5,7 @@ import { ManualClock } from '../../support/manual-clock.ts'
 
 const never = new AbortController().signal
 
-describe('the queue of thumbnails', () => {
+describe('ThumbnailQueue', () => {
   let clock: ManualClock
   let queue: ThumbnailQueue
   let started: string[]
@@ -24,11 +24,11 @@ describe('the queue of thumbnails', () => {
     started = []
   })
 
-  it('runs one step at a time, for each requester in turn, and none that was abandoned', async () => {
-    const left = new AbortController()
+  it('runs one step at a time, round-robin across requesters, and skips aborted steps', async () => {
+    const controller = new AbortController()
     for (const requester of 'aaabbc') void add(requester)
-    const abandoned = assert.rejects(add('d', 500, left.signal))
-    left.abort()
+    const abandoned = assert.rejects(add('d', 500, controller.signal))
+    controller.abort()
     await clock.advanceInSteps(400, 100)
     assert.equal(started.join(''), 'a')
     await clock.advanceInSteps(4_000, 100)
@@ -36,7 +36,7 @@ describe('the queue of thumbnails', () => {
     await abandoned
   })
 
-  it('works for at most half of a minute', async () => {
+  it('is busy for at most 30 seconds per minute', async () => {
     for (let i = 0; i < 200; i++) void add(`peer ${i % 7}`)
     await clock.advanceInSteps(60_000, 250)
     assert.ok(started.length > 40 && started.length <= 60, `${started.length} steps`)

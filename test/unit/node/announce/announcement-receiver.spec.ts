@@ -34,14 +34,14 @@ function receiver() {
 }
 
 describe('AnnouncementReceiver', () => {
-  it('learns an announcement and passes it on', async () => {
+  it('stores a new announcement and accepts it for forwarding', async () => {
     const { heads, verdicts } = receiver()
     const { announcement } = await publishAll(ownCatalog('ana'), NOW)
     assert.equal(await heads.onAnnouncement(announcement, BOB), 'accept')
     assert.deepEqual(verdicts, ['learned'])
   })
 
-  it('passes on the delta of an uncached provider, and reports it as a hint', async () => {
+  it('forwards the delta of an uncached provider, and reports it as a hint', async () => {
     const { known, heads, hints } = receiver()
     const [ana, cleo] = [ownCatalog('ana'), ownCatalog('cleo')]
     ana.change(entries(3), [])
@@ -53,7 +53,7 @@ describe('AnnouncementReceiver', () => {
     assert.deepEqual([hints, known.stats().entries], [['uncached 0.txt'], 1])
   })
 
-  it('learns what is over the budget, too, but does not pass it on @slow', async () => {
+  it('stores an announcement that exceeds the forwarding budget, but does not forward it @slow', async () => {
     const { known, heads } = receiver()
     const ana = ownCatalog('ana')
     await publishAll(ana, NOW)
@@ -79,7 +79,7 @@ describe('AnnouncementReceiver', () => {
     assert.ok((heads.counts.get('announcement-over-neighbour-share') ?? 0) > 0)
   })
 
-  it('rejects noise and bad signatures, and ignores what was overtaken', async () => {
+  it('rejects malformed messages and bad signatures, and ignores superseded announcements', async () => {
     const { heads } = receiver()
     const ana = ownCatalog('ana')
     const [older, newer] = [await publishAll(ana, NOW), await publishAll(ana, NOW + 1)]
@@ -98,13 +98,13 @@ describe('AnnouncementReceiver', () => {
     })
   })
 
-  it('holds a clock that is wrong against nobody who brings the announcement', async () => {
+  it('ignores an announcement dated in the future without penalising the forwarding peer', async () => {
     const { heads } = receiver()
     const { announcement } = await publishAll(ownCatalog('ana'), NOW + 11 * 60_000)
     assert.equal(await heads.onAnnouncement(announcement, BOB), 'ignore')
   })
 
-  it('checks no more announcements of one neighbour than its rate, and leaves them to others', async () => {
+  it('leaves announcements unread once a neighbour exceeds its rate limit', async () => {
     const { heads } = receiver()
     const { announcement } = await publishAll(ownCatalog('ana'), NOW)
     for (let i = 0; i < 500; i++) await heads.onAnnouncement(announcement, BOB)
@@ -112,8 +112,8 @@ describe('AnnouncementReceiver', () => {
     assert.equal(heads.counts.get('announcement-over-rate'), 1)
   })
 
-  it('applies many changes of one neighbour at once, but leaves to a pull what would take all of our time @slow', async () => {
-    const { known, heads, later } = receiver()
+  it('applies a burst of deltas from one neighbour, but skips deltas that exceed its rate limit @slow', async () => {
+    const { known, heads, later: advance } = receiver()
     const ana = ownCatalog('ana')
     ana.change(entries(3_000), [])
     const { signed } = await publishAll(ana, NOW)
@@ -131,19 +131,19 @@ describe('AnnouncementReceiver', () => {
     for (let i = 0; i < 8; i++) await change(BOB)
     assert.equal(known.isComplete(), true)
 
-    // Changes that lead nowhere cost as much, and can come for ever.
+    // Deltas that do not match their head cost as much to check, and a peer can send any number of them.
     ana.change(entries(1, 'last'), [])
     const { announcement } = await publishAll(ana, NOW + ++changes)
     const honest = decodeAnnouncement(announcement)
     const forged = (i: number) => encodeAnnouncement({ ...honest, added: entries(40, `forged ${i}`) })
     for (let i = 0; i < 20; i++) await heads.onAnnouncement(forged(i), BOB)
-    const { 'delta-misfit': misfits = 0, 'delta-over-rate': left = 0 } = known.stats().counts
-    assert.ok(misfits < 5 && left > 15, `${misfits} ${left}`)
+    const { 'delta-misfit': misfits = 0, 'delta-over-rate': skipped = 0 } = known.stats().counts
+    assert.ok(misfits < 5 && skipped > 15, `${misfits} ${skipped}`)
     assert.equal(known.head(ANA)?.head.seq, NOW + changes)
 
     await heads.onAnnouncement(announcement, peer('cleo'))
     assert.equal(known.isComplete(), true)
-    later(60_000)
+    advance(60_000)
     await change(BOB)
     assert.equal(known.isComplete(), true)
   })

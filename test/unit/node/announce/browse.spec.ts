@@ -12,14 +12,16 @@ import { entries, entry, fakeSeal, ownCatalog, peer, publishAll } from '../../ca
 const NOW = 1_750_000_000_000
 const [SELF, ANA] = [peer('self'), peer('ana')]
 
-/** What ana offers, as its catalogue answers it; `lose` makes it forget pages that are not in its list. */
-async function offering(count: number) {
+/**
+ * Sets up ana's catalog with `count` entries, and links that serve it. `change` updates the catalog and expires the old pages.
+ */
+async function servedCatalog(count: number) {
   let now = NOW
   const own = ownCatalog('ana')
   own.change(entries(count, 'ana'), [])
   await publishAll(own, now)
   const known = new KnownCatalog({ self: ANA, store: new MemoryEntryStore(), now })
-  const answers = new CatalogResponder({ self: ANA, own, known, clock: completeClock({ now: () => now }) })
+  const responder = new CatalogResponder({ self: ANA, own, known, clock: completeClock({ now: () => now }) })
   const requests: CatalogMessage['type'][] = []
   const links: CatalogLinks = {
     neighbours: () => [ANA],
@@ -27,13 +29,13 @@ async function offering(count: number) {
     push: async () => {},
     request: (_to, message, signal) => {
       requests.push(message.type)
-      return answers.answer(SELF, message, signal)
+      return responder.answer(SELF, message, signal)
     },
     serve: () => {}
   }
   const change = async (...[added, removed]: Parameters<TestCatalog['change']>): Promise<void> => {
     own.change(added, removed)
-    // Pages of the head before the last one are given up when they are a minute old.
+    // The pages of superseded heads are dropped once they are a minute old.
     for (let i = 0; i < 3; i++) {
       now += 60_000
       await publishAll(own, now)
@@ -51,13 +53,13 @@ const paths = (count: number): string[] => entries(count, 'ana').map(({ path }) 
 
 describe('browse', () => {
   it('lists all pages of a peer @slow', async () => {
-    const { links } = await offering(3_000)
+    const { links } = await servedCatalog(3_000)
     const seen = await Array.fromAsync(browsing(links), ({ path }) => path)
     assert.deepEqual(seen.sort(), paths(3_000).sort())
   })
 
-  it('goes on behind what it read when the peer changes everywhere meanwhile @slow', async () => {
-    const { links, requests, change } = await offering(6_000)
+  it("resumes after the last entry read when the peer's pages change during the browse @slow", async () => {
+    const { links, requests, change } = await servedCatalog(6_000)
     const seen: string[] = []
     let changes = 0
     for await (const { path } of browsing(links)) {
@@ -70,24 +72,24 @@ describe('browse', () => {
     }
     assert.equal(new Set(seen).size, seen.length)
     const stayed = entries(6_000, 'ana').filter((_, i) => i % 500 !== 1 && i % 500 !== 2)
-    const told = new Set(seen)
-    const missing = stayed.filter(({ path }) => !told.has(path))
+    const seenPaths = new Set(seen)
+    const missing = stayed.filter(({ path }) => !seenPaths.has(path))
     assert.deepEqual(missing, [])
     assert.ok(requests.filter(type => type === 'get-page-list').length > 1)
   })
 
-  it('ends when a peer never has the pages that it lists @slow', async () => {
-    const { links, requests } = await offering(600)
+  it('fails after 20 attempts if a peer never sends the pages that it lists @slow', async () => {
+    const { links, requests } = await servedCatalog(600)
     const honest = links.request
     links.request = async function* (to, message, signal) {
-      for await (const answer of honest(to, message, signal)) if (answer.type !== 'page') yield answer
+      for await (const response of honest(to, message, signal)) if (response.type !== 'page') yield response
     }
     await assert.rejects(Array.fromAsync(browsing(links)), /an incomplete file list/)
     assert.equal(requests.filter(type => type === 'get-page-list').length, 20)
   })
 
-  it('takes no page that the list does not name', async () => {
-    const { links, own } = await offering(3)
+  it('rejects a page that is not in the page list', async () => {
+    const { links, own } = await servedCatalog(3)
     const honest = links.request
     const other = ownCatalog('ana')
     other.change([entry('forged')], [])
@@ -95,18 +97,18 @@ describe('browse', () => {
     const forged = other.pageBytes(other.pageList()?.hashes[0] as string) as Uint8Array
     assert.notEqual(pageHash(forged), own.pageList()?.hashes[0])
     links.request = async function* (to, message, signal) {
-      for await (const answer of honest(to, message, signal))
-        yield answer.type === 'page' ? { ...answer, bytes: forged } : answer
+      for await (const response of honest(to, message, signal))
+        yield response.type === 'page' ? { ...response, bytes: forged } : response
     }
     await assert.rejects(Array.fromAsync(browsing(links)), /an incomplete file list/)
   })
 
-  it('sorts entries by path, those of a very long list in parts', async () => {
-    const paths = async (atOnce?: number): Promise<string[]> => {
+  it('sorts entries by path, in batches if the list is very long', async () => {
+    const paths = async (batchSize?: number): Promise<string[]> => {
       const found = async function* () {
         for (const path of ['b/2', 'a', 'b/1', 'c', 'B']) yield entry(path)
       }
-      return (await Array.fromAsync(byPath(found(), atOnce))).map(({ path }) => path)
+      return (await Array.fromAsync(byPath(found(), batchSize))).map(({ path }) => path)
     }
     assert.deepEqual(await paths(), ['B', 'a', 'b/1', 'b/2', 'c'])
     assert.deepEqual(await paths(3), ['a', 'b/1', 'b/2', 'B', 'c'])
@@ -123,7 +125,7 @@ describe('readPages', () => {
     )
 
   it('reads only the chosen pages', async () => {
-    const { links, own } = await offering(600)
+    const { links, own } = await servedCatalog(600)
     const chosen = own.pageList()?.hashes.slice(1) ?? []
     const pages: string[][] = []
     const result = await read(links, {
@@ -138,7 +140,7 @@ describe('readPages', () => {
   })
 
   it('reports a chosen page that the peer no longer has', async () => {
-    const { links } = await offering(3)
+    const { links } = await servedCatalog(3)
     const { isWhole } = await read(links, { choose: () => ['00'.repeat(32)], onPage: () => assert.fail() })
     assert.equal(isWhole, false)
   })

@@ -19,16 +19,16 @@ import { entries, fakeSeal, ownCatalog, peer, publishAll } from '../../catalog/f
 
 const NOW = 1_750_000_000_000
 const clock = completeClock({ now: () => NOW })
-/** Longer than the delay before a pull, shorter than any pause after one. */
-const MOMENT_MS = 200
+/** Longer than the delay before a pull, but shorter than any backoff after a pull. */
+const PULL_WAIT_MS = 200
 const [SELF, ANA, BOB] = [peer('self'), peer('ana'), peer('bob')]
 
-type Answering = (request: CatalogMessage) => AsyncIterable<CatalogMessage>
+type RequestHandler = (request: CatalogMessage) => AsyncIterable<CatalogMessage>
 
-/** One node that pulls what ana offers; `answering` says what each teller answers. */
+/** Creates a node that pulls ana's catalog. `createSenders` returns the request handler of each peer that sent ana's head. */
 async function puller(
   count: number,
-  answering: (honest: Answering, own: OwnCatalog) => Record<string, Answering>,
+  createSenders: (honest: RequestHandler, own: OwnCatalog) => Record<string, RequestHandler>,
   limits: KnownCatalogInit['limits'] = {}
 ) {
   const clock = new ManualClock(NOW)
@@ -38,13 +38,13 @@ async function puller(
 
   const store = new MemoryEntryStore()
   const known = new KnownCatalog({ self: SELF, store, now: NOW, limits })
-  const answers = new CatalogResponder({ self: ANA, own, known, clock })
-  const tellers = answering(request => answers.answer(SELF, request, new AbortController().signal), own)
+  const responder = new CatalogResponder({ self: ANA, own, known, clock })
+  const senders = createSenders(request => responder.answer(SELF, request, new AbortController().signal), own)
   const links: CatalogLinks = {
-    neighbours: () => Object.keys(tellers),
+    neighbours: () => Object.keys(senders),
     hasLibrary: () => true,
     push: async () => {},
-    request: (to, message) => (tellers[to] as Answering)(message),
+    request: (to, message) => (senders[to] as RequestHandler)(message),
     serve: (_server: CatalogServer | undefined) => {}
   }
   const changed: string[] = []
@@ -54,12 +54,12 @@ async function puller(
     opener: new HeadOpener(fakeSeal(SELF)),
     links,
     clock,
-    onLaterHead: (later, teller) => known.onHead(later, 1, teller, NOW),
+    onLaterHead: (later, sender) => known.onHead(later, 1, sender, NOW),
     onChange: provider => changed.push(provider),
     onError: error => errors.push(error)
   })
-  // The last one that tells is the first one that is asked.
-  for (const teller of Object.keys(tellers).reverse()) known.onHead(signed, 1, teller, NOW)
+  // The peer that sent the head last is queried first.
+  for (const sender of Object.keys(senders).reverse()) known.onHead(signed, 1, sender, NOW)
   const stopping = new AbortController()
   pulls.start(stopping.signal)
   return {
@@ -70,8 +70,8 @@ async function puller(
     changed,
     errors,
     clock,
-    /** Lets the delay before a pull pass. */
-    pull: () => clock.advance(MOMENT_MS),
+    /** Advances the clock past the delay before a pull. */
+    pull: () => clock.advance(PULL_WAIT_MS),
     async [Symbol.asyncDispose]() {
       stopping.abort()
       await pulls.stop()
@@ -79,51 +79,54 @@ async function puller(
   }
 }
 
-async function* give(...messages: CatalogMessage[]): AsyncGenerator<CatalogMessage> {
+async function* respondWith(...messages: CatalogMessage[]): AsyncGenerator<CatalogMessage> {
   yield* messages
 }
 
-/** Breaks before its first answer. */
+/** A response stream that fails before its first message. */
 async function* broken(): AsyncGenerator<CatalogMessage> {
   yield await Promise.reject(new Error('the stream was reset'))
 }
 
 describe('CatalogPulls', () => {
-  const tellers: Array<{ name: string; bad: (honest: Answering) => Answering }> = [
-    { name: 'does not have the pages', bad: () => () => give({ type: 'unknown' }) },
+  const senders: Array<{ name: string; bad: (honest: RequestHandler) => RequestHandler }> = [
+    { name: 'does not have the pages', bad: () => () => respondWith({ type: 'unknown' }) },
     { name: 'breaks off', bad: () => () => broken() },
-    { name: 'ends without a word', bad: () => () => give() },
+    { name: 'ends without a word', bad: () => () => respondWith() },
     {
       name: 'lists other pages',
       bad: honest =>
         async function* lying(request) {
-          for await (const answer of honest(request)) {
-            yield answer.type === 'page-list' ? { ...answer, hashes: ['00'.repeat(32)] } : answer
+          for await (const response of honest(request)) {
+            yield response.type === 'page-list' ? { ...response, hashes: ['00'.repeat(32)] } : response
           }
         }
     },
     {
       name: 'sends a page that nobody asked for',
       bad: honest => request =>
-        request.type === 'get-pages' ? give({ type: 'page', bytes: Uint8Array.of(1) }) : honest(request)
+        request.type === 'get-pages'
+          ? respondWith({ type: 'page', bytes: Uint8Array.of(1) })
+          : honest(request)
     },
     {
       name: 'ends in the middle of the pages',
       bad: honest =>
         async function* short(request) {
-          for await (const answer of honest(request)) {
-            yield answer
-            if (answer.type === 'page') return
+          for await (const response of honest(request)) {
+            yield response
+            if (response.type === 'page') return
           }
         }
     },
     {
       name: 'has no page any more',
-      bad: honest => request => (request.type === 'get-pages' ? give({ type: 'end' }) : honest(request))
+      bad: honest => request =>
+        request.type === 'get-pages' ? respondWith({ type: 'end' }) : honest(request)
     }
   ]
-  for (const { name, bad } of tellers) {
-    it(`asks another teller when one ${name}`, async () => {
+  for (const { name, bad } of senders) {
+    it(`falls back to another sender of the head when the first ${name}`, async () => {
       await using node = await puller(600, honest => ({ [BOB]: bad(honest), [ANA]: honest }))
       await node.pull()
       assert.equal(node.store.count(ANA), 600)
@@ -134,7 +137,7 @@ describe('CatalogPulls', () => {
     })
   }
 
-  it('pauses when all tellers failed, and goes on at once when somebody else tells', async () => {
+  it('backs off when all senders have failed, and retries immediately when woken for that provider', async () => {
     await using node = await puller(3, () => ({ [BOB]: () => broken() }))
     await node.pull()
     assert.equal(node.pulls.counts.get('failed'), 1)
@@ -166,7 +169,7 @@ describe('CatalogPulls', () => {
     assert.equal(requests, 2)
   })
 
-  it('offers nothing of a provider while a released teller has only a part, and takes the rest later', async () => {
+  it('serves nothing of a provider while a legacy peer has only some pages, and pulls the rest later', async () => {
     let isAnaUp = false
     await using node = await puller(600, (honest, own) => ({
       [ANA]: request => (isAnaUp ? honest(request) : broken()),
@@ -187,7 +190,7 @@ describe('CatalogPulls', () => {
     assert.deepEqual([node.changed, node.store.count(ANA)], [[ANA], 600])
   })
 
-  it('takes a later head that a teller has, with its pages', async () => {
+  it('accepts a newer head from the sender, with its pages', async () => {
     await using node = await puller(3, honest => ({ [ANA]: honest }))
     node.own.change(entries(5), [])
     await publishAll(node.own, NOW + 1)
@@ -212,12 +215,12 @@ describe('CatalogPulls', () => {
         hub.onPage(provider, own.pageBytes(hashes[0]!)!)
         known.onHead(signed, 1, BOB, NOW)
       }
-      const answers = new CatalogResponder({ self: BOB, own: ownCatalog('bob'), known: hub, clock })
+      const responder = new CatalogResponder({ self: BOB, own: ownCatalog('bob'), known: hub, clock })
       const stop = new AbortController()
       let requests = 0
       const request: CatalogLinks['request'] = (_, message, signal) => {
         requests++
-        return answers.answer(
+        return responder.answer(
           SELF,
           isOld && message.type === 'get-pages' ? { ...message, single: [] } : message,
           signal
@@ -246,7 +249,7 @@ describe('CatalogPulls', () => {
       assert.deepEqual([store.count(), requests], [55, isOld ? 21 : 1])
     })
 
-  it('leaves what is wanted when it is stopped', async () => {
+  it('starts no pulls after it is stopped', async () => {
     const node = await puller(3, honest => ({ [ANA]: honest }))
     await node[Symbol.asyncDispose]()
     node.pulls.wake()
@@ -256,7 +259,7 @@ describe('CatalogPulls', () => {
 })
 
 describe('CatalogPulls of many providers', () => {
-  it('asks different neighbours for different ones, and none for more than a few @slow', async () => {
+  it('spreads the providers across neighbours, with at most four concurrent pulls per neighbour @slow', async () => {
     const known = new KnownCatalog({ self: SELF, store: new MemoryEntryStore(), now: NOW })
     const neighbours = [peer('n1'), peer('n2'), peer('n3')]
     for (let i = 0; i < 20; i++) {
@@ -272,14 +275,14 @@ describe('CatalogPulls of many providers', () => {
       choices++
       return wanted.call(known, skip)
     }
-    const asked: Array<{ to: string; provider: string }> = []
+    const requested: Array<{ to: string; provider: string }> = []
     const clock = new ManualClock(NOW)
     const pulls = new CatalogPulls({
       known,
       opener: new HeadOpener(fakeSeal(SELF)),
       links: {
         request: async function* silent(to, message, signal) {
-          asked.push({ to, provider: 'provider' in message ? message.provider : '' })
+          requested.push({ to, provider: 'provider' in message ? message.provider : '' })
           await once(signal, 'abort')
           yield { type: 'end' }
         }
@@ -291,29 +294,34 @@ describe('CatalogPulls of many providers', () => {
     })
     const stopping = new AbortController()
     pulls.start(stopping.signal)
-    await clock.advance(MOMENT_MS)
-    assert.equal(asked.length, 12)
+    await clock.advance(PULL_WAIT_MS)
+    assert.equal(requested.length, 12)
     stopping.abort()
     await pulls.stop()
-    // One for batches, and one for the rest.
+    // One call to `wanted` selects the batches, and another selects the remaining pulls.
     assert.equal(choices, 2)
-    assert.equal(new Set(asked.map(({ provider }) => provider)).size, 12)
-    for (const neighbour of neighbours) assert.equal(asked.filter(({ to }) => to === neighbour).length, 4)
+    assert.equal(new Set(requested.map(({ provider }) => provider)).size, 12)
+    for (const neighbour of neighbours) assert.equal(requested.filter(({ to }) => to === neighbour).length, 4)
   })
 })
 
 describe('CatalogResponder', () => {
-  it('holds pages back when a peer took its burst @slow', async () => {
+  it('delays pages once a peer has used up its burst allowance @slow', async () => {
     let now = NOW
     const own = ownCatalog('ana')
     own.change(entries(256), [])
     await publishAll(own, NOW)
     const known = new KnownCatalog({ self: ANA, store: new MemoryEntryStore(), now: NOW })
-    const answers = new CatalogResponder({ self: ANA, own, known, clock: completeClock({ now: () => now }) })
+    const responder = new CatalogResponder({
+      self: ANA,
+      own,
+      known,
+      clock: completeClock({ now: () => now })
+    })
     const request: CatalogMessage = { type: 'get-pages', provider: ANA, hashes: own.pageList()?.hashes ?? [] }
     const stopping = new AbortController()
     const take = async (from: string) => {
-      const { value } = await answers.answer(from, request, stopping.signal).next()
+      const { value } = await responder.answer(from, request, stopping.signal).next()
       return value
     }
     const size = own.pageBytes(request.hashes[0] as string)?.length ?? 0
@@ -322,20 +330,20 @@ describe('CatalogResponder', () => {
 
     const held = take(BOB)
     assert.equal((await take(SELF)).type, 'page')
-    assert.equal(answers.counts.get('pages'), burst + 1)
+    assert.equal(responder.counts.get('pages'), burst + 1)
     now += 1_000
     const waiting = take(BOB)
     stopping.abort()
     await assert.rejects(Promise.all([held, waiting]), { name: 'AbortError' })
   })
 
-  it('answers what is no request with unknown', async () => {
+  it('responds with unknown to a message that is not a request, or for an unknown provider', async () => {
     const known = new KnownCatalog({ self: ANA, store: new MemoryEntryStore(), now: NOW })
     const own = ownCatalog('ana')
-    const answers = new CatalogResponder({ self: ANA, own, known, clock })
+    const responder = new CatalogResponder({ self: ANA, own, known, clock })
     const signal = new AbortController().signal
     for (const request of [{ type: 'end' }, { type: 'get-page-list', provider: BOB }] as CatalogMessage[]) {
-      assert.deepEqual((await answers.answer(SELF, request, signal).next()).value, { type: 'unknown' })
+      assert.deepEqual((await responder.answer(SELF, request, signal).next()).value, { type: 'unknown' })
     }
   })
 })

@@ -19,8 +19,8 @@ const NEIGHBOURS = ['ana', 'bob', 'cleo']
 const NOW = 1_750_000_000_000
 const DAY_MS = 86_400_000
 
-/** A node whose neighbours are a test; looks after its heads at each `tick`. */
-async function alone(options: Partial<CatalogSyncInit> = {}) {
+/** Creates a node with stubbed neighbours. Its periodic head maintenance runs on each `tick`. */
+async function isolatedNode(options: Partial<CatalogSyncInit> = {}) {
   const clock = new ManualClock(NOW)
   const published: Uint8Array[] = []
   let server: CatalogServer | undefined
@@ -72,14 +72,14 @@ async function alone(options: Partial<CatalogSyncInit> = {}) {
     pages,
     onHeads: async (...heads: Parameters<CatalogServer['onHeads']>) => await server?.onHeads(...heads),
     store,
-    /** `seq` of each head that was published. */
+    /** Returns the `seq` of each published head. */
     seqs: async () => (await heads()).map(({ seq }) => seq),
-    /** The files and the listing state of each. */
+    /** Returns the file count and listing state of each published head. */
     listings: async () => (await heads()).map(({ files, listing = 'whole' }) => `${files} ${listing}`),
-    /** Its provider itself brings it by the topic. */
+    /** Delivers an announcement over the topic, directly from its provider. */
     hear: async ({ signed, announcement }: PublishedHead) =>
       await onAnnouncement?.(announcement, signed.head.provider),
-    /** Half a minute passes, in which the time of day moves by `ms`. */
+    /** Advances timers by 30 seconds, while the wall clock moves by `ms` in total. */
     async tick(ms: number) {
       clock.jump(ms - 30_000)
       await clock.advance(30_000)
@@ -90,7 +90,7 @@ async function alone(options: Partial<CatalogSyncInit> = {}) {
   }
 }
 
-/** Heads of ana: with nothing, then with three entries as a delta. */
+/** Returns two heads of ana: an empty one, then one with a delta of three entries. */
 async function headsOfAna(): Promise<PublishedHead[]> {
   const own = ownCatalog('ana', HEAD_TTL_S)
   const first = await own.publish(NOW - 1_000)
@@ -99,8 +99,8 @@ async function headsOfAna(): Promise<PublishedHead[]> {
 }
 
 describe('CatalogSync', () => {
-  it('renews its head when the machine has slept for longer than it lasts', async () => {
-    await using node = await alone()
+  it('renews its head after the machine has slept past the refresh interval', async () => {
+    await using node = await isolatedNode()
     node.pages.change([entry('share/a')], [])
     await node.tick(30_000)
     assert.equal((await node.seqs()).length, 1)
@@ -108,20 +108,20 @@ describe('CatalogSync', () => {
     assert.equal((await node.seqs()).length, 2)
   })
 
-  it('announces a whole listing only once when many entries arrive in parts', async () => {
-    await using node = await alone()
+  it('announces a complete listing only once when many entries arrive in batches', async () => {
+    await using node = await isolatedNode()
     const queued = entries(1_600)
     while (queued.length > 0) {
       node.pages.change(queued.splice(0, 400), [])
       await node.clock.advance(400)
     }
-    const whole = async () => (await node.listings()).filter(listing => listing.endsWith('whole'))
-    while (!(await whole()).includes('1600 whole')) await node.clock.advance(500)
-    assert.deepEqual(await whole(), ['1600 whole'])
+    const completeListings = async () => (await node.listings()).filter(listing => listing.endsWith('whole'))
+    while (!(await completeListings()).includes('1600 whole')) await node.clock.advance(500)
+    assert.deepEqual(await completeListings(), ['1600 whole'])
   })
 
-  it('keeps what others offer when the clock is set ahead and back, and forgets it in its time', async () => {
-    await using node = await alone()
+  it("retains other providers' entries across wall-clock jumps, and expires them after their TTL", async () => {
+    await using node = await isolatedNode()
     for (const head of await headsOfAna()) await node.hear(head)
     assert.equal(node.store.count(ANA), 3)
     await node.tick(DAY_MS)
@@ -137,8 +137,8 @@ describe('CatalogSync', () => {
     { name: 'slow', minutes: 11, warning: /11 minutes behind/ },
     { name: 'fast', minutes: -90, warning: /90 minutes ahead/ }
   ]) {
-    it(`warns of a ${name} clock, until it is right`, async () => {
-      await using node = await alone()
+    it(`warns of a ${name} clock until the clock is corrected`, async () => {
+      await using node = await isolatedNode()
       const offMs = minutes * 60_000
       assert.deepEqual(node.sync.warnings(), [])
       for (const name of NEIGHBOURS) {
@@ -151,20 +151,20 @@ describe('CatalogSync', () => {
     })
   }
 
-  it('does not take many heads that one neighbour tells for the word of many', async () => {
-    await using node = await alone()
-    const tell = async (from: string, provider: string, seq: number) => {
+  it('counts many heads from one neighbour as a single vote on clock skew', async () => {
+    await using node = await isolatedNode()
+    const sendHead = async (from: string, provider: string, seq: number) => {
       const { signed } = await ownCatalog(provider).publish(seq)
       await node.onHeads(peer(from), { type: 'heads', heads: [{ envelope: signed.envelope, hops: 1 }] })
     }
-    for (const from of ['bob', 'cleo']) await tell(from, `known to ${from}`, NOW - 60_000)
-    for (const invented of ['x', 'y', 'z']) await tell('ana', invented, NOW + 180 * 60_000)
+    for (const from of ['bob', 'cleo']) await sendHead(from, `known to ${from}`, NOW - 60_000)
+    for (const invented of ['x', 'y', 'z']) await sendHead('ana', invented, NOW + 180 * 60_000)
     assert.deepEqual(node.sync.warnings(), [])
   })
 
-  it('numbers heads by the clock again when it was years ahead, once somebody shows that it is right now', async () => {
+  it('returns to clock-based sequence numbers after a far-future seq, once a peer confirms the current time', async () => {
     const ahead = NOW + 1_000 * DAY_MS
-    await using node = await alone({ lastSeq: ahead })
+    await using node = await isolatedNode({ lastSeq: ahead })
     node.pages.change([entry('share/a')], [])
     await node.tick(30_000)
     assert.deepEqual(await node.seqs(), [ahead + 1])
@@ -174,7 +174,7 @@ describe('CatalogSync', () => {
   })
 
   it('announces at most every ten seconds while it is too large to be cached', async () => {
-    await using node = await alone({ limits: { maxProviderEntries: 2 } })
+    await using node = await isolatedNode({ limits: { maxProviderEntries: 2 } })
     for (let i = 0; i < 12; i++) {
       node.pages.change(entries(1, 'share/file', i), [])
       await node.clock.advance(1_000)
@@ -184,8 +184,8 @@ describe('CatalogSync', () => {
     assert.deepEqual((await node.listings()).slice(3), ['12 whole'])
   })
 
-  it('is joining until a neighbour has told its last heads', async () => {
-    await using node = await alone()
+  it('reports isJoining until a neighbour has sent its last batch of heads', async () => {
+    await using node = await isolatedNode()
     const { signed } = (await headsOfAna())[1] as PublishedHead
     node.sync.onNeighbourJoined(ANA)
     await node.onHeads(ANA, { type: 'heads', heads: [] })
@@ -195,8 +195,8 @@ describe('CatalogSync', () => {
     assert.deepEqual([isJoining, providers.length], [false, 1])
   })
 
-  it('has a horizon once it knows as many providers as a neighbour would forward', async () => {
-    await using node = await alone({ limits: { maxUncachedHeads: 2 } })
+  it('reports hasHorizon once it knows as many providers as a neighbour would forward', async () => {
+    await using node = await isolatedNode({ limits: { maxUncachedHeads: 2 } })
     assert.equal(node.sync.census().hasHorizon, false)
     for (const head of await headsOfAna()) await node.hear(head)
     assert.equal(node.sync.census().hasHorizon, true)
@@ -205,7 +205,7 @@ describe('CatalogSync', () => {
   describe('listing state', () => {
     async function withShares(first: ListingState, options: Partial<CatalogSyncInit> = {}) {
       let listing = first
-      const node = await alone({ listing: () => listing, ...options })
+      const node = await isolatedNode({ listing: () => listing, ...options })
       return Object.assign(node, {
         async become(next: ListingState, ms: number) {
           listing = next
@@ -246,7 +246,7 @@ describe('CatalogSync', () => {
       assert.deepEqual(await node.listings(), ['0 scanning', '6000 whole'])
     })
 
-    it('announces the small changes of a scan as they come, and then its end', async () => {
+    it('announces small changes during a scan as they occur, and then the end of the scan', async () => {
       await using node = await withShares('scanning')
       await node.clock.advance(500)
       for (const each of entries(2)) {
@@ -257,7 +257,7 @@ describe('CatalogSync', () => {
       assert.deepEqual(await node.listings(), ['0 scanning', '1 scanning', '2 scanning', '2 whole'])
     })
 
-    it('announces a withdrawal during a scan at once', async () => {
+    it('announces a withdrawal immediately, even during a scan', async () => {
       await using node = await withShares('whole')
       const first = entry('first')
       node.pages.change([first], [])

@@ -12,7 +12,7 @@ describe('FirstExchange', () => {
     assert.equal(exchange.isUnfinished(0), false)
   })
 
-  it('waits two seconds for a further neighbour, unless that is a released node', () => {
+  it('waits two seconds for an additional neighbour, unless it is a legacy node', () => {
     const exchange = new FirstExchange()
     exchange.onJoined('ana', true, 0)
     exchange.onFinished('ana')
@@ -22,13 +22,13 @@ describe('FirstExchange', () => {
     assert.deepEqual([exchange.isUnfinished(1_999), exchange.isUnfinished(2_000)], [true, false])
   })
 
-  it('gives a released first neighbour one second', () => {
+  it('waits one second if the first neighbour is a legacy node', () => {
     const exchange = new FirstExchange()
     exchange.onJoined('old', false, 0)
     assert.deepEqual([exchange.isUnfinished(999), exchange.isUnfinished(1_000)], [true, false])
   })
 
-  it('counts heads that arrive before their link, but not those of an earlier link', () => {
+  it('counts heads that arrive before the link is established, but not heads from an earlier link', () => {
     const exchange = new FirstExchange()
     exchange.onFinished('ana')
     exchange.onJoined('ana', true, 0)
@@ -38,7 +38,7 @@ describe('FirstExchange', () => {
     assert.equal(exchange.isUnfinished(0), true)
   })
 
-  it('forgets strangers when there are many, and remembers neighbours', () => {
+  it('evicts non-neighbours when there are too many, but keeps neighbours', () => {
     const exchange = new FirstExchange()
     exchange.onJoined('ana', true, 0)
     exchange.onFinished('ana')

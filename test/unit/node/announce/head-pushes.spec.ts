@@ -6,27 +6,38 @@ import { ManualClock } from '../../../support/manual-clock.ts'
 
 const HEADS = 250
 
-/** A node with many heads of others, and one neighbour that can leave and come back. `mesh`: peers that the topic reaches. */
+/**
+ * Creates a node with many heads of other providers, and one neighbour that can reconnect. `mesh` lists the peers that the topic
+ * reaches.
+ */
 function pusher(mesh: string[] = [], { hasLibrary = false, count = HEADS } = {}) {
   const clock = new ManualClock()
-  let isThere = true
+  let isConnected = true
   let version = 1
   const pushed: number[] = []
-  /** Numbers of the messages that were marked `last`, from 1. */
+  /** The 1-based positions of the messages that were marked `last`. */
   const lasts: number[] = []
-  const asked: boolean[] = []
+  const forwardedFlags: boolean[] = []
   const heads = Array.from({ length: count }, () => ({ envelope: Uint8Array.of(1), hops: 1 }))
   const own = { current: { head: { seq: 7 }, envelope: Uint8Array.of(2) } }
   const pushes = new HeadPushes({
     own: own as unknown as OwnCatalog,
     known: {
-      notices: (_peer: string, told: number, _now: number, { hasForwarded }: { hasForwarded: boolean }) => {
-        asked.push(hasForwarded)
-        return { heads: told === 0 ? [...heads] : heads.slice(0, Math.min(1, version - told)), version }
+      notices: (
+        _peer: string,
+        sentVersion: number,
+        _now: number,
+        { hasForwarded }: { hasForwarded: boolean }
+      ) => {
+        forwardedFlags.push(hasForwarded)
+        return {
+          heads: sentVersion === 0 ? [...heads] : heads.slice(0, Math.min(1, version - sentVersion)),
+          version
+        }
       }
     } as unknown as KnownCatalog,
     links: {
-      neighbours: () => (isThere ? ['ann'] : []),
+      neighbours: () => (isConnected ? ['ann'] : []),
       hasLibrary: () => hasLibrary,
       push: async (_peer: string, message: CatalogMessage) => {
         pushed.push(message.type === 'heads' ? message.heads.length : 0)
@@ -45,19 +56,19 @@ function pusher(mesh: string[] = [], { hasLibrary = false, count = HEADS } = {})
     pushes,
     pushed,
     lasts,
-    asked,
+    asked: forwardedFlags,
     own,
     stopping,
-    /** A head of somebody else changes. */
+    /** Simulates a change to another provider's head. */
     change() {
       version++
       pushes.soon()
     },
-    /** The neighbour says hello again. */
+    /** Simulates the neighbour disconnecting and reconnecting. */
     async comeBack() {
-      isThere = false
+      isConnected = false
       pushes.forget('ann')
-      isThere = true
+      isConnected = true
       pushed.length = 0
       pushes.now()
       await clock.advance(0)
@@ -66,7 +77,7 @@ function pusher(mesh: string[] = [], { hasLibrary = false, count = HEADS } = {})
 }
 
 describe('HeadPushes', () => {
-  it('tells a neighbour all heads, a hundred at a time', async () => {
+  it('pushes all heads to a neighbour in batches of 100', async () => {
     const { clock, pushes, pushed, stopping } = pusher()
     pushes.start(stopping.signal)
     await clock.advance(0)
@@ -93,18 +104,18 @@ describe('HeadPushes', () => {
     })
   }
 
-  it('tells what changes now and then at once, and what changes all the time every two seconds', async () => {
+  it('pushes occasional changes immediately, and continuous changes every two seconds', async () => {
     const { clock, pushes, pushed, stopping, change } = pusher()
     pushes.start(stopping.signal)
     await clock.advance(0)
     pushed.length = 0
-    for (let told = 1; told <= 20; told++) {
+    for (let sentVersion = 1; sentVersion <= 20; sentVersion++) {
       change()
       await clock.advance(50)
-      assert.equal(pushed.length, told)
+      assert.equal(pushed.length, sentVersion)
     }
     for (let i = 0; i < 5; i++) change()
-    // The first of the twenty was told 950 ms ago.
+    // The first of the twenty changes was pushed 950 ms ago.
     await clock.advance(1_000)
     assert.equal(pushed.length, 20)
     await clock.advance(100)
@@ -113,24 +124,24 @@ describe('HeadPushes', () => {
     await pushes.stop()
   })
 
-  it('leaves to the topic what the topic brings, but for a newcomer', async () => {
-    const { clock, pushes, pushed, asked, own, stopping, change } = pusher(['ann'])
+  it('skips heads that the topic delivers, except in the first push to a new neighbour', async () => {
+    const { clock, pushes, pushed, asked: forwardedFlags, own, stopping, change } = pusher(['ann'])
     pushes.start(stopping.signal)
     await clock.advance(0)
-    assert.equal(asked[0], false)
-    assert.equal(asked.at(-1), true)
+    assert.equal(forwardedFlags[0], false)
+    assert.equal(forwardedFlags.at(-1), true)
     pushed.length = 0
     own.current.head.seq = 8
     pushes.onPublished(8, ['ann'])
     change()
     await clock.advance(50)
-    // The change of another node alone, without our own head.
+    // Only the other provider's change is pushed, without this node's own head.
     assert.deepEqual(pushed, [1])
     stopping.abort()
     await pushes.stop()
   })
 
-  it('tells its first head itself, too, when the topic brings it, and leaves later ones to the topic', async () => {
+  it('pushes its first head directly even if the topic delivers it, and leaves later heads to the topic', async () => {
     const { clock, pushes, pushed, own, stopping, change } = pusher(['ann'])
     const { current } = own
     Object.assign(own, { current: undefined })
@@ -151,7 +162,7 @@ describe('HeadPushes', () => {
     await pushes.stop()
   })
 
-  it('tells one that comes back again and again its own head only, and the rest when time has passed', async () => {
+  it('pushes only its own head to a neighbour that keeps reconnecting, and the other heads after a delay', async () => {
     const { clock, pushes, pushed, lasts, stopping, comeBack } = pusher([], { hasLibrary: true })
     pushes.start(stopping.signal)
     await clock.advance(0)

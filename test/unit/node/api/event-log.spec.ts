@@ -3,7 +3,7 @@ import type { NumberedEvent } from '../../../../src/node/api/api.ts'
 import { EventLog } from '../../../../src/node/api/event-log.ts'
 import { completeClock } from '../../../../src/node/timing/system-clock.ts'
 
-/** A run of the node that begins at `ms`, and in which `count` peers leave. */
+/** Returns the event log of a run that starts at `ms` and in which `count` neighbours leave. */
 function run(ms: number, count: number): EventLog {
   const log = new EventLog(completeClock({ now: () => ms }))
   for (let i = 1; i <= count; i++) log.emit({ type: 'neighbour:left', peerId: `${i}`, nickname: '' })
@@ -20,11 +20,11 @@ async function since(log: EventLog, sinceId: number, count: number): Promise<Num
 }
 
 describe('EventLog', () => {
-  it('replays what came after an id, and all of a new run to who has an id of an earlier one', async () => {
+  it('replays the events after an id, and all events if the id is from an earlier run', async () => {
     const first = run(1_000, 20)
     const [, , third] = await since(first, 0, 3)
     assert.equal((await since(first, third!.id, 17)).length, 17)
-    // Whether the machine's clock went on in between, or was set back.
+    // Covers both a clock that advanced between the runs and a clock that was set back.
     for (const ms of [61_000, 500]) {
       const next = run(ms, 5)
       const events = await since(next, third!.id, 5)

@@ -6,7 +6,7 @@ import { DownloadView } from '../../../../src/node/download/download-view.ts'
 import { diskFaultOf } from '../../../../src/node/download/wait-for-download.ts'
 import { CID } from '../../../support/api-samples.ts'
 
-/** A download as it is loaded from a stored record. */
+/** Returns a download loaded from a stored record with these fields. */
 function loaded(fields: object): DownloadItem {
   const record = {
     id: 'd1',
@@ -43,7 +43,7 @@ describe('the reason of a failed download', () => {
     assert.equal('reason' in JSON.parse(encodeRecord(item.record)), false)
   })
 
-  it('is omitted when another version has stored an unknown or outdated one', () => {
+  it('is omitted if the stored reason is missing, unknown or has no error', () => {
     for (const fields of [{ error: 'failed' }, { error: 'failed', reason: 'newer' }, { reason: 'disk-full' }])
       assert.equal('reason' in new DownloadView(loaded(fields), undefined).render(), false)
   })

@@ -2,23 +2,23 @@ import assert from 'node:assert/strict'
 import { Bitset } from '../../../../src/base/bitset.ts'
 import { piecesOf } from '../../../../src/node/download/pieces.ts'
 
-const flags = (blocks: number, here: readonly number[]): Uint8Array => {
+const flags = (blocks: number, present: readonly number[]): Uint8Array => {
   const set = new Bitset(blocks)
-  for (const block of here) set.add(block)
+  for (const block of present) set.add(block)
   return set.toBytes()
 }
 
-describe('pieces of a download', () => {
-  it('stand in the order of the file', () => {
+describe('the piece states of a download', () => {
+  it('are listed in file order', () => {
     const pieces = piecesOf(flags(120, [0, 1, 2, 118, 119]), 120)
     assert.equal(pieces, `21${'0'.repeat(57)}2`)
   })
 
-  it('are as many for a small file', () => {
+  it('have the same count for a small file', () => {
     assert.equal(piecesOf(flags(2, [1]), 2), '0'.repeat(30) + '2'.repeat(30))
   })
 
-  it('are none for flags of another file', () => {
+  it('are undefined if the flags do not match the block count', () => {
     assert.equal(piecesOf(flags(9, []), 120), undefined)
   })
 })

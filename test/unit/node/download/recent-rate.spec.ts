@@ -2,17 +2,17 @@ import assert from 'node:assert/strict'
 import { RecentRate } from '../../../../src/node/download/recent-rate.ts'
 
 describe('RecentRate', () => {
-  it('is within a factor of two of a rate that comes in turns', () => {
+  it('stays within a factor of two of the average rate of a bursty transfer', () => {
     const rate = new RecentRate()
     for (let s = 0; s <= 200; s++) {
-      // 4 s of every 16, at four times the average.
+      // Data arrives for 4 s in every 16 s, at four times the average rate.
       rate.sample(4_000 * (4 * Math.floor(s / 16) + Math.min(4, s % 16)), 1_000 * s)
       if (s >= 30)
         assert.ok((rate.value as number) > 500 && (rate.value as number) < 2_000, `${s} s: ${rate.value}`)
     }
   })
 
-  it('forgets a time without a source', () => {
+  it('ignores a period without a source', () => {
     const rate = new RecentRate()
     rate.sample(0, 0)
     rate.sample(undefined, 1_000)

@@ -12,8 +12,8 @@ const update = (total: number, lost: number) => ({
   keepsDeleted: false
 })
 
-/** The index of the first update of a folder of 100 files that needs confirmation, or -1. */
-function firstQuestion(losses: number[], gapMs: number): number {
+/** Returns the index of the first update that needs confirmation, or -1. The folder starts with 100 files. */
+function firstConfirmation(losses: number[], gapMs: number): number {
   let series: DeletionSeries | undefined
   let total = 100
   return losses.findIndex((lost, i) => {
@@ -24,29 +24,29 @@ function firstQuestion(losses: number[], gapMs: number): number {
 }
 
 describe('a series of deletions', () => {
-  it('needs confirmation before more than half of the files are gone', () => {
-    assert.equal(firstQuestion([20, 20, 10, 1], 9 * MINUTE_MS), 3)
-    assert.equal(firstQuestion([30, 0, -1, 30], MINUTE_MS), 3)
+  it('needs confirmation before more than half of the files are deleted', () => {
+    assert.equal(firstConfirmation([20, 20, 10, 1], 9 * MINUTE_MS), 3)
+    assert.equal(firstConfirmation([30, 0, -1, 30], MINUTE_MS), 3)
   })
 
   it('ends after ten minutes without a deletion', () => {
-    assert.equal(firstQuestion([20, 20, 10, 1], 11 * MINUTE_MS), -1)
-    assert.equal(firstQuestion([30, 0, 0, 30], 4 * MINUTE_MS), -1)
+    assert.equal(firstConfirmation([20, 20, 10, 1], 11 * MINUTE_MS), -1)
+    assert.equal(firstConfirmation([30, 0, 0, 30], 4 * MINUTE_MS), -1)
   })
 
-  it('does not add up files that come and go', () => {
-    assert.equal(firstQuestion([30, -30, 30, -30, 30], MINUTE_MS), -1)
+  it('does not accumulate deletions that are offset by additions', () => {
+    assert.equal(firstConfirmation([30, -30, 30, -30, 30], MINUTE_MS), -1)
   })
 
   it('does not expire while it needs confirmation', () => {
-    const asked = { from: 100, until: null, lost: 40 }
-    assert.deepEqual(deletionSeriesAfter(asked, update(60, 20), 1e12), asked)
+    const pending = { from: 100, until: null, lost: 40 }
+    assert.deepEqual(deletionSeriesAfter(pending, update(60, 20), 1e12), pending)
   })
 
   it('still needs confirmation after the author has added other files', () => {
-    const asked = { from: 100, until: null, lost: 40 }
-    assert.deepEqual(deletionSeriesAfter(asked, { ...update(60, 20), added: 30 }, 0), asked)
-    assert.deepEqual(deletionSeriesAfter(asked, update(200, 20), 0), asked)
+    const pending = { from: 100, until: null, lost: 40 }
+    assert.deepEqual(deletionSeriesAfter(pending, { ...update(60, 20), added: 30 }, 0), pending)
+    assert.deepEqual(deletionSeriesAfter(pending, update(200, 20), 0), pending)
   })
 
   it('needs confirmation for any deletion in the ten minutes after a decline', () => {

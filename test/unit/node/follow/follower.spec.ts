@@ -38,15 +38,15 @@ describe('A follow with a failing disk and an offline author', () => {
     await clock.advance(200_000)
     assert.equal(follower.view().error, 'disk error')
     // A retry that is due starts within 2 s.
-    const pauses = updates.slice(1).map((at, i) => Math.floor((at - updates[i]!) / 2_000) * 2)
-    assert.deepEqual(pauses, [2, 4, 8, 16, 32, 60, 60])
+    const intervals = updates.slice(1).map((at, i) => Math.floor((at - updates[i]!) / 2_000) * 2)
+    assert.deepEqual(intervals, [2, 4, 8, 16, 32, 60, 60])
 
     await clock.advanceInSteps(24 * HOUR_MS, 10_000)
     await follower.stop()
     const inLastHour = (attempts: number[]): number =>
       attempts.filter(at => at > clock.now() - HOUR_MS).length
     assert.equal(inLastHour(updates), 60)
-    // The longest pause is 31 s, which takes four steps.
+    // The longest backoff is 31 s, which takes four clock steps.
     assert.equal(inLastHour(requests), 90)
   })
 })

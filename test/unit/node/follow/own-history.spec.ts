@@ -27,7 +27,7 @@ describe('OwnHistory', () => {
     path = '/photos'
   })
 
-  it('continues the versions of an earlier release, and any number of starts without a change', async () => {
+  it('continues the history of an earlier release, and survives any number of restarts without changes', async () => {
     const first = await start().record('s', 'a', 10)
     assert.deepEqual(
       [5, 6].map(seq => knows(first, [{ run: FIRST_RUN, seq }])),
@@ -37,7 +37,7 @@ describe('OwnHistory', () => {
     assert.ok(knows(await start().record('s', 'b', 60), first))
   })
 
-  it('does not continue what a run signed after its data folder was copied', async () => {
+  it('does not continue versions signed after the backup from which the data folder was restored', async () => {
     const run = start()
     await run.record('s', 'a', 10)
     const backup = saved

@@ -16,7 +16,7 @@ const seal = new EnvelopeSeal(await generateKeyPair('Ed25519'), FOLDER_VERSION)
 const paths = (count: number, folder = ''): string[] =>
   Array.from({ length: count }, (_, i) => `${folder}${i}`)
 
-describe('the marks of a version', () => {
+describe('the unreadable-path marks of a version', () => {
   const folder = { share: 's', path: 'p'.repeat(MAX_FOLLOWED_PATH_BYTES) }
   let unreadable: string[] = []
   const versions = new OwnVersions({
@@ -32,24 +32,26 @@ describe('the marks of a version', () => {
     safeName: name => name,
     clock: completeClock({ now: () => 1 })
   })
-  async function ask(marks: string[], maxUnreadable?: number) {
+  async function requestVersion(marks: string[], maxUnreadable?: number) {
     unreadable = marks
     const request = { author: 'ana', folder, after: 0, wait: false, maxUnreadable }
     const sent = await versions.answer(request, 'ben', new AbortController().signal)
-    const answer = decodeFollowMessage(encodeFollowMessage(sent))
-    return answer.type === 'newer' ? decodeVersion((await seal.open(answer.envelope))!.payload) : undefined
+    const response = decodeFollowMessage(encodeFollowMessage(sent))
+    return response.type === 'newer'
+      ? decodeVersion((await seal.open(response.envelope))!.payload)
+      : undefined
   }
 
-  it('reach a follower that states no limit only up to 64, and are a change by themselves', async () => {
-    const [first, second] = [await ask([]), await ask(paths(64))]
+  it('are limited to 64 for a follower that states no limit, and create a new version when they change', async () => {
+    const [first, second] = [await requestVersion([]), await requestVersion(paths(64))]
     assert.deepEqual([second?.unreadable.length, second!.seq > first!.seq], [64, true])
-    assert.equal(await ask(paths(65)), undefined)
+    assert.equal(await requestVersion(paths(65)), undefined)
   })
 
-  it('are complete up to the limit, and name a folder beyond it @slow', async () => {
-    const most = await ask(paths(MAX_UNREADABLE_PATHS), MAX_UNREADABLE_PATHS)
+  it('are listed in full up to the limit, and collapse to their folder above it @slow', async () => {
+    const most = await requestVersion(paths(MAX_UNREADABLE_PATHS), MAX_UNREADABLE_PATHS)
     assert.equal(most?.unreadable.length, MAX_UNREADABLE_PATHS)
-    const more = await ask(paths(MAX_UNREADABLE_PATHS + 1, 'sub/'), MAX_UNREADABLE_PATHS)
+    const more = await requestVersion(paths(MAX_UNREADABLE_PATHS + 1, 'sub/'), MAX_UNREADABLE_PATHS)
     assert.deepEqual(more?.unreadable, [pathHash(['sub'], name => name)])
   })
 

@@ -23,8 +23,8 @@ const VERSION: FolderVersion = {
 const signed = (key: PrivateKey, version: Partial<FolderVersion>, purpose = FOLDER_VERSION) =>
   new EnvelopeSeal(key, purpose).seal(encodeVersion({ ...VERSION, ...version }))
 
-/** One round in which the author is offline, and a neighbour responds with `envelope`. */
-async function offered(envelope: Uint8Array, follow: Partial<SavedFollow> = {}) {
+/** Runs one polling round in which the author is offline and a neighbour responds with `envelope`. */
+async function pollWith(envelope: Uint8Array, follow: Partial<SavedFollow> = {}) {
   const author = peerIdFromPrivateKey(ana).toString()
   const version = Buffer.from(await signed(ana, {})).toString('base64')
   const saved = { author, cid: CID, name: 'Photos', restricted: false, peers: [], version, ...follow }
@@ -54,8 +54,8 @@ async function offered(envelope: Uint8Array, follow: Partial<SavedFollow> = {}) 
 describe('a version from another follower', () => {
   const refused = { asked: 1, strikes: 1, seq: 5, confirmedAt: null }
 
-  it('is accepted when it is newer, as of the time of its author', async () => {
-    assert.deepEqual(await offered(await signed(ana, { seq: 6 })), {
+  it("is accepted if it is newer, and is confirmed as of the author's timestamp", async () => {
+    assert.deepEqual(await pollWith(await signed(ana, { seq: 6 })), {
       asked: 1,
       strikes: 0,
       seq: 6,
@@ -64,10 +64,10 @@ describe('a version from another follower', () => {
   })
 
   it('is ignored when it is older', async () => {
-    assert.deepEqual(await offered(await signed(ana, { seq: 4 })), { ...refused, strikes: 0 })
+    assert.deepEqual(await pollWith(await signed(ana, { seq: 4 })), { ...refused, strikes: 0 })
   })
 
-  it('is a strike when it is forged, altered, or of another folder or kind', async () => {
+  it('earns a strike if it is forged, altered, for another folder or signed for another purpose', async () => {
     const altered = await signed(ana, { seq: 6 })
     altered[altered.length - 1]! ^= 1
     const envelopes = [
@@ -77,19 +77,19 @@ describe('a version from another follower', () => {
       await signed(ana, { seq: 6, path: 'sub' }),
       await signed(ana, { seq: 6 }, { ...FOLDER_VERSION, domain: 'p2pnode-head' })
     ]
-    for (const envelope of envelopes) assert.deepEqual(await offered(envelope), refused)
+    for (const envelope of envelopes) assert.deepEqual(await pollWith(envelope), refused)
   })
 
   it('cannot introduce another author', async () => {
-    assert.deepEqual(await offered(await signed(mallory, {}), { version: undefined }), {
+    assert.deepEqual(await pollWith(await signed(mallory, {}), { version: undefined }), {
       ...refused,
       seq: undefined
     })
   })
 
-  it('is the first version only if it has the share and path of the link, or else its cid', async () => {
+  it("is accepted as the first version only if it matches the link's share and path, or else the link's cid", async () => {
     const first = async (follow: Partial<SavedFollow>) => {
-      const { seq, strikes } = await offered(await signed(ana, {}), { version: undefined, ...follow })
+      const { seq, strikes } = await pollWith(await signed(ana, {}), { version: undefined, ...follow })
       return [seq, strikes]
     }
     assert.deepEqual(await first({}), [5, 0])
@@ -99,6 +99,6 @@ describe('a version from another follower', () => {
   })
 
   it('is not requested for a restricted folder', async () => {
-    assert.equal((await offered(await signed(ana, { seq: 6 }), { restricted: true })).asked, 0)
+    assert.equal((await pollWith(await signed(ana, { seq: 6 }), { restricted: true })).asked, 0)
   })
 })

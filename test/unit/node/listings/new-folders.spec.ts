@@ -7,7 +7,7 @@ const HOUR = 3_600_000
 
 describe('New folders', () => {
   for (const reportsTime of [true, false])
-    it(`of a peer whose clock is ahead grow old, if it ${reportsTime ? 'reports' : 'omits'} its time`, async () => {
+    it(`from a peer whose clock is ahead still age, if the peer ${reportsTime ? 'reports' : 'omits'} its time`, async () => {
       const clock = new ManualClock()
       await clock.advance(HOUR)
       const { signal } = new AbortController()

@@ -11,7 +11,7 @@ const page = (more: boolean, ...paths: string[]): LibraryMessage => ({
   items: paths.map(path => ({ ...FILE, path }))
 })
 
-function browse(...answers: LibraryMessage[]): Promise<string[]> {
+function browse(...responses: LibraryMessage[]): Promise<string[]> {
   const folders = new PeerFolders({
     clock: systemClock,
     self: 'self',
@@ -20,7 +20,7 @@ function browse(...answers: LibraryMessage[]): Promise<string[]> {
     request: async (_peer, request) =>
       'depth' in request && request.depth === 'item'
         ? page(false)
-        : (answers.shift() ?? assert.fail('disconnected')),
+        : (responses.shift() ?? assert.fail('disconnected')),
     async *wholeList() {
       for (const path of ['Music/b', 'Other/c', 'Music/a']) yield { ...FILE, path }
     },
@@ -40,11 +40,11 @@ describe('PeerFolders', () => {
     )
   })
 
-  it('reads the whole list of a released peer', async () => {
+  it('falls back to the full file list for a legacy peer', async () => {
     assert.deepEqual(await browse({ type: 'unsupported' }), ['Music/a', 'Music/b'])
   })
 
-  it('refuses a repeated page, an item outside the folder, and a list that breaks off', async () => {
+  it('rejects a repeated page, an item outside the folder, and a truncated list', async () => {
     await assert.rejects(browse(page(true, 'Music/a'), page(false, 'Music/a')), /invalid file list/)
     await assert.rejects(browse(page(false, 'Musical/a')), /invalid file list/)
     await assert.rejects(browse(page(true, 'Music/a')), /stopped sending/)

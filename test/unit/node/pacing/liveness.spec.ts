@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { Liveness } from '../../../../src/node/pacing/liveness.ts'
 
-/** The second of the first verdict of each kind, on a connection whose pings are never answered. */
+/** Returns the second at which each kind of verdict first occurs, on a connection whose pings get no response. */
 function verdicts(
   bytesAt: (second: number) => number,
   seconds = Array.from({ length: 120 }, (_, i) => i + 1)
@@ -18,7 +18,7 @@ function verdicts(
 }
 
 describe('Liveness', () => {
-  it('pings an idle connection, and closes it when nothing comes', () => {
+  it('pings an idle connection, and declares it dead if nothing arrives', () => {
     assert.deepEqual(
       verdicts(() => 0),
       { ping: 15, dead: 40 }
@@ -32,7 +32,7 @@ describe('Liveness', () => {
     )
   })
 
-  it('counts any byte as life while a ping is unanswered', () => {
+  it('treats any received byte as a sign of life while a ping is pending', () => {
     assert.deepEqual(
       verdicts(second => Math.max(0, second - 20)),
       { ping: 15 }

@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict'
 import { SendWindow } from '../../../../src/node/pacing/send-window.ts'
 
-/** Sends nonstop for 60 s over a line with an unlimited queue. Reports the second half. */
+/** Sends continuously for 60 s over a link with an unlimited queue. Returns measurements of the last 30 s. */
 function saturate(rateAt: (now: number) => number, rttAt: (now: number) => number) {
   const window = new SendWindow()
-  const answers: number[] = []
+  const responseTimes: number[] = []
   let [freeAt, bytes, capacity, queueMs] = [0, 0, 0, 0]
   window.onProbe(0)
-  answers.push(rttAt(0))
+  responseTimes.push(rttAt(0))
   for (let now = 0; now < 60_000; now += 5) {
-    while ((answers[0] ?? Infinity) <= now) {
-      answers.shift()
+    while ((responseTimes[0] ?? Infinity) <= now) {
+      responseTimes.shift()
       window.onAnswer(now)
     }
     for (let frame = window.allow(1 << 20); frame > 0; frame = window.allow(1 << 20)) {
@@ -19,7 +19,7 @@ function saturate(rateAt: (now: number) => number, rttAt: (now: number) => numbe
       if (freeAt > 30_000 && freeAt < 60_000) bytes += frame
       if (!window.isProbeDue) continue
       window.onProbe(now)
-      answers.push(freeAt + rttAt(now))
+      responseTimes.push(freeAt + rttAt(now))
     }
     if (now < 30_000) continue
     capacity += rateAt(now) / 200
@@ -40,7 +40,7 @@ describe('SendWindow', () => {
         assert.ok(queueMs < (rate < 100_000 ? 3_000 : 1_500), `${queueMs} ms`)
       })
 
-  it('shrinks when the line slows down, and reports the lower rate', () => {
+  it('shrinks when the link slows down, and reports the lower rate', () => {
     const { queueMs, window } = saturate(
       now => (now < 10_000 ? 4_000_000 : 250_000),
       () => 40
@@ -57,7 +57,7 @@ describe('SendWindow', () => {
     assert.ok(used > 0.7, `${used} of the line`)
   })
 
-  it('lets a control message pass when it is full', () => {
+  it('allows a small control message even when the window is full', () => {
     const window = new SendWindow()
     window.onSent(1 << 20)
     assert.deepEqual([window.allow(100_000), window.allow(200)], [0, 200])

@@ -2,11 +2,11 @@ import assert from 'node:assert/strict'
 import { seededRandom } from '../../../../src/base/random.ts'
 import { DialBook } from '../../../../src/node/peers/dial-book.ts'
 
-const nobody = (): boolean => false
-const keysDue = (book: DialBook, now: number): string[] => book.due(now, nobody).map(({ key }) => key)
+const skipNone = (): boolean => false
+const keysDue = (book: DialBook, now: number): string[] => book.due(now, skipNone).map(({ key }) => key)
 
 describe('DialBook', () => {
-  it('offers a new candidate at once, and whom the user named before the others', () => {
+  it('makes new candidates due immediately, with user-specified addresses first', () => {
     const book = new DialBook(seededRandom(1))
     book.add({ peer: 'ann', source: 'referral' }, 0)
     book.add({ address: '/ip4/1.2.3.4/tcp/1', source: 'user' }, 0)
@@ -14,25 +14,25 @@ describe('DialBook', () => {
     assert.deepEqual(keysDue(book, 0), ['/ip4/1.2.3.4/tcp/1', 'bob', 'ann'])
   })
 
-  it('waits longer after each failure, and never gives up on whom the user named', () => {
+  it('backs off after each failure, and never gives up on a user-specified peer', () => {
     const book = new DialBook(seededRandom(1))
     book.add({ peer: 'ann', source: 'user' }, 0)
     let now = 0
     let last = 0
     for (let i = 0; i < 50; i++) {
       book.onFailed('ann', now)
-      const due = book.due(Number.POSITIVE_INFINITY, nobody)[0]?.dialAt as number
-      const pause = due - now
-      assert.ok(i > 3 || pause > last * 0.8, `try ${i}: ${pause} after ${last}`)
-      assert.ok(pause <= 4_000 * 1.25)
-      last = pause
+      const due = book.due(Number.POSITIVE_INFINITY, skipNone)[0]?.dialAt as number
+      const delay = due - now
+      assert.ok(i > 3 || delay > last * 0.8, `try ${i}: ${delay} after ${last}`)
+      assert.ok(delay <= 4_000 * 1.25)
+      last = delay
       now = due
     }
     assert.deepEqual(keysDue(book, now), ['ann'])
   })
 
   for (const source of ['referral', 'lan'] as const) {
-    it(`forgets one that it knows from ${source === 'lan' ? 'the LAN' : 'a referral'} and that does not answer`, () => {
+    it(`drops a peer discovered through ${source === 'lan' ? 'the LAN' : 'a referral'} after eight failed dials`, () => {
       const book = new DialBook(seededRandom(1))
       book.add({ peer: 'ann', source }, 0)
       const isGivenUp = Array.from({ length: 8 }, () => book.onFailed('ann', 0))
@@ -41,7 +41,7 @@ describe('DialBook', () => {
     })
   }
 
-  it('tries everybody again at once when this machine has another address', () => {
+  it('makes backed-off peers due immediately on retry(), e.g. after an address change', () => {
     const book = new DialBook(seededRandom(1))
     book.add({ peer: 'ann', source: 'neighbour' }, 0)
     for (let i = 0; i < 9; i++) book.onFailed('ann', 0)
@@ -50,7 +50,7 @@ describe('DialBook', () => {
     assert.deepEqual(keysDue(book, 2_000), ['ann'])
   })
 
-  it('tries soon again after a connection was lost', () => {
+  it('redials soon after an established connection is lost', () => {
     const book = new DialBook(seededRandom(1))
     book.add({ peer: 'ann', source: 'neighbour' }, 0)
     for (let i = 0; i < 9; i++) book.onFailed('ann', 0)
@@ -60,7 +60,7 @@ describe('DialBook', () => {
     assert.deepEqual(keysDue(book, 21_000), ['ann'])
   })
 
-  it('leaves one alone for longer and longer that hangs up as soon as it knows who calls', () => {
+  it('backs off from a peer that disconnects right after the handshake', () => {
     const book = new DialBook(seededRandom(1))
     book.add({ peer: 'ann', source: 'neighbour' }, 0)
     let now = 0
@@ -68,12 +68,12 @@ describe('DialBook', () => {
       book.onConnected('ann', 'ann', now)
       book.onDisconnected('ann', now + 10)
       book.add({ peer: 'ann', source: 'lan', fresh: true }, now + 20)
-      now = book.due(Number.POSITIVE_INFINITY, nobody)[0]?.dialAt as number
+      now = book.due(Number.POSITIVE_INFINITY, skipNone)[0]?.dialAt as number
     }
     assert.ok(now > 100_000, `10 calls within ${now} ms`)
   })
 
-  it('stays bounded, and never throws out whom the user named @slow', () => {
+  it('keeps at most 1,000 candidates, and never evicts a user-specified peer @slow', () => {
     const book = new DialBook(seededRandom(1))
     book.add({ peer: 'mine', source: 'user' }, 0)
     for (let i = 0; i < 5_000; i++) book.add({ peer: `peer${i}`, source: 'lan' }, 0)

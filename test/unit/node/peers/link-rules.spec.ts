@@ -1,26 +1,26 @@
 import assert from 'node:assert/strict'
 import { CROSSING_MS, keepsOwnLink, refusalOf } from '../../../../src/node/peers/link-rules.ts'
 
-describe('who becomes a neighbour', () => {
-  const facts = { isStruckOut: false, isNeighbour: false, neighbours: 0, maxNeighbours: 2 }
+describe('the neighbour link rules', () => {
+  const state = { isStruckOut: false, isNeighbour: false, neighbours: 0, maxNeighbours: 2 }
 
-  it('is anybody while there is room, and nobody who broke the rules', () => {
-    assert.equal(refusalOf(facts), undefined)
-    assert.equal(refusalOf({ ...facts, neighbours: 2 }), 'full')
-    assert.equal(refusalOf({ ...facts, isStruckOut: true }), 'blocked')
+  it('accept any peer while there is capacity, except a banned peer', () => {
+    assert.equal(refusalOf(state), undefined)
+    assert.equal(refusalOf({ ...state, neighbours: 2 }), 'full')
+    assert.equal(refusalOf({ ...state, isStruckOut: true }), 'blocked')
   })
 
-  it('may open its link again when there is no room for others', () => {
-    assert.equal(refusalOf({ ...facts, neighbours: 2, isNeighbour: true }), undefined)
+  it('let an existing neighbour reopen its link at full capacity', () => {
+    assert.equal(refusalOf({ ...state, neighbours: 2, isNeighbour: true }), undefined)
   })
 
-  it('keeps exactly one of two links that crossed', () => {
+  it('keep exactly one of two simultaneously opened links', () => {
     const crossed = { isAsked: true, age: undefined }
     assert.deepEqual([keepsOwnLink('a', 'b', crossed), keepsOwnLink('b', 'a', crossed)], [true, false])
     assert.equal(keepsOwnLink('a', 'b', { isAsked: false, age: CROSSING_MS - 1 }), true)
   })
 
-  it('takes a new link for one that the peer has lost', () => {
+  it('treat a later inbound link as a replacement for a link that the peer has lost', () => {
     assert.equal(keepsOwnLink('a', 'b', { isAsked: false, age: CROSSING_MS }), false)
     assert.equal(keepsOwnLink('a', 'b', { isAsked: false, age: undefined }), false)
   })

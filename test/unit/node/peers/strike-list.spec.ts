@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { BAN_MS, StrikeList } from '../../../../src/node/peers/strike-list.ts'
 
 describe('StrikeList', () => {
-  it('puts a peer out at the third strike, for ten minutes', () => {
+  it('bans a peer for ten minutes at the third strike', () => {
     const list = new StrikeList()
     assert.deepEqual([list.add('eve', 0), list.add('eve', 1), list.add('eve', 2)], [false, false, true])
     assert.equal(list.isOut('eve', 2 + BAN_MS - 1), true)
@@ -10,7 +10,7 @@ describe('StrikeList', () => {
     assert.equal(list.isOut('ann', 2), false)
   })
 
-  it('forgives strikes that are long ago', () => {
+  it('expires old strikes', () => {
     const list = new StrikeList()
     list.add('eve', 0)
     list.add('eve', 1)

@@ -5,8 +5,8 @@ import type { ConnectedPeer, LinkOutcome } from '../../../../src/node/peers/port
 import { Supervisor } from '../../../../src/node/peers/supervisor.ts'
 import { completeClock } from '../../../../src/node/timing/system-clock.ts'
 
-/** A small world: peers that answer are connected by dialling, and linked by asking. */
-class World {
+/** A fake network around a Supervisor: a dial succeeds if the peer is in `alive`, and a link opens if the peer accepts it. */
+class FakeNetwork {
   now = 0
   readonly contacts = new Map<PeerKey, ConnectedPeer>()
   readonly linked = new Set<PeerKey>()
@@ -74,7 +74,7 @@ class World {
     return this.supervisor.start(this.#stop.signal)
   }
 
-  /** Lets `ms` pass in steps of a second. */
+  /** Advances the clock by `ms` in one-second steps. */
   async pass(ms: number): Promise<void> {
     for (let end = this.now + ms; this.now < end; this.now += 1_000) {
       this.supervisor.tick()
@@ -89,156 +89,156 @@ class World {
 }
 
 describe('Supervisor', () => {
-  it('keeps dialling a bootstrap address until somebody is there, then becomes its neighbour', async () => {
-    await using world = new World({ bootstrap: ['/dns4/seed/tcp/1/p2p/seed'] })
-    await world.start()
-    await world.pass(10 * 60_000)
-    assert.ok(world.dialled.length > 30 && world.dialled.length < 160, `${world.dialled.length} tries`)
-    world.alive.add('seed')
-    await world.pass(20_000)
-    assert.ok(world.linked.has('seed'))
+  it('keeps dialling a bootstrap address until the peer is online, then links to it', async () => {
+    await using network = new FakeNetwork({ bootstrap: ['/dns4/seed/tcp/1/p2p/seed'] })
+    await network.start()
+    await network.pass(10 * 60_000)
+    assert.ok(network.dialled.length > 30 && network.dialled.length < 160, `${network.dialled.length} tries`)
+    network.alive.add('seed')
+    await network.pass(20_000)
+    assert.ok(network.linked.has('seed'))
   })
 
-  it('tells once of a bootstrap address where nobody answers, and of nobody else', async () => {
-    await using world = new World({ bootstrap: ['/dns4/seed/tcp/1/p2p/seed'] })
-    world.remembered = ['old']
-    await world.start()
-    await world.pass(60_000)
-    assert.deepEqual(world.warnings, [
+  it('warns once about an unreachable bootstrap address, but not about other unreachable peers', async () => {
+    await using network = new FakeNetwork({ bootstrap: ['/dns4/seed/tcp/1/p2p/seed'] })
+    network.remembered = ['old']
+    await network.start()
+    await network.pass(60_000)
+    assert.deepEqual(network.warnings, [
       'cannot connect to /dns4/seed/tcp/1/p2p/seed yet, retrying: nobody there'
     ])
   })
 
-  it('comes back to a neighbour that was away for a day @slow', async () => {
-    await using world = new World()
-    world.alive.add('ann')
-    await world.start()
-    await world.supervisor.found('ann', [], 'lan')
-    await world.pass(3_000)
-    world.supervisor.onNeighbour('ann')
-    world.alive.delete('ann')
-    world.lose('ann')
-    await world.pass(24 * 60 * 60_000)
-    world.alive.add('ann')
-    await world.pass(60_000)
-    assert.ok(world.linked.has('ann'))
+  it('reconnects to a neighbour that was offline for a day @slow', async () => {
+    await using network = new FakeNetwork()
+    network.alive.add('ann')
+    await network.start()
+    await network.supervisor.found('ann', [], 'lan')
+    await network.pass(3_000)
+    network.supervisor.onNeighbour('ann')
+    network.alive.delete('ann')
+    network.lose('ann')
+    await network.pass(24 * 60 * 60_000)
+    network.alive.add('ann')
+    await network.pass(60_000)
+    assert.ok(network.linked.has('ann'))
   })
 
-  it('stops looking at 6 neighbours, but takes up to 12 from the LAN', async () => {
+  it('stops at 6 neighbours from referrals, but links to up to 12 from the LAN', async () => {
     for (const [source, most] of [
       ['referral', 6],
       ['lan', 12]
     ] as const) {
-      await using world = new World()
-      await world.start()
+      await using network = new FakeNetwork()
+      await network.start()
       for (let i = 0; i < 30; i++) {
-        world.alive.add(`p${i}`)
-        await world.supervisor.found(`p${i}`, [], source)
+        network.alive.add(`p${i}`)
+        await network.supervisor.found(`p${i}`, [], source)
       }
-      await world.pass(60_000)
-      assert.equal(world.linked.size, most, source)
+      await network.pass(60_000)
+      assert.equal(network.linked.size, most, source)
     }
   })
 
-  it('forgets whom it heard on the LAN and never reached', async () => {
-    await using world = new World()
-    world.alive.add('ann')
-    await world.start()
-    for (const peer of ['ann', 'made up']) await world.supervisor.found(peer, [`/p2p/${peer}`], 'lan')
-    await world.pass(5 * 60_000)
-    assert.deepEqual(world.forgotten, ['made up'])
-    assert.equal(world.dialled.filter(peer => peer === 'made up').length, 8)
+  it('forgets a peer that was discovered on the LAN but never reached', async () => {
+    await using network = new FakeNetwork()
+    network.alive.add('ann')
+    await network.start()
+    for (const peer of ['ann', 'made up']) await network.supervisor.found(peer, [`/p2p/${peer}`], 'lan')
+    await network.pass(5 * 60_000)
+    assert.deepEqual(network.forgotten, ['made up'])
+    assert.equal(network.dialled.filter(peer => peer === 'made up').length, 8)
   })
 
-  it('dials nobody but whom it was told with dial: false', async () => {
-    await using world = new World({ dial: false, bootstrap: ['/dns4/seed/tcp/1/p2p/seed'] })
-    world.alive.add('seed').add('ann').add('old')
-    world.remembered = ['old']
-    await world.start()
-    await world.supervisor.found('ann', [], 'lan')
-    await world.pass(60_000)
-    assert.deepEqual([...world.linked], ['seed'])
-    assert.deepEqual(world.dialled, ['seed'])
+  it('dials only bootstrap addresses with dial: false', async () => {
+    await using network = new FakeNetwork({ dial: false, bootstrap: ['/dns4/seed/tcp/1/p2p/seed'] })
+    network.alive.add('seed').add('ann').add('old')
+    network.remembered = ['old']
+    await network.start()
+    await network.supervisor.found('ann', [], 'lan')
+    await network.pass(60_000)
+    assert.deepEqual([...network.linked], ['seed'])
+    assert.deepEqual(network.dialled, ['seed'])
   })
 
-  it('tries the addresses that come with a refusal', async () => {
-    await using world = new World({ bootstrap: ['/dns4/seed/tcp/1/p2p/seed'] })
-    world.alive.add('seed').add('ann')
-    world.answer = peer =>
+  it('dials the addresses included in a refusal', async () => {
+    await using network = new FakeNetwork({ bootstrap: ['/dns4/seed/tcp/1/p2p/seed'] })
+    network.alive.add('seed').add('ann')
+    network.answer = peer =>
       peer === 'seed' ? { refused: 'full', addresses: ['/ip4/1.2.3.4/tcp/1/p2p/ann'] } : 'neighbour'
-    await world.start()
-    await world.pass(5_000)
-    assert.deepEqual([...world.linked], ['ann'])
+    await network.start()
+    await network.pass(5_000)
+    assert.deepEqual([...network.linked], ['ann'])
   })
 
-  it('warns while every peer is full, and retries when it was told to', async () => {
-    await using world = new World({ bootstrap: ['/dns4/seed/tcp/1/p2p/seed'] })
-    world.alive.add('seed')
-    world.answer = () => ({ refused: 'full', addresses: [], retryAfterS: 10 })
-    await world.start()
-    await world.pass(5_000)
-    world.answer = () => 'neighbour'
-    await world.pass(2_000)
-    assert.partialDeepStrictEqual(world.supervisor.warnings(), [{ reason: 'peers-full' }])
-    await world.pass(6_000)
-    assert.deepEqual([[...world.linked], world.supervisor.warnings()], [['seed'], []])
+  it('warns while every peer is full, and retries after retryAfterS', async () => {
+    await using network = new FakeNetwork({ bootstrap: ['/dns4/seed/tcp/1/p2p/seed'] })
+    network.alive.add('seed')
+    network.answer = () => ({ refused: 'full', addresses: [], retryAfterS: 10 })
+    await network.start()
+    await network.pass(5_000)
+    network.answer = () => 'neighbour'
+    await network.pass(2_000)
+    assert.partialDeepStrictEqual(network.supervisor.warnings(), [{ reason: 'peers-full' }])
+    await network.pass(6_000)
+    assert.deepEqual([[...network.linked], network.supervisor.warnings()], [['seed'], []])
   })
 
-  it('dials nobody whose addresses it does not believe, and asks who told them', async () => {
-    await using world = new World({ bootstrap: ['/dns4/seed/tcp/1/p2p/seed'] })
-    world.alive.add('seed').add('ann')
+  it('passes the referrer along with referred addresses, and does not dial them if they are untrusted', async () => {
+    await using network = new FakeNetwork({ bootstrap: ['/dns4/seed/tcp/1/p2p/seed'] })
+    network.alive.add('seed').add('ann')
     const addresses = ['/ip4/127.0.0.1/tcp/1/p2p/ann']
-    world.answer = () => ({ refused: 'full', addresses })
-    world.isBelieved = from => from !== 'seed'
-    await world.start()
-    await world.pass(5_000)
-    assert.deepEqual(world.told, [{ from: 'seed', addresses }])
-    assert.deepEqual(world.dialled, ['seed'])
+    network.answer = () => ({ refused: 'full', addresses })
+    network.isBelieved = from => from !== 'seed'
+    await network.start()
+    await network.pass(5_000)
+    assert.deepEqual(network.told, [{ from: 'seed', addresses }])
+    assert.deepEqual(network.dialled, ['seed'])
   })
 
-  it('leaves a peer alone that the user disconnected, until the user connects it', async () => {
-    await using world = new World({ bootstrap: ['/dns4/seed/tcp/1/p2p/seed'] })
-    world.alive.add('seed')
-    await world.start()
-    await world.pass(3_000)
-    await world.supervisor.disconnect('seed')
-    await world.pass(10 * 60_000)
-    assert.deepEqual([...world.linked], [])
-    await world.supervisor.connect('/dns4/seed/tcp/1/p2p/seed', new AbortController().signal)
-    assert.ok(world.linked.has('seed'))
+  it('does not redial a peer that the user disconnected, until the user reconnects it', async () => {
+    await using network = new FakeNetwork({ bootstrap: ['/dns4/seed/tcp/1/p2p/seed'] })
+    network.alive.add('seed')
+    await network.start()
+    await network.pass(3_000)
+    await network.supervisor.disconnect('seed')
+    await network.pass(10 * 60_000)
+    assert.deepEqual([...network.linked], [])
+    await network.supervisor.connect('/dns4/seed/tcp/1/p2p/seed', new AbortController().signal)
+    assert.ok(network.linked.has('seed'))
   })
 
-  it('waits for a caller to open the link, and opens it itself when lonely', async () => {
-    await using world = new World()
-    await world.start()
-    world.meet('ann', 'inbound')
-    await world.pass(2_000)
-    assert.deepEqual([...world.linked], [])
-    await world.pass(3_000)
-    assert.deepEqual([...world.linked], ['ann'])
+  it('waits for an inbound peer to open the link, then opens the link itself if it has no neighbours', async () => {
+    await using network = new FakeNetwork()
+    await network.start()
+    network.meet('ann', 'inbound')
+    await network.pass(2_000)
+    assert.deepEqual([...network.linked], [])
+    await network.pass(3_000)
+    assert.deepEqual([...network.linked], ['ann'])
   })
 
-  it('asks a peer that it dialled and that never said what it speaks', async () => {
-    await using world = new World()
-    await world.start()
-    world.contacts.set('ann', {
+  it('eventually opens a link to a dialled peer that never advertised the protocol', async () => {
+    await using network = new FakeNetwork()
+    await network.start()
+    network.contacts.set('ann', {
       peer: 'ann',
       direction: 'outbound',
-      since: world.now,
+      since: network.now,
       speaks: false,
       path: 'direct'
     })
-    await world.pass(5_000)
-    assert.deepEqual([...world.linked], [])
-    await world.pass(5_000)
-    assert.deepEqual([...world.linked], ['ann'])
+    await network.pass(5_000)
+    assert.deepEqual([...network.linked], [])
+    await network.pass(5_000)
+    assert.deepEqual([...network.linked], ['ann'])
   })
 
   it('links over a relay only while it has no other neighbour', async () => {
-    await using world = new World()
-    await world.start()
-    for (const peer of ['ana', 'ben']) world.meet(peer, 'outbound', 'relayed')
-    await world.pass(20_000)
-    assert.deepEqual([...world.linked], ['ana'])
+    await using network = new FakeNetwork()
+    await network.start()
+    for (const peer of ['ana', 'ben']) network.meet(peer, 'outbound', 'relayed')
+    await network.pass(20_000)
+    assert.deepEqual([...network.linked], ['ana'])
   })
 })

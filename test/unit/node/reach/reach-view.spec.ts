@@ -57,10 +57,10 @@ const CASES: Array<[facts: Partial<ReachStatus>, by: string, detail: string, adv
   ]
 ]
 
-describe('how a node is reached', () => {
-  for (const [facts, by, detail, advice] of CASES) {
-    it(`is said in one line: ${detail}`, () => {
-      const view = reachView({ ...none, ...facts }, peer => peer.toUpperCase(), NOW)
+describe("a node's reachability", () => {
+  for (const [reachStatus, by, detail, advice] of CASES) {
+    it(`is summarised in one line: ${detail}`, () => {
+      const view = reachView({ ...none, ...reachStatus }, peer => peer.toUpperCase(), NOW)
       assert.deepEqual([view.by, view.detail], [by, detail])
       if (advice === null) assert.equal(view.advice, null)
       else assert.match(view.advice as string, advice)
@@ -68,7 +68,7 @@ describe('how a node is reached', () => {
   }
 })
 
-describe('doctor names the obstacle', () => {
+describe("doctor's connectivity diagnosis for", () => {
   const bootstrap = [{ address: '/ip4/11.1.0.1/tcp/4801', isConnected: false }]
   const online = { isOnline: true, relays: ['cy'] }
   const cases: Array<[what: string, facts: Partial<ReachStatus>, expected: RegExp, absent: RegExp]> = [
@@ -127,10 +127,10 @@ describe('doctor names the obstacle', () => {
   ]
   for (const [what, given, expected, absent] of cases) {
     it(what, () => {
-      const facts = { ...none, ...given }
-      const reach = reachView(facts, String, NOW)
+      const reachStatus = { ...none, ...given }
+      const reach = reachView(reachStatus, String, NOW)
       const status = { addresses: ['here'], neighbours: 0, reach, warningDetails: [] } as unknown as Status
-      const text = networkChecks(status, facts)
+      const text = networkChecks(status, reachStatus)
         .map(({ detail }) => detail)
         .join('\n')
       assert.match(text, expected)
@@ -149,30 +149,30 @@ describe('doctor with a dead bootstrap address', () => {
   for (const neighbours of [0, 1])
     for (const hasAddress of [false, true])
       it(`reports it once, as a failure: ${neighbours} neighbours, public address ${hasAddress}`, () => {
-        const facts = { ...none, bootstrap, hasAddress }
-        const reach = reachView(facts, String, NOW)
+        const reachStatus = { ...none, bootstrap, hasAddress }
+        const reach = reachView(reachStatus, String, NOW)
         const status = { addresses: ['here'], neighbours, reach, warningDetails: [] } as unknown as Status
-        const reports = networkChecks(status, facts).filter(({ detail }) => /cannot reach/.test(detail))
+        const reports = networkChecks(status, reachStatus).filter(({ detail }) => /cannot reach/.test(detail))
         assert.deepEqual(
           reports.map(({ ok }) => ok),
           [false]
         )
       })
 
-  it('explains why it is no failure while other peers connect the node', () => {
-    const facts = { ...none, bootstrap, isOnline: true }
-    const reach = reachView(facts, String, NOW)
+  it('explains why it is not a failure while the node is online through other peers', () => {
+    const reachStatus = { ...none, bootstrap, isOnline: true }
+    const reach = reachView(reachStatus, String, NOW)
     const status = { addresses: ['here'], neighbours: 1, reach, warningDetails: [] } as unknown as Status
-    const check = networkChecks(status, facts).find(({ name }) => name === 'bootstrap')
+    const check = networkChecks(status, reachStatus).find(({ name }) => name === 'bootstrap')
     assert.equal(check?.ok, true)
     assert.match(check.detail, /^not needed now, .*cannot reach/)
   })
 })
 
-describe('the owner of a relay', () => {
+describe('the operator of a relay', () => {
   const MIB = 1024 * 1024
 
-  it('is warned about networks without quota, until it has refilled', () => {
+  it('is warned about networks that have exhausted their quota, until it refills', () => {
     const quota = new RelayQuota(1024 * MIB, 0)
     assert.deepEqual(quotaWarnings(quota.use(0)), [])
     quota.spend(['5.6.7.8', '5.6.7.9'], 64 * MIB, 0)
@@ -181,7 +181,7 @@ describe('the owner of a relay', () => {
     assert.deepEqual(quotaWarnings(quota.use(12 * NOW)), [])
   })
 
-  it('is warned when the total is used up', () => {
+  it('is warned when the total quota is exhausted', () => {
     const quota = new RelayQuota(10 * MIB, 0)
     quota.spend(['5.6.7.8'], 10 * MIB, 0)
     assert.match(

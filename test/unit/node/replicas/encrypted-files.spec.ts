@@ -4,8 +4,8 @@ import type { Content } from '../../../../src/node/api/api.ts'
 import { EncryptedFiles, type EncryptedPorts } from '../../../../src/node/replicas/encrypted-files.ts'
 import { CID_TEXT } from '../../wire/samples.ts'
 
-describe('an encrypted film', () => {
-  it('is read from any position, under the name that its link says', async () => {
+describe('an encrypted file', () => {
+  it('is decrypted from any offset, and takes its name from the link', async () => {
     const plain = Uint8Array.from({ length: 100 }, (_, i) => i)
     const key = new Uint8Array(32).fill(5)
     const encrypted = ctrFrom(key)(plain)

@@ -7,7 +7,7 @@ import { newRow } from '../../../../../src/node/placed/placed-index.ts'
 const ROOT = 'bafybeihdwdcefgh4dqkjv67uzcmw7ojee6xedzdetojuzjevtenxquvyku'
 const { digest } = parseCid(ROOT)
 
-/** Paths of what is fetched of a folder with files of these names. */
+/** Returns the local paths that are downloaded from a folder with these file names. */
 async function pathsOf(names: string[], only?: string[], base?: LocalVersion): Promise<string[]> {
   const entries = names.map(name => ({ name, codec: 'raw' as const, digest, dagSize: 1 }))
   const read = async () => ({ kind: 'folder' as const, entries, nodes: [] })
@@ -15,7 +15,7 @@ async function pathsOf(names: string[], only?: string[], base?: LocalVersion): P
   return (await listFolder(record, read, { safeName, numberedName }, base)).files.map(({ path }) => path)
 }
 
-describe('what is fetched of a folder', () => {
+describe('listFolder', () => {
   const cases: Array<[names: string[], paths: string[]]> = [
     [
       ['a:b.txt', 'a_b.txt'],
@@ -35,7 +35,7 @@ describe('what is fetched of a folder', () => {
     ]
   ]
   for (const [names, paths] of cases)
-    it(`leaves a name to the file that has it: ${names.join(', ')}`, async () => {
+    it(`resolves name collisions in favour of the file whose name is unchanged: ${names.join(', ')}`, async () => {
       assert.deepEqual(await pathsOf(names), paths)
     })
 
@@ -43,7 +43,7 @@ describe('what is fetched of a folder', () => {
     'was recovered after a lost index': { placing: ROOT },
     'has a conflict': { wanted: { cid: ROOT, size: 1 }, savedAs: 'a (2) (2)' }
   }))
-    it(`does not number a file to the name of one that ${what}`, async () => {
+    it(`does not give a file the numbered name of another file that ${what}`, async () => {
       const rows = [{ ...newRow('a (2)', 'a (2)'), ...state }]
       const base: LocalVersion = {
         row: source => rows.find(row => row.source === source),
@@ -68,13 +68,13 @@ describe('what is fetched of a folder', () => {
     })
   })
 
-  it('is found by the name that its provider has, and by that on this disk', async () => {
+  it('selects a file by either its remote name or its local name', async () => {
     const names = ['a:b.txt', 'a_b.txt', 'c.txt']
     assert.deepEqual(await pathsOf(names, ['a:b.txt']), ['a_b (2).txt'])
     assert.deepEqual(await pathsOf(names, ['a_b (2).txt']), ['a_b (2).txt'])
   })
 
-  it('@slow is listed in a moment, however many names become the same one', async () => {
+  it('@slow quickly lists 20,000 names that all sanitise to the same name', async () => {
     const names = Array.from({ length: 20_000 }, (_, i) =>
       i.toString(2).padStart(15, '0').replaceAll('0', ':').replaceAll('1', '?')
     )

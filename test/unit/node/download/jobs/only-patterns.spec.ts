@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { pathFilterFor } from '../../../../../src/node/download/placing/only-patterns.ts'
 
-describe('patterns of what is wanted of a folder', () => {
+describe('--only patterns', () => {
   const cases: Array<[patterns: string[] | undefined, path: string, wanted: boolean]> = [
     [undefined, 'a/b.txt', true],
     [['*.jpg'], 'b.jpg', true],
@@ -33,7 +33,7 @@ describe('patterns of what is wanted of a folder', () => {
     })
   }
 
-  it('finds a name as its provider has it, and as it is on this disk', () => {
+  it('match both the remote name and the sanitised local name', () => {
     for (const pattern of ['a:b.txt', 'a_b.txt', 'x?y/a:b.txt', 'x?y'])
       assert.equal(pathFilterFor([pattern])('x_y/a_b.txt', 'x?y/a:b.txt'), true, pattern)
     assert.equal(pathFilterFor(['a:c.txt'])('x_y/a_b.txt', 'x?y/a:b.txt'), false)

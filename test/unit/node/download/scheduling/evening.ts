@@ -1,5 +1,6 @@
 /**
- * A model of one node's downloads in virtual time. The real scheduler and request gate decide; peers, lines and disks are simulated.
+ * Simulates one node's downloads in virtual time. The scheduler and request gate are real; peers, connections and disks are
+ * simulated.
  */
 import { join } from 'node:path'
 import type { Random } from '../../../../../src/base/ports.ts'
@@ -17,7 +18,7 @@ import type {
 import { BLOCK_BYTES } from '../../../../../src/wire/limits.ts'
 
 export const STEP_MS = 1_000
-/** Blocks per step. */
+/** The upload rate of each peer, in blocks per step. */
 const RATES = { ana: 0.25, ben: 0.25, cleo: 1, dan: 4, eve: 0.5, fay: 0.1 }
 const PEERS = Object.keys(RATES) as Array<keyof typeof RATES>
 const KINDS: DownloadKind[] = [
@@ -45,7 +46,7 @@ export interface Download
   > {
   blocks: Block[]
   diskId: number
-  /** Undefined until it is planned. */
+  /** Whether disk space is reserved for the download. Undefined until the download is planned. */
   isPromised: boolean | undefined
   requester: Requester
 }
@@ -55,9 +56,9 @@ export interface Request {
   block: Block
   peer: string
   permit: Permit
-  /** Bytes. */
+  /** The number of bytes still to be delivered. */
   left: number
-  /** The reader of another download lacked a block from this peer when it was sent. */
+  /** Whether another download's reader was waiting for a block from this peer when the request was sent. */
   isBehindReader: boolean
 }
 
@@ -78,7 +79,7 @@ export class Evening {
     this.#random = random
   }
 
-  /** Something happens, or nothing. @returns whether the node has restarted */
+  /** Applies at most one random event. Returns whether the node has restarted. */
   disturb(): boolean {
     const chance = this.#random.next()
     const peer = this.#pick(PEERS)
@@ -100,15 +101,15 @@ export class Evening {
 
   decide(): [SchedulerInput, Schedule] {
     this.#close(({ peer }) => !this.online.has(peer))
-    const downloads = Object.freeze(this.downloads.map(each => Object.freeze(this.#facts(each))))
+    const downloads = Object.freeze(this.downloads.map(each => Object.freeze(this.#snapshot(each))))
     const situation = { downloads, freeBytes: new Map(this.freeBytes), servedAt: new Map(this.#servedAt) }
     this.#schedule = schedule(situation, this.now)
     return [situation, this.#schedule]
   }
 
-  /** Carries out the last decisions, and lets one step pass. @returns the requests that were sent */
+  /** Applies the latest decisions and advances by one step. Returns the requests that were sent. */
   advance(): Request[] {
-    for (const download of this.downloads) this.#obey(download)
+    for (const download of this.downloads) this.#applyDecision(download)
     const awaited = new Map(this.downloads.map(each => [each, this.#awaitedBy(each)]))
     for (const [download, peers] of awaited) download.requester.reset(peers)
     const sent = this.downloads.flatMap(download => this.#request(download, awaited))
@@ -117,7 +118,7 @@ export class Evening {
     return sent
   }
 
-  #obey(download: Download): void {
+  #applyDecision(download: Download): void {
     const decision = this.#schedule?.decisions.get(download.id)
     const { status } = download
     download.turns = decision?.action === 'run' ? decision.turns : []
@@ -135,7 +136,7 @@ export class Evening {
       if (decision.action === 'search' && decision.reason === 'no-source') return
       if (decision.action === 'run' && status !== 'running')
         this.#servedAt.set(download.account, ++this.#count)
-      // Each of these takes a step: listing, planning, and the promise.
+      // Listing, planning and reserving disk space each take one step.
       if (download.isListed && decision.action === 'run')
         download.isPromised = download.isPromised !== undefined
       download.isListed = true
@@ -184,15 +185,15 @@ export class Evening {
     }
   }
 
-  #close(isMeant: (request: Request) => boolean): void {
-    for (const { block, permit } of this.#open.filter(isMeant)) {
+  #close(matches: (request: Request) => boolean): void {
+    for (const { block, permit } of this.#open.filter(matches)) {
       block.status = 'missing'
       permit.end()
     }
-    this.#open = this.#open.filter(request => !isMeant(request))
+    this.#open = this.#open.filter(request => !matches(request))
   }
 
-  #facts(download: Download): DownloadSnapshot {
+  #snapshot(download: Download): DownloadSnapshot {
     const {
       id,
       account,

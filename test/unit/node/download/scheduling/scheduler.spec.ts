@@ -35,7 +35,7 @@ const many = (name: string, sources: string, count: number, more?: Partial<Downl
 const running = { status: 'running' } as const
 const claim = (bytes: number, isPromised = false) => ({ disk: { id: 1, bytes, isPromised } })
 
-/** For each download: `run`, `search`, or the reason for which it waits. */
+/** Returns the decision for each download: `run`, `search`, or the reason why it waits. */
 function outcomes(downloads: DownloadSnapshot[], servedAt: Record<string, number> = {}): string[] {
   const situation = { downloads, freeBytes: new Map([[1, 65]]), servedAt: new Map(Object.entries(servedAt)) }
   const { decisions } = schedule(situation, 100_000)
@@ -130,7 +130,7 @@ describe('the download scheduler', () => {
     assert.deepEqual(outcomes([...busy, download('a', 'a'), download('e', 'e')]).slice(-2), ['limit', 'run'])
   })
 
-  it('searches for the download of another offline peer before more of the same one', () => {
+  it('searches for a download from another offline peer before more downloads from the same peer', () => {
     const searching = many('song', '', 8, { group: 'a', status: 'searching', startedAt: 90_000 })
     const decided = outcomes([
       ...searching,
@@ -140,7 +140,7 @@ describe('the download scheduler', () => {
     assert.deepEqual(decided.slice(-3), ['no-source', 'no-source', 'search'])
   })
 
-  it('ends a search after its turn, if another download waits for one', () => {
+  it('ends a search after its time slice if another download is waiting to search', () => {
     const at = (startedAt: number) => [
       ...many('song', '', 8, { group: 'a', status: 'searching', startedAt }),
       download('next', '', { group: 'a' })
@@ -148,18 +148,18 @@ describe('the download scheduler', () => {
     assert.deepEqual([outcomes(at(80_000)).at(-1), outcomes(at(60_000)).at(-1)], ['no-source', 'search'])
   })
 
-  it('keeps its rules through a long evening, and finishes everything @slow', () => {
+  it('keeps its invariants through a long random simulation, and finishes every download @slow', () => {
     const seen = new Set<string>()
     const run = (seed: number): void => {
-      const evening = new Evening(seededRandom(seed))
+      const simulation = new Evening(seededRandom(seed))
       const bulkAt = new Map<string, number>()
       const step = (): void => {
-        const [situation, decided] = evening.decide()
+        const [situation, decided] = simulation.decide()
         assertRules(situation, decided)
         for (const decision of decided.decisions.values())
           seen.add('reason' in decision ? `${decision.action} ${decision.reason}` : 'run')
-        const { now } = evening
-        for (const { download, peer, permit, isBehindReader } of evening.advance()) {
+        const { now } = simulation
+        for (const { download, peer, permit, isBehindReader } of simulation.advance()) {
           if (permit.isPrompt || download.kind === 'urgent') continue
           assert.ok(
             download.turns.includes(peer) || decided.isFree(peer, download.kind),
@@ -169,18 +169,18 @@ describe('the download scheduler', () => {
           if (isBehindReader) assert.ok(now - (bulkAt.get(peer) ?? -Infinity) >= 20_000, 'readers come first')
           bulkAt.set(peer, now)
         }
-        for (const free of evening.freeBytes.values()) assert.ok(free >= 0, 'the reserve is untouched')
+        for (const free of simulation.freeBytes.values()) assert.ok(free >= 0, 'the reserve is untouched')
       }
       for (let i = 0; i < 3_000; i++) {
-        if (evening.disturb()) bulkAt.clear()
+        if (simulation.disturb()) bulkAt.clear()
         step()
       }
-      for (const { blocks } of evening.downloads)
-        for (const { holders } of blocks) evening.online.add(holders[0] as string)
-      for (const disk of evening.freeBytes.keys()) evening.free(disk, 10_000)
-      for (let i = 0; i < 20_000 && evening.downloads.length > 0; i++) step()
-      assert.deepEqual(evening.downloads, [])
-      assert.ok(evening.finished > 100, `${evening.finished} downloads`)
+      for (const { blocks } of simulation.downloads)
+        for (const { holders } of blocks) simulation.online.add(holders[0] as string)
+      for (const disk of simulation.freeBytes.keys()) simulation.free(disk, 10_000)
+      for (let i = 0; i < 20_000 && simulation.downloads.length > 0; i++) step()
+      assert.deepEqual(simulation.downloads, [])
+      assert.ok(simulation.finished > 100, `${simulation.finished} downloads`)
     }
     fc.assert(fc.property(fc.noShrink(fc.nat()), run), { numRuns: 2 })
     const waits = ['disk', 'limit', 'no-source', 'same-path', 'source-busy'].map(reason => `wait ${reason}`)
@@ -195,8 +195,8 @@ describe('the download scheduler', () => {
 })
 
 function assertRules({ downloads, freeBytes }: SchedulerInput, { decisions }: Schedule): void {
-  const decided = downloads.flatMap(facts =>
-    facts.status === 'ending' ? [] : { ...facts, decision: decisions.get(facts.id)! }
+  const decided = downloads.flatMap(snapshot =>
+    snapshot.status === 'ending' ? [] : { ...snapshot, decision: decisions.get(snapshot.id)! }
   )
   assert.equal(decisions.size, decided.length)
   const runs = decided.filter(({ decision }) => decision.action === 'run')

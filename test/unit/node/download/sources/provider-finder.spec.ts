@@ -6,7 +6,7 @@ import { aHit, CID } from '../../../../support/api-samples.ts'
 import { MemoryEntryStore } from '../../../../support/memory-entry-store.ts'
 
 describe('ProviderFinder', () => {
-  /** Searches tell `events`. */
+  /** Returns a finder whose searches yield `events`. */
   const finderOf = (events: SearchEvent[]): ProviderFinder =>
     new ProviderFinder({
       clock: systemClock,
@@ -20,20 +20,20 @@ describe('ProviderFinder', () => {
     })
   const provider = (peerId: string) => ({ peerId, nickname: '', how: 'known', confirmed: false }) as const
 
-  it('names those last that said they do not have it', async () => {
+  it('lists last the peers that reported not having the cid', async () => {
     const finder = finderOf([])
     finder.name(CID, ['ann', 'bob', 'me'])
     finder.name(CID, ['bob', 'ann', 'cid'], ['ann'])
     assert.deepEqual(await finder.known(CID), ['bob', 'cid', 'ann'])
   })
 
-  it('asks the DHT for a cid, unless it is from a restricted share', async () => {
+  it('queries the DHT for a cid, unless the cid is from a restricted share', async () => {
     for (const known of [undefined, { cid: CID, peers: ['ann'] }]) {
-      const asked: string[] = []
+      const queried: string[] = []
       const routing = {
         isReady: true,
         async *find(cid: string) {
-          asked.push(cid)
+          queried.push(cid)
           yield 'bob'
         }
       }
@@ -47,11 +47,11 @@ describe('ProviderFinder', () => {
         restricted
       })
       await Array.fromAsync(finder.find(CID, new AbortController().signal))
-      assert.deepEqual(asked, known ? [] : [CID])
+      assert.deepEqual(queried, known ? [] : [CID])
     }
   })
 
-  it('does not name those of a search that deny', async () => {
+  it('omits providers in a search hit that deny having the cid', async () => {
     const hit: Hit = aHit({ providers: [provider('bob'), { ...provider('ann'), denied: true }] })
     const found = finderOf([{ type: 'hit', ...hit }]).find(CID, new AbortController().signal)
     assert.deepEqual(await Array.fromAsync(found), ['bob'])

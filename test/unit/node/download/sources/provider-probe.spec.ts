@@ -6,13 +6,16 @@ import { ManualClock } from '../../../../support/manual-clock.ts'
 
 const NEVER = new AbortController().signal
 
-/** A provider that answers `have` like this, and whether its session was closed. */
-function provider(answer: HaveResponse | Error) {
+/**
+ * Creates a probe whose provider returns or throws `response` for `have`. `state` records the dials and whether the session was
+ * closed.
+ */
+function provider(response: HaveResponse | Error) {
   const state = { isClosed: false, reached: [] as string[] }
   const session = {
     have: async () => {
-      if (answer instanceof Error) throw answer
-      return answer
+      if (response instanceof Error) throw response
+      return response
     },
     close: async () => {
       state.isClosed = true
@@ -44,14 +47,14 @@ describe('ProviderProbe', () => {
     { name: 'no answer', answer: new Error('gone'), has: null }
   ]
   for (const { name, answer, has } of cases) {
-    it(`takes a provider that has ${name} for ${has}`, async () => {
+    it(`classifies a provider that has ${name} as ${has}`, async () => {
       const { check, state } = provider(answer)
       assert.equal(await check.has('peer', 'cid', NEVER), has)
       assert.deepEqual([state.isClosed, state.reached], [true, ['peer']])
     })
   }
 
-  it('says nothing of one that cannot be reached', async () => {
+  it('returns null for an unreachable provider', async () => {
     const reach = async () => {
       throw new Error('no way')
     }
@@ -65,9 +68,12 @@ describe('ProviderProbe', () => {
     assert.equal(await check.has('peer', 'cid', NEVER), null)
   })
 
-  describe('where no address is known', () => {
-    /** Peers that are known, those that others know, and who was looked for. */
-    function lost(elsewhere: readonly string[] | 'nobody answers') {
+  describe('without a known address', () => {
+    /**
+     * Creates a probe that knows no addresses. A lookup finds only the peers in `elsewhere`, and `state.sought` records the
+     * lookups.
+     */
+    function probeWithoutAddresses(elsewhere: readonly string[] | 'nobody answers') {
       const state = { clock: new ManualClock(), known: new Set<string>(), sought: [] as string[], aborted: 0 }
       const session = {
         have: async () => ({ kind: 'have', bits: Uint8Array.of(1), total: 1 }),
@@ -92,15 +98,15 @@ describe('ProviderProbe', () => {
       return { check, state }
     }
 
-    it('others are asked, and the provider then', async () => {
-      const { check, state } = lost(['ann'])
+    it('looks up the provider once, and then probes it', async () => {
+      const { check, state } = probeWithoutAddresses(['ann'])
       assert.equal(await check.has('ann', 'cid', NEVER), true)
       assert.equal(await check.has('ann', 'cid', NEVER), true)
       assert.deepEqual(state.sought, ['ann'])
     })
 
-    it('nothing is said of one that nobody knows, who is not looked for again soon', async () => {
-      const { check, state } = lost([])
+    it('returns null if the lookup fails, and does not repeat the lookup for a minute', async () => {
+      const { check, state } = probeWithoutAddresses([])
       assert.equal(await check.has('ann', 'cid', NEVER), null)
       assert.equal(await check.has('ann', 'cid', NEVER), null)
       assert.deepEqual(state.sought, ['ann'])
@@ -109,8 +115,8 @@ describe('ProviderProbe', () => {
       assert.deepEqual(state.sought, ['ann', 'ann'])
     })
 
-    it('two are looked for at a time, until the search ends', async () => {
-      const { check, state } = lost('nobody answers')
+    it('runs at most two lookups concurrently, and aborts them when the search ends', async () => {
+      const { check, state } = probeWithoutAddresses('nobody answers')
       const ended = new AbortController()
       const all = ['ann', 'bob', 'cid'].map(peer => check.has(peer, 'cid', ended.signal))
       assert.equal(await all[2], null)
@@ -120,8 +126,8 @@ describe('ProviderProbe', () => {
       assert.equal(state.aborted, 2)
     })
 
-    it('they are looked for a second at most', async () => {
-      const { check, state } = lost('nobody answers')
+    it('aborts a lookup after one second', async () => {
+      const { check, state } = probeWithoutAddresses('nobody answers')
       const answer = check.has('ann', 'cid', NEVER)
       await state.clock.advance(1_000)
       assert.equal(await answer, null)

@@ -7,7 +7,7 @@ import { type PoolPorts, SourcePool } from '../../../../../src/node/download/sou
 import { completeClock } from '../../../../../src/node/timing/system-clock.ts'
 import { Swarm } from '../../../../../src/swarm/index.ts'
 
-/** A pool in which `ann` is a source. */
+/** Returns a pool in which `ann` is a source. */
 async function poolWithAnn(ports: Partial<PoolPorts> = {}): Promise<SourcePool> {
   const { promise: used, resolve: onUsed } = Promise.withResolvers<void>()
   const pool = new SourcePool(
@@ -32,7 +32,7 @@ async function poolWithAnn(ports: Partial<PoolPorts> = {}): Promise<SourcePool> 
 }
 
 describe('SourcePool', () => {
-  it('credits a source with what was verified only after it had left, and bans it for what was wrong', async () => {
+  it('credits a source for blocks verified after it left, and bans it for a bad block', async () => {
     const pool = await poolWithAnn()
     const ann = pool.get('ann')
     assert.ok(ann)
@@ -93,7 +93,7 @@ describe('SourcePool', () => {
     assert.equal(found, 1)
   })
 
-  it('dials others although sources that never deliver keep coming back', async () => {
+  it('dials new peers even though sources that never deliver keep reconnecting', async () => {
     let now = 0
     const pool = await poolWithAnn({ blocks: () => 1, clock: completeClock({ now: () => now }) })
     assert.ok(pool.join('ben'))
@@ -109,7 +109,7 @@ describe('SourcePool', () => {
     await pool.close()
   })
 
-  it('counts a source whose earlier dial has failed, so that an overloaded class does not dial ever more', async () => {
+  it('counts a source whose earlier dial failed, so that overload does not cause ever more dials', async () => {
     let now = 0
     const pool = await poolWithAnn({ blocks: () => 1, clock: completeClock({ now: () => now }) })
     assert.ok(pool.join('ben'))
@@ -122,7 +122,7 @@ describe('SourcePool', () => {
     await pool.close()
   })
 
-  it('still says who gave what when it is closed', async () => {
+  it('still reports the bytes from each source after it is closed', async () => {
     const pool = await poolWithAnn()
     const ann = pool.get('ann')
     assert.ok(ann)

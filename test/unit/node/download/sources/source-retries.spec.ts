@@ -2,21 +2,21 @@ import assert from 'node:assert/strict'
 import { SourceRetries } from '../../../../../src/node/download/sources/source-retries.ts'
 
 describe('SourceRetries', () => {
-  it('tries one that was of use again after a moment, then ever more rarely', () => {
+  it('retries a useful source with exponential backoff from 250 ms to 30 s', () => {
     const retries = new SourceRetries()
-    const pauses: number[] = []
+    const delays: number[] = []
     let now = 0
     for (let i = 0; i < 10; i++) {
       retries.onLeft('ann', 'closed', i === 0, now)
       const since = now
       while (!retries.due(now).includes('ann')) now += 50
-      pauses.push(now - since)
+      delays.push(now - since)
     }
-    assert.deepEqual(pauses.slice(0, 4), [250, 500, 1_000, 2_000])
-    assert.equal(Math.max(...pauses), 30_000)
+    assert.deepEqual(delays.slice(0, 4), [250, 500, 1_000, 2_000])
+    assert.equal(Math.max(...delays), 30_000)
   })
 
-  it('begins anew when it gave a block', () => {
+  it('resets the backoff when the source delivers a block', () => {
     const retries = new SourceRetries()
     for (let i = 0; i < 5; i++) retries.onLeft('ann', 'closed', true, 0)
     assert.equal(retries.mayTry('ann', 1_000), false)
@@ -25,7 +25,7 @@ describe('SourceRetries', () => {
     assert.ok(retries.mayTry('ann', 1_250))
   })
 
-  it('waits longer for one that fell silent, and never calls one that was of no use', () => {
+  it('waits longer for a source that went silent, and never schedules a retry of a useless source', () => {
     const retries = new SourceRetries()
     retries.onLeft('silent', 'silent', true, 0)
     retries.onLeft('useless', 'closed', false, 0)
@@ -35,7 +35,7 @@ describe('SourceRetries', () => {
     assert.equal(retries.mayTry('useless', 10_000), true)
   })
 
-  it('retries a useful source at once when it has connected again', () => {
+  it('retries a useful source immediately when it has reconnected', () => {
     const retries = new SourceRetries()
     for (let i = 0; i < 8; i++) retries.onLeft('ann', 'closed', true, 1_000, 500)
     retries.wakeConnected(() => undefined)
@@ -45,7 +45,7 @@ describe('SourceRetries', () => {
     assert.deepEqual(retries.due(2_000), ['ann'])
   })
 
-  it('bounds what it remembers', () => {
+  it('tracks at most 256 sources', () => {
     const retries = new SourceRetries()
     for (let i = 0; i < 300; i++) retries.onLeft(`p${i}`, 'closed', true, 0)
     assert.equal(retries.due(60_000).length, 256)

@@ -8,8 +8,8 @@ import { type FetchPlan, SwarmRunner } from '../../../../../src/node/download/so
 import { completeClock } from '../../../../../src/node/timing/system-clock.ts'
 import { Swarm } from '../../../../../src/swarm/index.ts'
 
-/** The size of the pool after its first source has named twenty others. */
-async function sourcesWith(answer: 'busy' | 'piece'): Promise<number> {
+/** Returns the size of the pool after its first source has referred twenty other peers. */
+async function sourcesWith(response: 'busy' | 'piece'): Promise<number> {
   const named = Array.from({ length: 20 }, (_, i) => ({ peer: `peer ${i}`, addresses: [] }))
   const session = {
     sources: () => setImmediate(named),
@@ -41,7 +41,7 @@ async function sourcesWith(answer: 'busy' | 'piece'): Promise<number> {
     bytesOf: () => 1,
     askHave: async () => 'all',
     fetch: async () =>
-      answer === 'busy'
+      response === 'busy'
         ? { kind: 'refused', reason: 'busy', position: 3 }
         : { kind: 'piece', bytes: 1, keep: async () => 'whole' }
   }
@@ -65,7 +65,7 @@ async function sourcesWith(answer: 'busy' | 'piece'): Promise<number> {
 }
 
 describe('SwarmRunner', () => {
-  it('finds six sources, not counting one whose upload queue it waits in', async () => {
+  it('collects six sources, not counting a source that has queued the request', async () => {
     assert.deepEqual([await sourcesWith('piece'), await sourcesWith('busy')], [6, 7])
   })
 })
