@@ -38,7 +38,7 @@ describe('Data folders written by version 0.2.0', function () {
   const text = async (...path: string[]): Promise<string> =>
     (await readFile(join(folder, ...path), 'utf8')).trim()
 
-  it('keep blocks and saved settings, and publish no private download', async () => {
+  it('keep blocklist entries and saved settings, and publish no private download', async () => {
     const follower = await start('follower')
     const { nickname, rates } = follower.status()
     assert.deepEqual([nickname, rates.upload], ['bea', 2_000_000])

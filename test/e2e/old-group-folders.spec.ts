@@ -28,13 +28,13 @@ describe('Data folders written by version 0.3.0', function () {
 
   afterEach(async () => await resources.disposeAsync())
 
-  const inTime = () => ({ signal: AbortSignal.timeout(WITHIN.within) })
+  const withTimeout = () => ({ signal: AbortSignal.timeout(WITHIN.within) })
 
   async function start(name: string, peer?: NodeApi): Promise<NodeApi> {
     const data = join(folder, name)
     const options = { data, downloads: `${data}-downloads`, listen: '127.0.0.1:0', lan: false, dht: false }
     const { node } = resources.use(await createNode({ ...options, name, dial: false }))
-    await peer?.connect(node.status().addresses[0] as string, inTime())
+    await peer?.connect(node.status().addresses[0] as string, withTimeout())
     return node
   }
 
@@ -43,11 +43,11 @@ describe('Data folders written by version 0.3.0', function () {
   const exists = (path: string): boolean => existsSync(join(folder, path))
 
   async function found(node: NodeApi, words: string): Promise<string[]> {
-    const events = await Array.fromAsync(node.search({ text: words }, inTime()))
+    const events = await Array.fromAsync(node.search({ text: words }, withTimeout()))
     return events.flatMap(event => (event.type === 'hit' ? [event.path] : [])).sort()
   }
 
-  /** For each group folder: its name, its strays, and each member's state and number of conflicts. */
+  /** Returns each group folder's name and stray files, and each member's follow state and number of conflicts. */
   async function groupFolders(node: NodeApi): Promise<unknown[]> {
     const folders = (await node.groupFolders.list()).sort((a, b) => a.name.localeCompare(b.name))
     return folders.map(({ name, strays, members }) => [
@@ -76,7 +76,7 @@ describe('Data folders written by version 0.3.0', function () {
     assert.deepEqual([ana.status().warnings, ben.status().warnings], [[], []])
   })
 
-  it('continue the album and the inbox, without conflicts', async () => {
+  it('keep synchronising the album and the inbox, without conflicts', async () => {
     const ana = await start('ana')
     const ben = await start('ben', ana)
     await write('ana-downloads/Holiday/ana/dunes.txt', 'the dunes')

@@ -35,11 +35,11 @@ describe('Data folders of an author and a holder, written by the previous releas
   async function start(name: string, ...flags: string[]): Promise<Started> {
     const data = join(folder, name)
     const own = ['--data', data, '--downloads', `${data}-downloads`, '--listen', '/ip4/127.0.0.1/tcp/0']
-    const alone = ['--api', '127.0.0.1:0', '--no-lan', '--no-dht', '--no-dial']
+    const isolated = ['--api', '127.0.0.1:0', '--no-lan', '--no-dht', '--no-dial']
     const times = ['--replica-times', 'pollMs=300,checkMs=300']
     // Otherwise the warnings would depend on this machine's router.
-    alone.push('--trust-lan', 'any')
-    const run = resources.use(new ProgramRun(['start', '--json', ...own, ...alone, ...times, ...flags]))
+    isolated.push('--trust-lan', 'any')
+    const run = resources.use(new ProgramRun(['start', '--json', ...own, ...isolated, ...times, ...flags]))
     const ready = await run.line<{ addresses: [string]; api: string }>(({ type }) => type === 'ready', 30_000)
     return { ...(await remoteApi(run, data)), address: ready.addresses[0], url: `${ready.api}/api/v1` }
   }
@@ -65,7 +65,7 @@ describe('Data folders of an author and a holder, written by the previous releas
     await eventually(async () => (await author.shares()).some(({ cid }) => cid === download?.cid), WITHIN)
   })
 
-  it('serve every copy without the author', async () => {
+  it('serve every replica without the author', async () => {
     assert.deepEqual(await holder.downloads(), [])
     await eventually(async () => (await holder.search('beach')).hits.length > 0, WITHIN)
     for (const { cid, name } of (await holder.replicas()).replicas)

@@ -1,5 +1,6 @@
 /**
- * The first start on the data folder of each release. `offered.json` in each fixture is what that release itself offers.
+ * Tests the first start on a data folder from each release. Each fixture's `offered.json` records the files that the release
+ * itself shared.
  */
 import assert from 'node:assert/strict'
 import { readFileSync, watch } from 'node:fs'
@@ -15,7 +16,7 @@ import { unpackFixture } from '../support/old-data.ts'
 import { requires } from '../support/platform.ts'
 
 const WITHIN = { within: 30_000 }
-/** The first node of each has the most downloads. */
+/** The label, fixture and node names of each release. The first node listed has the most downloads. */
 const RELEASES = [
   ['0.1.0', 'data-1', ['bob']],
   ['commit b33fc4f', 'data-2', ['author', 'holder']],
@@ -24,10 +25,13 @@ const RELEASES = [
   ['0.4.0', 'data-5', ['ben', 'ana']],
   ['0.5.0', 'data-6', ['ben', 'ana']]
 ] as const
-/** Each start continues the work of the previous one, and is killed after so many changes in the data folder. */
+/**
+ * The number of changes in the data folder after which each start is killed. Each start continues the upgrade of the previous
+ * start.
+ */
 const KILLED_AFTER = [1, 4, 8, 16, 32]
-/** Free space is added in these steps, KiB, until the node starts. */
-const ROOM_STEPS = [0, 32, 64, 128, 256, 512, 1_024, 2_048]
+/** The steps in which free space is added until the node starts, in KiB. */
+const FREE_SPACE_STEPS_KIB = [0, 32, 64, 128, 256, 512, 1_024, 2_048]
 
 for (const [release, fixture, names] of RELEASES)
   describe(`A data folder of ${release}`, function () {
@@ -52,8 +56,8 @@ for (const [release, fixture, names] of RELEASES)
       return resources.use(startAlone(data, join(folder, name === 'bob' ? 'downloads' : `${name}-downloads`)))
     }
 
-    /** Also fails if anything else is offered for a moment. */
-    async function startSame(name: string, data = join(folder, name)): Promise<ProgramRun> {
+    /** Starts a node and waits until it shares the expected files. Fails if any other file is shared, even briefly. */
+    async function startAndVerify(name: string, data = join(folder, name)): Promise<ProgramRun> {
       const run = start(name, data)
       await run.line(({ type }) => type === 'ready', WITHIN.within)
       const seen = new Set<string>()
@@ -67,7 +71,7 @@ for (const [release, fixture, names] of RELEASES)
     }
 
     async function startApi(name: string): Promise<TestApi> {
-      return await remoteApi(await startSame(name), join(folder, name))
+      return await remoteApi(await startAndVerify(name), join(folder, name))
     }
 
     async function assertUndamaged(run: ProgramRun, data: string): Promise<TestApi> {
@@ -76,16 +80,16 @@ for (const [release, fixture, names] of RELEASES)
       return api
     }
 
-    it('offers and withholds the same files, with the same cids', async () => {
+    it('shares and withholds the same files after the upgrade, with the same cids', async () => {
       for (const name of names) {
-        const run = await startSame(name)
+        const run = await startAndVerify(name)
         await assertUndamaged(run, join(folder, name))
         await run.end('SIGTERM')
       }
-      await assertUndamaged(await startSame(first), join(folder, first))
+      await assertUndamaged(await startAndVerify(first), join(folder, first))
     })
 
-    it('does so after starts that were killed', async () => {
+    it('shares the same files after the upgrade was killed repeatedly', async () => {
       const data = join(folder, first)
       for (let changes of KILLED_AFTER) {
         const { promise: isDue, resolve } = Promise.withResolvers<void>()
@@ -96,10 +100,10 @@ for (const [release, fixture, names] of RELEASES)
         )
         await run.end('SIGKILL')
       }
-      await assertUndamaged(await startSame(first), data)
+      await assertUndamaged(await startAndVerify(first), data)
     })
 
-    it('offers nothing else while the disk is too full, and the same once there is room', async function () {
+    it('shares no extra files while the disk is full, and the same files once space is freed', async function () {
       const why = await whyNoDisks()
       if (why !== undefined) {
         ;(this.test as Mocha.Test).title += ` [skipped: ${why}]`
@@ -109,7 +113,7 @@ for (const [release, fixture, names] of RELEASES)
       const [data, ballast] = [join(folder, 'disk/data'), join(folder, 'disk/ballast')]
       await cp(join(folder, first), data, { recursive: true })
       await disk.fill()
-      for (const kib of ROOM_STEPS) {
+      for (const kib of FREE_SPACE_STEPS_KIB) {
         await truncate(ballast, (await stat(ballast)).size - kib * 1_024)
         const run = start(first, data)
         const [ready] = await Promise.allSettled([run.line(({ type }) => type === 'ready', WITHIN.within)])
@@ -122,11 +126,11 @@ for (const [release, fixture, names] of RELEASES)
         assert.equal((await run.ended).code, 6)
       }
       await rm(ballast)
-      await assertUndamaged(await startSame(first, data), data)
+      await assertUndamaged(await startAndVerify(first, data), data)
     })
 
     if (fixture === 'data-5')
-      it('keeps its tags, its follow and its reshares, and gives a stranger no private download', async () => {
+      it('keeps its tags, its follow and its reshares, and shows no private download to an unknown peer', async () => {
         const ben = await startApi('ben')
         const run = start('stranger')
         await run.line(({ type }) => type === 'ready', WITHIN.within)
@@ -151,7 +155,7 @@ for (const [release, fixture, names] of RELEASES)
       })
 
     if (fixture === 'data-6')
-      it('finishes its downloads when their owner returns, and fetches no verified block again', async () => {
+      it('finishes its downloads when their provider returns, without refetching verified blocks', async () => {
         const ben = await startApi('ben')
         const ana = await startApi('ana')
         await ana.connect((await ben.status()).addresses[0] as string)

@@ -8,7 +8,7 @@ import { requires } from '../support/platform.ts'
 
 const SCRIPT = resolve(import.meta.dirname, '../../scripts/release.mjs')
 
-describe('a release', function () {
+describe('the release script', function () {
   requires(this, 'Linux')
 
   for (const [what, top, message, checksum] of [
@@ -17,7 +17,7 @@ describe('a release', function () {
     ['is for another system', 'node-v24.99.0-linux-x64', /not a Node archive for darwin-x64/],
     ['has another checksum', 'node-v24.99.0-darwin-x64', /does not match the checksum/, '0'.repeat(64)]
   ] as const)
-    it(`refuses a Node that ${what}`, async () => {
+    it(`refuses a Node.js archive that ${what}`, async () => {
       await using folder = await temporaryFolder()
       const archive = folder.join('node.tar.gz')
       await folder.write(`${top}/bin/node`)

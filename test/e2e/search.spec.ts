@@ -1,5 +1,5 @@
 /**
- * `p2pnode search` against running nodes: the picture of a flood.
+ * Tests the SVG diagram of a flood that `p2pnode search` draws, against running nodes.
  */
 import assert from 'node:assert/strict'
 import { access, readFile, writeFile } from 'node:fs/promises'
@@ -9,7 +9,7 @@ import { line, type ProcessNode, Testnet } from '../../src/testnet/index.ts'
 describe('p2pnode search --svg', function () {
   this.timeout(60_000)
   let net: Testnet
-  let asker: ProcessNode
+  let searcher: ProcessNode
 
   before(async () => {
     net = await Testnet.start({ nodes: 3, topology: line, isolation: 'process' }, async ({ nodes }) => {
@@ -18,15 +18,22 @@ describe('p2pnode search --svg', function () {
       await writeFile(path, 'roses are red')
       await last?.share(path)
     })
-    asker = net.nodes[0] as ProcessNode
+    searcher = net.nodes[0] as ProcessNode
     await net.caughtUp(1)
   })
 
   after(async () => await net[Symbol.asyncDispose]())
 
-  it('draws every node and link that a flood came to', async () => {
-    const file = join(asker.folder, 'flood.svg')
-    const { code, objects, stderr } = await asker.cli('search', 'poem', '--strategy', 'flood', '--svg', file)
+  it('draws every node and link that a flood reached', async () => {
+    const file = join(searcher.folder, 'flood.svg')
+    const { code, objects, stderr } = await searcher.cli(
+      'search',
+      'poem',
+      '--strategy',
+      'flood',
+      '--svg',
+      file
+    )
     assert.equal(code, 0, stderr)
     assert.deepEqual(
       objects.map(({ type }) => type),
@@ -43,13 +50,13 @@ describe('p2pnode search --svg', function () {
     assert.ok(svg.includes('poem: 2 nodes, 2 copies'))
     const names = [...svg.matchAll(/>(\w+)~\w{4}<\/text>/g)].map(([, name]) => name)
     assert.deepEqual(names.sort(), ['node0', 'node1', 'node2'])
-    // Titles say which node is which.
+    // The SVG titles identify each node by its peer id.
     for (const { peerId } of net.nodes.slice(1) as ProcessNode[]) assert.ok(svg.includes(peerId), peerId)
   })
 
-  it('says so when nothing was flooded, since all was known already, and writes no file', async () => {
-    const file = join(asker.folder, 'nothing.svg')
-    const { code, objects, stderr } = await asker.cli('search', 'poem', '--svg', file)
+  it('exits with 2 and writes no file if the catalog made a flood unnecessary', async () => {
+    const file = join(searcher.folder, 'nothing.svg')
+    const { code, objects, stderr } = await searcher.cli('search', 'poem', '--svg', file)
     assert.equal(code, 2)
     assert.deepEqual(
       objects.slice(0, 2).map(({ type }) => type),
@@ -59,9 +66,9 @@ describe('p2pnode search --svg', function () {
     await assert.rejects(access(file))
   })
 
-  it('says which file it cannot write', async () => {
-    const file = join(asker.folder, 'missing', 'flood.svg')
-    const { code, stderr } = await asker.cli('search', 'poem', '--strategy', 'flood', '--svg', file)
+  it('exits with 6 and names the file if it cannot be written', async () => {
+    const file = join(searcher.folder, 'missing', 'flood.svg')
+    const { code, stderr } = await searcher.cli('search', 'poem', '--strategy', 'flood', '--svg', file)
     assert.equal(code, 6)
     assert.ok(JSON.parse(stderr).message.includes(file))
   })

@@ -19,7 +19,7 @@ describe('p2pnode testnet', () => {
     return { run, temp }
   }
 
-  it('lists linked nodes first, reports one that exits, and cleans up on SIGTERM', async function () {
+  it('first prints the connected nodes, reports a node that exits, and cleans up on SIGTERM', async function () {
     requires(this, 'POSIX signals')
     const { run, temp } = await start(['2', '--topology', 'line', '--json'], {
       P2PNODE_SHARE: import.meta.filename
@@ -46,23 +46,23 @@ describe('p2pnode testnet', () => {
     assert.deepEqual(await readdir(temp), [])
   })
 
-  it('prints a working request for people, and leaves no node or folder after SIGKILL', async function () {
+  it('prints a working curl command without --json, and leaves no node or folder after SIGKILL', async function () {
     requires(this, 'POSIX signals')
     const { run, temp } = await start(['1'])
     const [, token, url] = await eventually(
       () => /curl -H "authorization: (.*)" (\S+)/.exec(run.lines.join('\n')) ?? assert.fail(run.stderr),
       { within: 50_000 }
     )
-    const ask = (): Promise<Response> =>
+    const request = (): Promise<Response> =>
       fetch(url as string, {
         headers: { authorization: token as string },
         signal: AbortSignal.timeout(30_000)
       })
-    assert.deepEqual(await (await ask()).json(), { peers: [] })
+    assert.deepEqual(await (await request()).json(), { peers: [] })
     assert.match(run.lines[0] as string, /^NAME +API +DATA +ADDRESS$/)
 
     await run.end('SIGKILL')
-    await eventually(() => assert.rejects(ask(), TypeError))
+    await eventually(() => assert.rejects(request(), TypeError))
     await eventually(async () => assert.deepEqual(await readdir(temp), []))
   })
 

@@ -5,12 +5,12 @@ import { IS_SOAK } from './soak.ts'
 
 const NODES = IS_SOAK ? 60 : 24
 
-describe(`a question to ${NODES} nodes`, () => {
-  it('has the exact sum, with two messages a link, in a line, in a ring, and with chords', () =>
+describe(`an aggregate query over ${NODES} nodes`, () => {
+  it('returns the exact sum with two messages per link, in a line, a ring, and a ring with chords', () =>
     sumsAsLinksCome(NODES, 120_000))
 
   // The most messages that a network of this size can cause.
-  it('has the exact sum, with two messages on each link, when all know all @alone', async () => {
+  it('returns the exact sum with two messages per link, in a full mesh @alone', async () => {
     await using net = await Testnet.start({
       nodes: NODES,
       topology: complete,

@@ -1,5 +1,5 @@
 /**
- * Grids of pictures in Chromium: a peer's folder, and a group folder. With SCREENSHOTS=FOLDER it saves screenshots.
+ * Tests photo grids in Chromium, for a peer's folder and a group folder. Set SCREENSHOTS=FOLDER to save screenshots.
  */
 
 import assert from 'node:assert/strict'
@@ -38,7 +38,7 @@ describe(`albums in the page${chromium === undefined ? ' [skipped: no chromium i
   afterEach(() => assert.deepEqual(faults.splice(0), []))
   after(() => resources.disposeAsync())
 
-  async function look(page: Page, name: string): Promise<void> {
+  async function audit(page: Page, name: string): Promise<void> {
     await page.evaluate(AXE)
     for (const viewport of [
       { width: 390, height: 844 },
@@ -61,7 +61,7 @@ describe(`albums in the page${chromium === undefined ? ' [skipped: no chromium i
     await page.getByRole('dialog').waitFor({ state: 'detached' })
   }
 
-  /** The quarter of a tile's picture that is bright, counted in reading order. */
+  /** Returns the index of the bright quadrant of a tile's image, in reading order. */
   const brightQuarter = (page: Page, name: string): Promise<number> =>
     page.evaluate(`(async () => {
       const image = document.querySelector('[title="${name}"] img')
@@ -71,12 +71,12 @@ describe(`albums in the page${chromium === undefined ? ' [skipped: no chromium i
       return [[1, 1], [6, 1], [1, 6], [6, 6]].findIndex(([x, y]) => pen.getImageData(x, y, 1, 1).data[0] > 128)
     })()`)
 
-  it("opens a peer's photos as a grid, upright, also if the peer makes no thumbnails", async () => {
+  it("shows a peer's photos as a grid, upright, even if the peer generates no thumbnails", async () => {
     const corner: Paint = (x, y) => [x < 0.5 && y < 0.5 ? 240 : 20, 128, 128]
     const small = jpeg(160, 120, corner)
     const huge = Buffer.from(small)
     huge.writeUInt32BE(0xffff_ffff, huge.indexOf('ffc0', 0, 'hex') + 5)
-    // The frame header is right, but the tables that decode it are gone.
+    // The frame header is valid, but the Huffman tables and image data are overwritten.
     const damaged = Buffer.from(small).fill(0x7f, small.indexOf('ffc4', 0, 'hex') + 4, small.length - 2)
     const bytes = 1_200_000
     const files: Record<string, Buffer | string> = {
@@ -93,10 +93,10 @@ describe(`albums in the page${chromium === undefined ? ' [skipped: no chromium i
     await ben.share(await writeFiles(join(ben.folder, 'Trip'), files))
 
     await using page = await openPage(browser, ana, faults, { viewport: { width: 1366, height: 900 } })
-    const whole: string[] = []
+    const fullyFetched: string[] = []
     page.on('request', request => {
       const name = /(\w+)(\W|%\w\w|%25\w\w)*\d?\.(jpg|heic)/.exec(decodeURIComponent(request.url()))?.[0]
-      if (name !== undefined && /\/content\/(?!.*sparse)/.test(request.url())) whole.push(name)
+      if (name !== undefined && /\/content\/(?!.*sparse)/.test(request.url())) fullyFetched.push(name)
     })
     await page.goto(`${ana.api}/#/browse?at=${ben.peerId}&path=Trip`)
     const isUpright = async (): Promise<void> => {
@@ -106,23 +106,23 @@ describe(`albums in the page${chromium === undefined ? ' [skipped: no chromium i
       assert.equal(await brightQuarter(page, 'large 6.jpg'), 1)
     }
     await isUpright()
-    assert.deepEqual(whole, [] as string[])
-    // The browser now turns the small ones, which it decodes whole, and uses the embedded thumbnails of the others.
+    assert.deepEqual(fullyFetched, [] as string[])
+    // The browser now decodes and rotates the small photos itself, and uses the embedded thumbnails of the large photos.
     await page.route(/v1\/thumbnail/, route =>
       route.fulfill({ status: 204, headers: { 'p2pnode-thumbnail': 'unsupported' } })
     )
     await page.reload()
     await isUpright()
-    assert.deepEqual(whole.filter(name => !name.startsWith('small')).sort(), [
+    assert.deepEqual(fullyFetched.filter(name => !name.startsWith('small')).sort(), [
       'damaged.jpg',
       'huge.jpg',
       'none.jpg'
     ])
     await page.getByRole('button', { name: 'film.mp4' }).waitFor()
-    await look(page, 'folder')
+    await audit(page, 'folder')
     await page.getByRole('button', { name: 'IMG_7.heic' }).press('Enter')
     await page.getByText('This browser cannot show HEIC photos').waitFor()
-    await look(page, 'heic')
+    await audit(page, 'heic')
     await page.keyboard.press('Escape')
     await page.getByRole('dialog').waitFor({ state: 'detached' })
     await page.getByRole('link', { name: 'Day 2' }).press('Enter')
@@ -151,7 +151,7 @@ describe(`albums in the page${chromium === undefined ? ' [skipped: no chromium i
     await page.getByRole('button', { name: 'Add photos' }).press('Enter')
     await upload(await page.locator('.receive .code').innerText(), '21.jpg', photo(21))
     await page.locator('.tiles img').waitFor()
-    await look(page, 'add')
+    await audit(page, 'add')
     await closeAfterUpload(page)
     for (const day of days.slice(1))
       await writeFiles((day % 2 ? own : atBen.own).path, { [`${day}.jpg`]: photo(day) })
@@ -171,10 +171,10 @@ describe(`albums in the page${chromium === undefined ? ' [skipped: no chromium i
     await page.keyboard.press('Enter')
     await page.getByRole('img', { name: '20.jpg' }).waitFor()
     await page.getByRole('dialog').getByText('Added by node1 · 20 Jul 2024').waitFor()
-    await look(page, 'viewer')
+    await audit(page, 'viewer')
     await page.keyboard.press('Escape')
     await page.getByRole('dialog').waitFor({ state: 'detached' })
-    await look(page, 'album-en')
+    await audit(page, 'album-en')
 
     for (const name of ['20.jpg', '21.jpg']) await page.getByLabel(`Select ${name}`).check()
     const saving = page.waitForEvent('download')
@@ -186,7 +186,7 @@ describe(`albums in the page${chromium === undefined ? ' [skipped: no chromium i
     )
     await page.getByRole('link', { name: 'Show 1 other file' }).press('Enter')
     await page.getByRole('link', { name: 'node1' }).waitFor()
-    await look(page, 'members')
+    await audit(page, 'members')
     await page.getByRole('link', { name: 'node1' }).press('Enter')
     await page.getByRole('button', { name: 'plan.txt' }).press('Enter')
     assert.equal(await page.getByRole('dialog').getByRole('textbox').inputValue(), 'plan')
@@ -209,16 +209,16 @@ describe(`albums in the page${chromium === undefined ? ' [skipped: no chromium i
         .allInnerTexts(),
       []
     )
-    await look(page, 'search')
+    await audit(page, 'search')
 
     await using spanish = await openPage(browser, ana, faults, { locale: 'es-ES' })
     await spanish.goto(url)
     await spanish.locator('.tabs').getByText('Miembros').waitFor()
     await spanish.locator('.tiles img').nth(11).waitFor()
-    await look(spanish, 'album-es')
+    await audit(spanish, 'album-es')
   })
 
-  it('shows a pupil which files the teacher has, and hands in a withheld one', async () => {
+  it('shows a pupil which files the teacher has received, and hands in a withheld file', async () => {
     await using net = await Testnet.start({ nodes: 2, topology: line, isolation: 'process' })
     const [teacher, pupil] = net.nodes as [ProcessNode, ProcessNode]
     await post(teacher, '/group', { name: 'class' })
@@ -239,7 +239,7 @@ describe(`albums in the page${chromium === undefined ? ' [skipped: no chromium i
     await writeFiles(own.path, { 'essay.txt': 'essay', 'sheet.txt': 'sheet' })
     for (const text of ['essay.txt: received', 'sheet.txt: not handed in'])
       await page.getByText(text).waitFor()
-    await look(page, 'inbox')
+    await audit(page, 'inbox')
     await page.getByRole('button', { name: 'Hand it in' }).press('Enter')
     await page.getByText('Files that node0 has received: 2 of 2.').waitFor()
   })
@@ -252,7 +252,7 @@ describe(`albums in the page${chromium === undefined ? ' [skipped: no chromium i
       await post(eva, '/group', { name: 'Garcias' })
     })
 
-    /** Creates and opens it. @returns the path of the own subfolder */
+    /** Creates a group folder and opens it in the page. @returns the path of this node's subfolder */
     async function openAlbum(page: Page, name: string): Promise<string> {
       const { id, own } = await eventually(
         () => post<{ id: string; own: { path: string } }>(eva, '/group/folders', { name }),
@@ -264,7 +264,7 @@ describe(`albums in the page${chromium === undefined ? ' [skipped: no chromium i
       return own.path
     }
 
-    it('tells the phone who gets its files, and that an iPhone may convert them', async () => {
+    it('shows on the phone which group receives the files, and that an iPhone may convert them', async () => {
       await using page = await openPage(browser, eva, faults)
       await openAlbum(page, 'Wedding')
       await page.getByRole('button', { name: 'Add photos' }).press('Enter')
@@ -276,7 +276,7 @@ describe(`albums in the page${chromium === undefined ? ' [skipped: no chromium i
         await using phone = await browser.newPage({ locale })
         await phone.goto(url)
         assert.match(await phone.locator('main').innerText(), expected)
-        await look(phone, `phone-${locale}`)
+        await audit(phone, `phone-${locale}`)
       }
     })
 
@@ -285,7 +285,7 @@ describe(`albums in the page${chromium === undefined ? ' [skipped: no chromium i
       ['a new share', 241]
     ] as const)
       it(`resumes a drop into ${into} after all connections broke`, async () => {
-        // Half of it exceeds the socket buffers, so the node has read some.
+        // Half of the file exceeds the socket buffers, so the node has read some of it before the connections break.
         const size = 48_000_000
         const sockets = new Set<Socket>()
         let bytes = 0
@@ -331,7 +331,7 @@ describe(`albums in the page${chromium === undefined ? ' [skipped: no chromium i
         )
       })
 
-    it('adds dropped files once, with their dates, and only while it is open', async () => {
+    it('adds dropped files once, with their dates, and only while the album is open', async () => {
       await using page = await openPage(browser, eva, faults)
       const own = await openAlbum(page, 'Beach')
       const drop = async (...names: string[]): Promise<void> => {
@@ -357,7 +357,7 @@ describe(`albums in the page${chromium === undefined ? ' [skipped: no chromium i
       await page.getByRole('heading', { name: 'Who may see diary.txt?' }).waitFor()
     })
 
-    it(`dates an HEVC video, and shows its picture or says why not${hasHevc ? '' : ' [skipped: needs ffmpeg with libx265]'}`, async function () {
+    it(`shows an HEVC video's date, and plays it or explains why it cannot${hasHevc ? '' : ' [skipped: needs ffmpeg with libx265]'}`, async function () {
       if (!hasHevc) this.skip()
       await using page = await openPage(browser, eva, faults)
       const film = join(eva.folder, 'film.mp4')
@@ -372,7 +372,7 @@ describe(`albums in the page${chromium === undefined ? ' [skipped: no chromium i
       const width = await page.evaluate('document.querySelector("video").videoWidth')
       const text = await viewer.innerText()
       assert.deepEqual([/cannot display this video/.test(text), /Jun 2022/.test(text)], [width === 0, true])
-      await look(page, 'hevc')
+      await audit(page, 'hevc')
     })
   })
 })

@@ -1,5 +1,5 @@
 /**
- * The page while files change, folders move and devices are replaced.
+ * Tests the web page while files change, folders move and devices are replaced.
  */
 import assert from 'node:assert/strict'
 import { readdir, rename, rm, utimes } from 'node:fs/promises'
@@ -14,7 +14,7 @@ import { perTest } from '../support/per-test.ts'
 const chromium = await findChromium()
 const signal = new AbortController().signal
 
-describe(`looking after folders on the page${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}`, function () {
+describe(`managing folders in the web page${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}`, function () {
   this.timeout(180_000)
   const test = perTest()
   let net: Awaited<ReturnType<typeof laptops>>
@@ -25,7 +25,7 @@ describe(`looking after folders on the page${chromium === undefined ? ' [skipped
   })
   afterEach(() => assert.deepEqual(net?.faults ?? [], []))
 
-  it('keeps the viewer and the selection on their files, and deletes only own files', async () => {
+  it("keeps the viewer and the selection on the same files as the album changes, and deletes only the user's own files", async () => {
     const { ana, atAna, atBen } = await net.family()
     const save = async (day: number, seed = day): Promise<void> => {
       await writeFiles(net.root, { next: picture(seed) })
@@ -39,14 +39,14 @@ describe(`looking after folders on the page${chromium === undefined ? ' [skipped
     for (const name of ['1.png', '3.png']) await page.getByLabel(w.browse.select(name)).check()
     const tile = page.locator('.tile', { hasText: '3.png' })
     await tile.press('Enter')
-    const views = async (name: string, number: number, count: number): Promise<void> => {
+    const expectViewer = async (name: string, number: number, count: number): Promise<void> => {
       await see(page, w.browse.position(number, count))
       assert.equal(await page.locator('.viewer h2').innerText(), name)
     }
     await writeFiles(atBen, { 'Ben/ben.png': picture(9) })
-    await views('3.png', 2, 4)
+    await expectViewer('3.png', 2, 4)
 
-    // Another colour, with the same size and date.
+    // Saves an image of another colour, with the same size and date.
     await save(3, 250)
     for (const image of ['.viewer img', '.tile[title^="3.png"] img'])
       await page.waitForFunction(`(() => {
@@ -56,15 +56,15 @@ describe(`looking after folders on the page${chromium === undefined ? ' [skipped
       })()`)
 
     await rm(join(atAna, 'Ana/3.png'))
-    await views('2.png', 2, 3)
+    await expectViewer('2.png', 2, 3)
     await see(page, w.browse.selected(1, w.f.bytes(picture(1).length)))
     await press(page, DELETE)
-    await views('1.png', 2, 2)
+    await expectViewer('1.png', 2, 2)
     await look(page, 'viewer-deleted')
     await press(page, UNDO)
-    await views('1.png', 3, 3)
+    await expectViewer('1.png', 3, 3)
     for (const key of ['ArrowLeft', 'ArrowLeft']) await page.keyboard.press(key)
-    await views('ben.png', 1, 3)
+    await expectViewer('ben.png', 1, 3)
     assert.equal(await button(page.getByRole('dialog'), DELETE).count(), 0)
     await press(page, w.close)
     await page.getByLabel(w.browse.select('ben.png')).check()
@@ -72,7 +72,7 @@ describe(`looking after folders on the page${chromium === undefined ? ' [skipped
     await shows(page, '2.png', 'ben.png')
   })
 
-  it('declines a large deletion, finds a moved album, and hides a device', async () => {
+  it('declines a large deletion, locates a moved album, and hides a device', async () => {
     const { ana, ben, atAna, atBen } = await net.family()
     const paths = Array.from({ length: 120 }, (_, i) => `Ben/${i}.txt`)
     await writeFiles(atBen, Object.fromEntries(paths.map(path => [path, path])))
@@ -119,7 +119,7 @@ describe(`looking after folders on the page${chromium === undefined ? ' [skipped
     assert.ok((await readdir(join(net.root, 'Summer/Ben'))).includes('0.txt'))
   })
 
-  it('restores outside a group only, and gets back what a copied album lacks', async () => {
+  it('restores a backup only while not in a group, and recovers files missing from the local album', async () => {
     const { ana, ben, atAna, atBen } = await net.family()
     const add = async (name: string): Promise<void> => {
       await writeFiles(atAna, { [`Ana/${name}`]: name })
@@ -150,7 +150,7 @@ describe(`looking after folders on the page${chromium === undefined ? ' [skipped
     await eventually(async () => (await readdir(join(atAna, 'Ana'))).includes('new.txt'), SOON)
   })
 
-  it('finds a moved share, and confirms the deletions of one replaced folder', async () => {
+  it('locates a moved share, and confirms the deletions of only one of two replaced folders', async () => {
     const ana = await net.start('ana', 'Ana')
     const scan = () => ana.node.scan(undefined, { signal })
     for (const name of ['Letters', 'Notes']) {

@@ -1,5 +1,5 @@
 /**
- * A real node is asked everything that its description allows, and much that it does not.
+ * Fuzzes a real node with requests generated from its OpenAPI description, both valid and invalid.
  */
 import assert from 'node:assert/strict'
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
@@ -19,14 +19,16 @@ import { type OpenApi, operationsOf } from '../support/api-requests.ts'
 import { CID, PEER } from '../support/api-samples.ts'
 
 const RUNS = 12
-/** They end the node. */
-const LAST = /\/(leave|shutdown)$/
-/** What a node alone in the world may answer: nobody has it, or it is too much at once. */
-const EXPECTED = new Set([502, 503, 504])
+/** Routes that stop the node, and are therefore skipped. */
+const STOPPING_ROUTES = /\/(leave|shutdown)$/
+/**
+ * Server errors that an isolated node may legitimately return, e.g. because no peer has the content or the node is overloaded.
+ */
+const EXPECTED_SERVER_ERRORS = new Set([502, 503, 504])
 
 type Responses = Record<number, z.ZodType | { content: Record<string, { schema: z.ZodType }> }>
 
-describe('the HTTP API, asked at random', () => {
+describe('the HTTP API under fuzzing', () => {
   let folder: string
   let running: RunningNode
   let api: Api
@@ -36,14 +38,14 @@ describe('the HTTP API, asked at random', () => {
     folder = await mkdtemp(join(tmpdir(), 'p2pnode-fuzz-'))
     await mkdir(join(folder, 'music'))
     await writeFile(join(folder, 'music', 'lake.txt'), 'cold and clear')
-    const place = { data: join(folder, 'data'), downloads: join(folder, 'downloads') }
-    running = await createNode({ ...place, lan: false, dial: false, listen: ['/ip4/127.0.0.1/tcp/0'] })
+    const folders = { data: join(folder, 'data'), downloads: join(folder, 'downloads') }
+    running = await createNode({ ...folders, lan: false, dial: false, listen: ['/ip4/127.0.0.1/tcp/0'] })
     const store = { load: async () => [], save: async () => undefined }
     const accounts = new Accounts(store, [], new Passwords({ N: 2, r: 1, p: 1 }))
     api = buildApi({ node: running.node, token: 'a-token', accounts })
     api.addHook('onRoute', ({ method, url, schema }) => {
       const path = url.replace(/:(\w+)/g, '{$1}')
-      for (const one of [method].flat()) responses.set(`${one} ${path}`, schema?.response as Responses)
+      for (const verb of [method].flat()) responses.set(`${verb} ${path}`, schema?.response as Responses)
     })
     await api.ready()
   })
@@ -54,7 +56,7 @@ describe('the HTTP API, asked at random', () => {
     await rm(folder, { recursive: true, force: true, maxRetries: 5 })
   })
 
-  it('answers as it says, and never with a fault of its own', async () => {
+  it('responds as its description specifies, and never with an internal error', async () => {
     const path = fc.constantFrom(
       join(folder, 'music'),
       join(folder, 'music/lake.txt'),
@@ -81,7 +83,7 @@ describe('the HTTP API, asked at random', () => {
       timeoutMs: fc.integer({ min: -1, max: 50 })
     })
     assert.ok(operations.length > 70)
-    for (const { name, request } of operations.filter(({ name }) => !LAST.test(name)))
+    for (const { name, request } of operations.filter(({ name }) => !STOPPING_ROUTES.test(name)))
       await fc.assert(
         fc.asyncProperty(request, async options => {
           const fault = await faultOf(name, options)
@@ -91,29 +93,29 @@ describe('the HTTP API, asked at random', () => {
       )
   })
 
-  /** Why an answer is not what the description promises; undefined when it is. */
+  /** Sends a request and returns how the response violates the API description, or undefined if it conforms. */
   async function faultOf(name: string, options: InjectOptions): Promise<string | undefined> {
     const headers = { authorization: 'Bearer a-token', ...options.headers }
-    const answer = await api.inject({ ...options, headers, payloadAsStream: true })
-    const { statusCode } = answer
-    const type = String(answer.headers['content-type'])
+    const response = await api.inject({ ...options, headers, payloadAsStream: true })
+    const { statusCode } = response
+    const type = String(response.headers['content-type'])
     if (type.startsWith('text/event-stream')) {
-      // Some have no end.
-      answer.stream().destroy()
+      // Some event streams never end.
+      response.stream().destroy()
       return undefined
     }
-    const text = await readText(answer.stream())
-    if (statusCode >= 500 && !EXPECTED.has(statusCode)) return `${statusCode} ${text}`
-    // A failed restart stops the node, and a later request would get the blame.
+    const text = await readText(response.stream())
+    if (statusCode >= 500 && !EXPECTED_SERVER_ERRORS.has(statusCode)) return `${statusCode} ${text}`
+    // A failed restart stops the node, and the failure would be attributed to a later request.
     if (name.endsWith('/restart') && statusCode !== 200) return `${statusCode} ${text}`
     if (options.method === 'HEAD') return undefined
-    const said = responses.get(name)?.[statusCode]
+    const described = responses.get(name)?.[statusCode]
     if (statusCode >= 400)
       return errorSchema.strict().safeParse(JSON.parse(text)).error && `${statusCode} ${text}`
-    if (said === undefined) return `${statusCode} is not described: ${text}`
-    const schema = said instanceof z.ZodType ? said : said.content['application/json']?.schema
+    if (described === undefined) return `${statusCode} is not described: ${text}`
+    const schema = described instanceof z.ZodType ? described : described.content['application/json']?.schema
     if (schema === undefined || !type.startsWith('application/json')) return undefined
-    // What the schema does not have is gone from what it gives back.
+    // Parsing strips fields that the schema lacks, so the comparison detects undocumented fields.
     const json: unknown = JSON.parse(text)
     return isDeepStrictEqual(schema.safeParse(json).data, json) ? undefined : `not as described: ${text}`
   }

@@ -4,7 +4,7 @@ import { eventually } from '../../src/testnet/index.ts'
 import { BackupNodes, FAST, HOLDER, nextAudit, WITHIN } from '../network/backup-nodes.ts'
 import { requires } from '../support/platform.ts'
 
-describe('audits of copies', () => {
+describe('replica audits', () => {
   let net: BackupNodes
 
   beforeEach(async () => {
@@ -13,7 +13,7 @@ describe('audits of copies', () => {
 
   afterEach(async () => await net[Symbol.asyncDispose]())
 
-  it('repair one rotten block and one deleted file in a folder, without the original', async function () {
+  it('repair a corrupt block and a deleted file in a folder, without the original', async function () {
     requires(this, 'POSIX tools')
     const ben = await net.start('ben', { ...HOLDER, ...FAST })
     const cem = await net.start('cem', { ...HOLDER, ...FAST })
@@ -30,17 +30,17 @@ describe('audits of copies', () => {
     assert.deepEqual([ben.held().length, cem.held().length], [31, 31])
   })
 
-  it('are run by the holder itself when nobody asks for them', async function () {
+  it('are run by the holder itself when no peer requests them', async function () {
     requires(this, 'POSIX tools')
     const ben = await net.start('ben', { ...HOLDER, ...FAST })
     const ana = await net.start('ana')
     await ana.backUp(await net.write('thesis.txt'))
-    const [copy = ''] = ben.held()
-    net.rot(copy)
-    await eventually(async () => (await readFile(copy, 'utf8')) === 'thesis.txt', WITHIN)
+    const [replicaPath = ''] = ben.held()
+    net.rot(replicaPath)
+    await eventually(async () => (await readFile(replicaPath, 'utf8')) === 'thesis.txt', WITHIN)
   })
 
-  it('keep a damaged last copy, and count it again once it is repaired', async function () {
+  it('keep a damaged last replica, and count it again once it is repaired', async function () {
     requires(this, 'POSIX tools')
     const replicaTimes = { ...FAST.replicaTimes, reserveMs: 100 }
     let ben = await net.start('ben', HOLDER)
@@ -65,7 +65,7 @@ describe('audits of copies', () => {
     assert.deepEqual(await readFile(ben.held('rotten.txt')[0] as string), await readFile(rotten))
   })
 
-  it('count no dead holder after a restart, and recover from a damaged list at the holder', async () => {
+  it('do not count an offline holder after a restart, and recover from a damaged list at the holder', async () => {
     const ben = await net.start('ben', HOLDER)
     let ana = await net.start('ana')
     const path = await net.write('thesis.txt')

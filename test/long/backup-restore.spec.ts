@@ -5,7 +5,7 @@ import { eventually } from '../../src/testnet/index.ts'
 import { BackupNodes, FAST, HOLDER, nextAudit, WITHIN } from '../network/backup-nodes.ts'
 import { IS_WINDOWS } from '../support/platform.ts'
 
-describe('restoring and dropping copies', () => {
+describe('restoring and dropping replicas', () => {
   let net: BackupNodes
 
   beforeEach(async () => {
@@ -14,7 +14,7 @@ describe('restoring and dropping copies', () => {
 
   afterEach(async () => await net[Symbol.asyncDispose]())
 
-  it('restores the intact files of a folder, and names those that no holder has', async () => {
+  it('restores the intact files of a folder, and lists the files that no holder has', async () => {
     const ben = await net.start('ben', HOLDER)
     let ana = await net.start('ana')
     await net.write('ana/album/large.bin', Buffer.alloc(3_000_000, 1))
@@ -53,7 +53,7 @@ describe('restoring and dropping copies', () => {
     assert.deepEqual(await net.read('back'), expected)
   })
 
-  it('joins simultaneous requests for a file that was downloaded and deleted', async () => {
+  it('merges simultaneous requests for a file that was downloaded and deleted', async () => {
     await net.start('ben', HOLDER)
     const ana = await net.start('ana')
     const { cid } = await ana.backUp(await net.write('ana/a.txt', 'a'))
@@ -77,7 +77,7 @@ describe('restoring and dropping copies', () => {
     assert.match(await encrypt(), /diary.txt has 1 copy.*unencrypted file is still shared/s)
   })
 
-  it('marks an encrypted put as outdated, and restores it for its owner only', async () => {
+  it('marks an encrypted put as outdated, and restores it with owner-only permissions', async () => {
     await net.start('ben', HOLDER)
     const ana = await net.start('ana')
     const { cid } = await ana.backUp(await net.write('ana/diary.txt', 'one'), { encrypt: true })
@@ -88,7 +88,7 @@ describe('restoring and dropping copies', () => {
     assert.equal((await ana.replica(cid))?.hasChanged, true)
   })
 
-  it('reports the copies of a holder that only the catalog knows, and restores them once it is reachable', async () => {
+  it('reports replicas whose holder is known only from the catalog, and restores them once it is reachable', async () => {
     const ben = await net.start('ben', HOLDER)
     let ana = await net.start('ana')
     const { cid } = await ana.backUp(await net.write('ana/thesis.txt'))
@@ -103,7 +103,7 @@ describe('restoring and dropping copies', () => {
     assert.equal((await ana.cli('replicas', '--restore', net.path('back'))).code, 0)
   })
 
-  it('tells an offline holder of a drop after both have restarted', async () => {
+  it('notifies an offline holder of a drop after both nodes have restarted', async () => {
     const ben = await net.start('ben', HOLDER)
     let ana = await net.start('ana')
     const { cid } = await ana.backUp(await net.write('mistake.txt'))
@@ -117,7 +117,7 @@ describe('restoring and dropping copies', () => {
     assert.match(err, /is offline; it deletes its copy when it reconnects/)
   })
 
-  it('keeps a file dropped among holders and in a recovered list, until it is put again', async () => {
+  it('propagates a drop between holders and into a recovered list, until the file is put again', async () => {
     const holder = { ...HOLDER, replicaTimes: { ...FAST.replicaTimes, repairAfterMs: 5_000 } }
     let ben = await net.start('ben', holder)
     const cem = await net.start('cem', holder)

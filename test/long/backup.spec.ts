@@ -6,7 +6,7 @@ import { IS_SOAK } from './soak.ts'
 const PUTS = IS_SOAK ? 1_000 : 300
 
 describe('replicas as a backup', () => {
-  it(`gives ${PUTS} concurrent puts their copies, and restores them from the key alone`, async () => {
+  it(`replicates ${PUTS} concurrent puts, and restores them from the key alone`, async () => {
     await using net = await BackupNodes.create()
     await net.start('ben', HOLDER)
     const ana = await net.start('ana')
@@ -22,7 +22,7 @@ describe('replicas as a backup', () => {
     assert.deepEqual([code, await net.read('back')], [0, notes])
   })
 
-  it('restores the intact files of a damaged last copy, and reports the failure', async () => {
+  it('restores the intact files of a damaged last replica, and reports the failure', async () => {
     await using net = await BackupNodes.create()
     const ben = await net.start('ben', HOLDER)
     const ana = await net.start('ana')

@@ -54,7 +54,7 @@ describe(`browsing in the page${chromium === undefined ? ' [skipped: no chromium
   afterEach(() => assert.deepEqual(faults.splice(0), []))
   after(() => resources.disposeAsync())
 
-  const lists = (selector: string, names: readonly string[]): Promise<unknown> =>
+  const expectTexts = (selector: string, names: readonly string[]): Promise<unknown> =>
     eventually(async () => (await page.locator(selector).allTextContents()).join() === names.join(), {
       ...within,
       what: names.join()
@@ -81,20 +81,20 @@ describe(`browsing in the page${chromium === undefined ? ' [skipped: no chromium
     }
   })
 
-  it('walks through the folders of a peer, shows its pictures, and gets a selection', async () => {
+  it("navigates a peer's folders, shows its pictures, and downloads a selection", async () => {
     await browse('node0', 'Pictures', HOSTILE)
     await page.locator('.tiles img').waitFor()
     await page.locator('.tabs').getByText('List').click()
-    await lists('.items .name', [`${HOSTILE}.png`])
+    await expectTexts('.items .name', [`${HOSTILE}.png`])
     assert.equal(await page.locator('main img:not(.cover > img)').count(), 0)
     await page.locator('.crumbs').getByRole('link', { name: 'Pictures' }).click()
     await page.getByRole('link', { name: 'Lisbon' }).click()
     await page.locator('.tiles img').nth(2).waitFor()
     await page.locator('.tabs').getByText('List').click()
-    await lists('.items .name', ['IMG_1.png', 'IMG_2.png', 'IMG_10.png', 'notes.txt'])
+    await expectTexts('.items .name', ['IMG_1.png', 'IMG_2.png', 'IMG_10.png', 'notes.txt'])
     await page.getByLabel('Sort by').selectOption('Largest first')
     await page.reload()
-    await lists('.items li:first-child .name', ['notes.txt'])
+    await expectTexts('.items li:first-child .name', ['notes.txt'])
     await page.getByLabel('Sort by').selectOption('Name, A to Z')
 
     await page.locator('.tabs').getByText('Pictures').click()
@@ -127,7 +127,7 @@ describe(`browsing in the page${chromium === undefined ? ' [skipped: no chromium
     }
 
     await page.getByRole('link', { name: /^Transfers/ }).click()
-    await lists('.download .what > b', ['notes.txt', 'IMG_2.png', 'Lisbon'])
+    await expectTexts('.download .what > b', ['notes.txt', 'IMG_2.png', 'Lisbon'])
     const opening = page.context().waitForEvent('page')
     await page.getByRole('button', { name: 'Open: IMG_2.png' }).click()
     const opened = await opening
@@ -150,7 +150,7 @@ describe(`browsing in the page${chromium === undefined ? ' [skipped: no chromium
       await page.getByRole('dialog').waitFor({ state: 'detached' })
     }
     await page.goBack()
-    await lists('.items .name', ['IMG_1.png', 'IMG_2.png', 'IMG_10.png', 'notes.txt'])
+    await expectTexts('.items .name', ['IMG_1.png', 'IMG_2.png', 'IMG_10.png', 'notes.txt'])
   })
 
   it('names a failed ZIP download after the archive', async () => {
@@ -174,18 +174,18 @@ describe(`browsing in the page${chromium === undefined ? ' [skipped: no chromium
     await eventually(async () => (await second.locator('html').getAttribute('lang')) === 'es', within)
   })
 
-  it('groups hits by folder, gets an album with one click, and plays it in order', async () => {
+  it('groups hits by folder, downloads an album with one click, and plays it in order', async () => {
     await eventually(async () => (await own.search('tide')).hits.length === TRACKS.length, within)
     await searchFor(page, 'tid')
     await page.getByText('No exact match for “tid”.').waitFor()
-    await lists('.hit .name', ['Night Ferry', ...TRACKS])
+    await expectTexts('.hit .name', ['Night Ferry', ...TRACKS])
     await page.reload()
     await page.getByText('Folders', { exact: true }).click()
-    await lists('.hit a', ['Night Ferry', 'Band', 'node2'])
+    await expectTexts('.hit a', ['Night Ferry', 'Band', 'node2'])
     await page.getByRole('button', { name: 'Get folder Night Ferry' }).click()
     await page.getByRole('link', { name: /^Transfers/ }).click()
     await page.getByRole('link', { name: 'Open: Night Ferry' }).click()
-    await lists('.items .name', TRACKS)
+    await expectTexts('.items .name', TRACKS)
     assert.deepEqual(await saved('Band/Night Ferry'), TRACKS.toSorted())
 
     await page.evaluate(`window.played = []
@@ -196,7 +196,7 @@ describe(`browsing in the page${chromium === undefined ? ' [skipped: no chromium
 
     await page.getByRole('link', { name: 'p2pnode' }).click()
     await browse('node2', 'Music', 'Demos')
-    await lists('.items .name', ['1 broken.wav', '2 good.wav'])
+    await expectTexts('.items .name', ['1 broken.wav', '2 good.wav'])
     await page.getByRole('button', { name: 'Play all' }).click()
     await page.getByText('Skipped 1 broken.wav').waitFor()
     await eventually(() => page.evaluate('played.includes("2 good.wav")'), within)
@@ -208,12 +208,12 @@ describe(`browsing in the page${chromium === undefined ? ' [skipped: no chromium
     await page.getByText('The search failed. The connection to p2pnode was lost.').waitFor()
     assert.equal(await page.getByText('No results for').count(), 0)
     await page.getByRole('button', { name: 'Retry' }).click()
-    await lists('.hit .name', ['Night Ferry', ...TRACKS])
+    await expectTexts('.hit .name', ['Night Ferry', ...TRACKS])
     await page.goBack()
     await page.getByRole('heading', { name: 'Drop files here' }).waitFor()
   })
 
-  it('takes files from a phone, through the file input and through the receive page', async () => {
+  it('accepts uploads from a phone, through the file input and through the receive page', async () => {
     await using phone = await openPage(browser, own, faults, PHONE)
     const choose = async (button: string, name: string): Promise<void> => {
       const choosing = phone.waitForEvent('filechooser')
@@ -246,7 +246,7 @@ describe(`browsing in the page${chromium === undefined ? ' [skipped: no chromium
     await page.getByRole('button', { name: 'Stop receiving' }).click()
   })
 
-  it('changes settings, and still has them after a restart', async () => {
+  it('changes settings, and keeps them after a restart', async () => {
     await page.getByRole('button', { name: /^node1/ }).click()
     await page.getByRole('button', { name: 'Settings and checks' }).click()
     await page.getByText('Set with --name at startup.').waitFor()
