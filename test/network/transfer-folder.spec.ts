@@ -11,8 +11,8 @@ import { assertSame, begun, fetched, folderOf, MIB, numbered, servedFolder } fro
 import { BlockGate, type Content, content, served, startGetter, startSeed } from './transfer-hosts.ts'
 import { failsWith } from './transfer-outcomes.ts'
 
-describe('a folder that is fetched', () => {
-  it('has its names synced once, when all files are there', async () => {
+describe('a folder download', () => {
+  it('syncs the directory once, after all files are placed', async () => {
     const sizes = [1_000, 2_000, 3_000_000]
     const files = Object.fromEntries(sizes.map((size, n) => [`${n + 1}.bin`, content(size, n)]))
     const folder = folderOf(files)
@@ -39,19 +39,19 @@ describe('a folder that is fetched', () => {
     assert.deepEqual(synced, [
       { path: join(getter.folder, 'files', folder.cid), names: ['1.bin', '2.bin', '3.bin'] }
     ])
-    // Small ones are placed without being opened.
+    // Small files are placed without being opened as part files.
     assert.equal(opened.length, 1)
     await disk.stop()
   })
 
-  it('reads each small file once, and no list of its blocks', async () => {
+  it('reads each small file once, and does not request its inner nodes', async () => {
     const files = Object.fromEntries([1, 2, 3].map(n => [`${n}.bin`, content(1_000 * n, n)]))
     const folder = folderOf(files)
-    const asked: string[] = []
+    const requested: string[] = []
     const counted = (file: ServedFile): ServedFile => ({
       ...file,
       read: async block => {
-        asked.push(file.name)
+        requested.push(file.name)
         return await file.read(block)
       },
       innerNodes: async () => assert.fail('a file of one block has no other nodes')
@@ -62,7 +62,7 @@ describe('a folder that is fetched', () => {
     await Array.fromAsync(
       getter.downloads.get({ target: readPasted(folder.cid) }, { signal: AbortSignal.timeout(30_000) })
     )
-    assert.deepEqual(asked.sort(), ['1.bin', '2.bin', '3.bin'])
+    assert.deepEqual(requested.sort(), ['1.bin', '2.bin', '3.bin'])
     const got = await readFile(join(getter.folder, 'files', folder.cid, '2.bin'))
     assert.ok(got.equals(files['2.bin']?.bytes ?? Buffer.alloc(0)))
   })
@@ -94,13 +94,13 @@ describe('a folder that is fetched', () => {
       await Array.fromAsync(
         getter.downloads.get({ target: readPasted(folder.cid) }, { signal: AbortSignal.timeout(30_000) })
       )
-      // Whoever believes that files are so short asks for too much at once, and is hung up on.
+      // A client that trusts such a small size requests too much concurrently, and the server resets its stream.
       assert.equal('too-much-asked' in seed.server.drops.toJSON(), said === 1)
       await assertSame(join(getter.folder, 'files', folder.cid), files)
     }).timeout(60_000)
   }
 
-  it('is right although one of those who gave it sends other bytes and the other one lacks a file', async () => {
+  it('is correct although one source sends wrong bytes and the other lacks a file', async () => {
     const files = Object.fromEntries([1, 2, 3, 4].map(n => [`${n}.bin`, content(1_000 * n, n)]))
     const folder = folderOf(files)
     const all = Object.values(files)
@@ -117,14 +117,14 @@ describe('a folder that is fetched', () => {
     await assertSame(join(getter.folder, 'files', folder.cid), files)
   })
 
-  it('comes from everyone who has it', async () => {
+  it('uses every source that has the folder', async () => {
     const files = numbered(40, 100_000)
     const folder = folderOf(files)
     const gates = [new BlockGate(25), new BlockGate(25)] as const
-    const behind = (gate: BlockGate) =>
+    const startGatedSeed = (gate: BlockGate) =>
       startSeed([servedFolder(folder), ...Object.values(files).map(file => gate.guard(served(file)))])
-    await using one = await behind(gates[0])
-    await using other = await behind(gates[1])
+    await using one = await startGatedSeed(gates[0])
+    await using other = await startGatedSeed(gates[1])
     await using getter = await startGetter([one, other])
     const getting = fetched(getter, folder.cid)
     await eventually(
@@ -134,24 +134,24 @@ describe('a folder that is fetched', () => {
     await assertSame((await getting).path, files)
   })
 
-  it('comes from another one when the first cannot be reached', async () => {
+  it('uses another source when the first is unreachable', async () => {
     const files = numbered(3, 1_000)
     const folder = folderOf(files)
-    const gone = await startSeed([])
-    await gone.host.stop()
+    const offline = await startSeed([])
+    await offline.host.stop()
     await using seed = await startSeed([
       servedFolder(folder),
       ...Object.values(files).map(file => served(file))
     ])
-    await using getter = await startGetter([gone, seed])
+    await using getter = await startGetter([offline, seed])
     await fetched(getter, folder.cid)
     await assertSame(join(getter.folder, 'files', folder.cid), files)
   })
 
-  it('fails in time when nobody can be reached', async () => {
-    const gone = await startSeed([])
-    await gone.host.stop()
-    await using getter = await startGetter([gone])
+  it('times out when no source is reachable', async () => {
+    const offline = await startSeed([])
+    await offline.host.stop()
+    await using getter = await startGetter([offline])
     const { cid } = folderOf(numbered(3, 1_000))
     await assert.rejects(fetched(getter, cid, { timeoutMs: 1 }), {
       name: 'NodeError',
@@ -159,7 +159,7 @@ describe('a folder that is fetched', () => {
     })
   })
 
-  it('costs no other download its source', async () => {
+  it('does not cause a concurrent download to lose their common source', async () => {
     const files = numbered(3, 1_000)
     const folder = folderOf(files)
     const large = content(3_000_000)
@@ -183,11 +183,11 @@ describe('a folder that is fetched', () => {
     )
   })
 
-  it('reports the state finding while no source offers the remaining files', async () => {
+  it('reports the state `finding` while no source serves the remaining files', async () => {
     const files = numbered(4, 1_000)
     const folder = folderOf(files)
-    const offered = Object.values(files).slice(1)
-    await using seed = await startSeed([servedFolder(folder), ...offered.map(file => served(file))])
+    const servedFiles = Object.values(files).slice(1)
+    await using seed = await startSeed([servedFolder(folder), ...servedFiles.map(file => served(file))])
     await using getter = await startGetter([seed])
     const states: string[] = []
     const signal = AbortSignal.timeout(9_000)
@@ -198,21 +198,21 @@ describe('a folder that is fetched', () => {
     assert.deepEqual([...new Set(states)], ['downloading', 'finding'])
   })
 
-  it('has all other files when nobody gives some of them, and says how many', async () => {
+  it('saves all other files when some have no source, and reports how many failed', async () => {
     const files = numbered(200, 1_000)
     const folder = folderOf(files)
     const lost = ['7.bin', '8.bin', '150.bin']
-    const there = Object.entries(files).filter(([name]) => !lost.includes(name))
-    await using seed = await startSeed([servedFolder(folder), ...there.map(([, file]) => served(file))])
+    const available = Object.entries(files).filter(([name]) => !lost.includes(name))
+    await using seed = await startSeed([servedFolder(folder), ...available.map(([, file]) => served(file))])
     await using getter = await startGetter([seed])
     await failsWith(() => fetched(getter, folder.cid, { timeoutMs: 1_500 }), {
       name: 'NodeError',
       message: /^3 of 200 files could not be downloaded: no source/
     })
-    await assertSame(join(getter.folder, 'files', folder.cid), Object.fromEntries(there))
+    await assertSame(join(getter.folder, 'files', folder.cid), Object.fromEntries(available))
   })
 
-  it('asks a liar for nothing any more, also after a pause', async () => {
+  it('requests nothing more from a source that sent corrupt blocks, even after a pause', async () => {
     const all = { ...numbered(60, 1_000), 'large.bin': content(3_000_000, 99) }
     const tree = folderOf(all)
     let lies = 0
@@ -246,13 +246,17 @@ describe('a folder that is fetched', () => {
     const files = { 'small.bin': content(1_000, 1), 'large.bin': content(3_000_000, 2) }
     const folder = folderOf(files)
     const gate = new BlockGate(1)
-    const offered = [servedFolder(folder), served(files['small.bin']), gate.guard(served(files['large.bin']))]
-    await using seed = await startSeed(offered)
+    const servedFiles = [
+      servedFolder(folder),
+      served(files['small.bin']),
+      gate.guard(served(files['large.bin']))
+    ]
+    await using seed = await startSeed(servedFiles)
     await using getter = await startGetter([seed])
     const id = await getter.downloads.add({ target: { cid: folder.cid } })
     await eventually(() => getter.downloads.list()[0]!.bytesDone > 1_000)
     await getter.downloads.pause(id)
-    offered.pop()
+    servedFiles.pop()
     gate.open()
     const small = join(getter.folder, 'files', folder.cid, 'small.bin')
     await rm(small)
@@ -261,7 +265,7 @@ describe('a folder that is fetched', () => {
     assert.equal(getter.downloads.list()[0]!.size, 3_001_000)
   })
 
-  it('is known for a folder after a crash', async () => {
+  it('is recorded as a folder on disk while it runs, for recovery after a crash', async () => {
     const files = numbered(2, 3_000_000)
     const folder = folderOf(files)
     const gate = new BlockGate(1)
@@ -282,7 +286,7 @@ describe('a folder that is fetched', () => {
     await getting
   })
 
-  it('needs nobody when it is asked for again, until something in it is changed', async () => {
+  it('needs no source when it is requested again, until a file in the local copy changes', async () => {
     const files = numbered(3, 1_500_000)
     files['small.txt'] = content(10)
     const folder = folderOf(files)
@@ -298,17 +302,17 @@ describe('a folder that is fetched', () => {
     assert.equal(getter.downloads.list().length, 1)
 
     await writeFile(join(path, 'small.txt'), '0123456789')
-    const nobody = /no source of/
-    await assert.rejects(fetched(getter, folder.cid, { timeoutMs: 300 }), nobody)
+    const noSource = /no source of/
+    await assert.rejects(fetched(getter, folder.cid, { timeoutMs: 300 }), noSource)
     await utimes(join(path, 'small.txt'), 0, 0)
     await rm(join(path, '2.bin'))
-    await assert.rejects(fetched(getter, folder.cid, { timeoutMs: 300 }), nobody)
+    await assert.rejects(fetched(getter, folder.cid, { timeoutMs: 300 }), noSource)
     getter.sources.push(seed)
     await fetched(getter, folder.cid)
     assert.deepEqual(await readFile(join(path, '2.bin')), Buffer.from(files['2.bin']?.bytes ?? []))
   })
 
-  it('gives its files to readers, the one that is read first, and none is fetched twice', async () => {
+  it('serves its files to readers, prioritises the file being read, and fetches no block twice', async () => {
     const files = numbered(12, 2_000_000)
     const folder = folderOf(files)
     const last = files['12.bin'] as Content
@@ -334,17 +338,17 @@ describe('a folder that is fetched', () => {
     assert.equal(reading.manifest.size, 2_000_000)
     assert.ok(Buffer.from(await reading.read(0, signal)).equals(last.bytes.subarray(0, MIB)))
     assert.ok(Buffer.from(await reading.read(1, signal)).equals(last.bytes.subarray(MIB)))
-    // What is there is served to others, too, before the folder is complete.
+    // Finished files are also served to other peers before the folder is complete.
     const isServed = async () => {
       const bytes = await (await getter.downloads.find(last.manifest.root, 'ann'))?.read(1)
       return Buffer.from(bytes ?? []).equals(last.bytes.subarray(MIB))
     }
-    // In the moment in which it gets its name it is nowhere.
+    // The file is briefly unavailable while it is renamed to its final name.
     await eventually(isServed, { what: 'it is served' })
     assert.equal(getter.downloads.list()[0]?.state, 'downloading')
     afterLast.open()
     await getting
-    // A reader goes on with what has got its place.
+    // The reader keeps working after the file has been placed.
     assert.ok(Buffer.from(await reading.read(0, signal)).equals(last.bytes.subarray(0, MIB)))
     reading.close()
     assert.equal(getter.downloads.list().length, 1)

@@ -13,12 +13,12 @@ import { type Content, content, type Getter } from './transfer-hosts.ts'
 
 export const MIB = 1024 * 1024
 
-/** `said`: bytes of each file, as the folder says. */
-export function folderOf(files: Readonly<Record<string, Content>>, said?: number): Directory {
+/** Builds a directory of `files`. `claimedSize` overrides the size that it declares for each file, in bytes. */
+export function folderOf(files: Readonly<Record<string, Content>>, claimedSize?: number): Directory {
   return buildDirectory(
     Object.entries(files).map(([name, { bytes, manifest }]) => {
       const { codec, digest } = parseCid(manifest.root)
-      return { name, codec, digest, dagSize: said ?? fileDagSize(bytes.length), isFolder: false }
+      return { name, codec, digest, dagSize: claimedSize ?? fileDagSize(bytes.length), isFolder: false }
     })
   )
 }
@@ -51,7 +51,7 @@ export async function begun({ downloads }: Getter): Promise<void> {
   await eventually(hasBytes, { what: 'bytes have come' })
 }
 
-/** What the download came to. */
+/** Runs a download, and returns its last event. */
 export async function fetched(
   { downloads }: Getter,
   target: string,

@@ -13,15 +13,15 @@ import { BLOCK_BYTES, MAX_CONTROL_FRAME_BYTES } from '../../src/wire/limits.ts'
 import { content, served, startGetter, startHost, startHostile, startSeed } from './transfer-hosts.ts'
 import { get, MIB } from './transfer-outcomes.ts'
 
-function packed(id: number, answers: Uint8Array, unpacked = answers.length): Uint8Array {
-  const bytes = zstdCompressSync(answers)
+function packed(id: number, responses: Uint8Array, unpacked = responses.length): Uint8Array {
+  const bytes = zstdCompressSync(responses)
   return Buffer.concat([
     frame(encodeFileMessage({ type: 'packed', id, length: bytes.length, unpacked })),
     bytes
   ])
 }
 
-/** Answers of a server that does as it likes with the blocks of an honest manifest. */
+/** Servers that misbehave in different ways. Requests that a server's `answer` does not handle get an honest response. */
 const HOSTILE_SERVERS: Array<{
   name: string
   state: RegExp
@@ -123,13 +123,13 @@ const HOSTILE_SERVERS: Array<{
 
 describe('transfer from a hostile server', () => {
   for (const { name, state, answer, answerTimeoutMs = 10_000 } of HOSTILE_SERVERS) {
-    it(`survives one that ${name}`, async () => {
+    it(`survives a server that ${name}`, async () => {
       const file = content(4 * MIB)
       await using hostile = await startHostile(async frames => {
         for (let bytes = await frames.read(); bytes !== undefined; bytes = await frames.read()) {
           const message = decodeFileMessage(bytes)
           if (await answer(message, frames, file)) continue
-          await answerHonestly(message, frames, file)
+          await respondHonestly(message, frames, file)
         }
       })
       const sources: Array<{ host: (typeof hostile)['host']; peer: string }> = [hostile]
@@ -164,7 +164,7 @@ describe('a download whose own process stalls', () => {
   })
 })
 
-async function answerHonestly(
+async function respondHonestly(
   message: FileMessage,
   frames: FrameStream,
   file: ReturnType<typeof content>
@@ -202,7 +202,7 @@ describe('a hostile client', () => {
     }
   }
 
-  it('is reset when it asks for more than 2 MiB at once', async () => {
+  it('is reset when it requests more than 2 MiB at a time', async () => {
     const drops = await attack(frames =>
       frames.write(encodeFileMessage({ type: 'get-blocks', id: 1, root, blocks: [0, 1, 2] }))
     )
@@ -227,12 +227,12 @@ describe('a hostile client', () => {
     assert.deepEqual(drops, { 'frame-too-long': 1 })
   })
 
-  it('is reset when it answers instead of asking', async () => {
+  it('is reset when it sends a response instead of a request', async () => {
     const drops = await attack(frames => frames.write(encodeFileMessage({ type: 'end', id: 1 })))
     assert.deepEqual(drops, { malformed: 1 })
   })
 
-  it('loses its slot when it takes nothing of what it asked for', async () => {
+  it('loses its upload slot when it does not read the blocks that it requested', async () => {
     let now = Date.now()
     await using seed = await startSeed([served(file)], { slots: 1, clock: completeClock({ now: () => now }) })
     const host = await startHost()
@@ -245,11 +245,11 @@ describe('a hostile client', () => {
       await eventually(() => stream.readBufferLength > 0)
       await using getter = await startGetter([seed])
       const done = get(getter, { target: root })
-      const place = () => getter.downloads.list()[0]?.sources[0]?.position
-      await eventually(() => place() === 1)
+      const position = () => getter.downloads.list()[0]?.sources[0]?.position
+      await eventually(() => position() === 1)
       await eventually(() => {
         now += 1_000
-        return place() !== 1
+        return position() !== 1
       })
       await done
       assert.equal(stream.status, 'open')
@@ -258,7 +258,7 @@ describe('a hostile client', () => {
     }
   })
 
-  it('cannot make the server queue more than it asked for by never reading', async () => {
+  it('cannot make the server buffer more than one block by never reading', async () => {
     await using seed = await startSeed([served(file)])
     const host = await startHost()
     try {

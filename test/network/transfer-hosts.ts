@@ -1,5 +1,5 @@
 /**
- * Hosts that do nothing but transfer: a server of files in memory, and a client with downloads on a temporary disk.
+ * Minimal hosts that only transfer files: a server of in-memory files, and a client that downloads to a temporary folder.
  */
 
 import { mkdtemp, rm } from 'node:fs/promises'
@@ -50,7 +50,7 @@ export interface Content {
   manifest: Manifest
 }
 
-/** `size` bytes of noise. */
+/** Returns `size` pseudo-random bytes and their manifest. */
 export function content(size: number, seed = 1): Content {
   const random = seededRandom(seed)
   const bytes = new Uint8Array(size)
@@ -62,7 +62,7 @@ export function content(size: number, seed = 1): Content {
   return { bytes, manifest: buildManifest(digests, size) }
 }
 
-/** A file in memory. `change` may spoil what is read. */
+/** Returns a `ServedFile` that reads from memory. `overrides` can inject faults or restrict the file. */
 export function served(
   { bytes, manifest }: Content,
   overrides: Partial<Pick<ServedFile, 'has' | 'read' | 'restricted'>> = {}
@@ -82,9 +82,9 @@ export function served(
   }
 }
 
-/** Keeps a download unfinished while a test acts: lets some reads of blocks through, and holds the rest until `open`. */
+/** Keeps a download unfinished while a test acts: allows a given number of block reads, and holds the rest until `open`. */
 export class BlockGate {
-  /** Blocks in the order in which they were let through. */
+  /** The indexes of the blocks that were let through, in order. */
   readonly passed: number[] = []
   readonly #opened = Promise.withResolvers<void>()
   #allowance: number
@@ -148,8 +148,8 @@ export async function startSeed(
   }
 }
 
-/** A host that answers the file protocol as `answer` likes. */
-export async function startHostile(answer: (frames: FrameStream, stream: Stream) => Promise<void>): Promise<
+/** Starts a host that handles file protocol streams with `respond`. */
+export async function startHostile(respond: (frames: FrameStream, stream: Stream) => Promise<void>): Promise<
   {
     host: Libp2p
     peer: string
@@ -158,7 +158,7 @@ export async function startHostile(answer: (frames: FrameStream, stream: Stream)
   const host = await startHost()
   await host.handle(FILE_PROTOCOL, async stream => {
     const frames = new FrameStream(stream, { maxFrameBytes: MAX_CONTROL_FRAME_BYTES })
-    await answer(frames, stream).catch(() => frames.abort('hostile'))
+    await respond(frames, stream).catch(() => frames.abort('hostile'))
   })
   return {
     host,
@@ -175,12 +175,12 @@ export interface Getter extends AsyncDisposable {
   client: FileClient
   downloads: Downloads
   folder: string
-  /** Where it looks; more may be added. */
+  /** The sources that the getter can find; more may be added. */
   sources: Array<{ host: Libp2p; peer: string }>
   finished: Reshared[]
 }
 
-/** A node that downloads from those of `sources` that it finds in this list at the time. */
+/** Starts a downloader. Each lookup finds the peers that are in `sources` at that time. */
 export async function startGetter(
   sources: Array<{ host: Libp2p; peer: string }>,
   options: Partial<DownloadsOptions> & { data?: string; answerTimeoutMs?: number } = {}
@@ -218,7 +218,7 @@ export async function startGetter(
       isUnshared: () => false
     },
     ...options,
-    // The transfer is real, so it ticks in real time. A given clock decides when pauses and patience end.
+    // The transfer is real, so it ticks in real time. A supplied clock decides when backoffs and timeouts end.
     clock: { now: () => time.now(), steadyNow: () => time.steadyNow(), timers: skipping.timers }
   })
   await downloads.start(new AbortController().signal)
@@ -240,7 +240,7 @@ export async function startGetter(
   }
 }
 
-/** Skips a minute whenever the first download is paused, until `isReached`. */
+/** Skips a minute whenever the first download is paused, until `isReached` returns true. */
 export async function skipPauses(
   { clock, downloads }: Getter,
   isReached = () => downloads.list()[0]?.state === 'done'

@@ -9,8 +9,8 @@ const HANGING = 'a peer that hangs up slowly'
 
 const newEvent = () => Promise.withResolvers<void>()
 
-describe('a download that is just being paused', () => {
-  it('is begun again by who asks for it, and comes for who asked before, too', async () => {
+describe('a download that is being paused', () => {
+  it('is restarted by a new request, and completes for the earlier caller too', async () => {
     const file = content(2 * MIB)
     await using seed = await startSeed([served(file)])
     const [opened, ending, hungUp] = [newEvent(), newEvent(), newEvent()]
@@ -42,20 +42,20 @@ describe('a download that is just being paused', () => {
     })
     await getter.host.peerStore.merge(seed.host.peerId, { multiaddrs: seed.host.getMultiaddrs() })
     const target = file.manifest.root
-    const ask = () =>
+    const request = () =>
       Array.fromAsync(
         getter.downloads.get({ target: readPasted(target) }, { signal: AbortSignal.timeout(30_000) })
       )
-    const first = ask()
+    const first = request()
     await opened.promise
     const pausing = getter.downloads.pause(getter.downloads.list()[0]?.id ?? '')
     await ending.promise
     run++
-    const second = ask()
+    const second = request()
     hungUp.resolve()
     await pausing
-    for (const asked of [first, second]) {
-      const done = (await asked).at(-1)
+    for (const events of [first, second]) {
+      const done = (await events).at(-1)
       assert.equal(done?.type, 'done')
       assert.ok((await readFile(done?.path ?? '')).equals(file.bytes))
     }

@@ -10,14 +10,14 @@ import { content, type Getter, startGetter } from './transfer-hosts.ts'
 
 const TARGET = content(5).manifest.root
 
-/** What a node would find that starts now, as after a kill -9. */
-async function kept({ folder }: Getter): Promise<DownloadRecord[]> {
+/** Returns the stored download records, as a node would load them after a kill -9. */
+async function storedRecords({ folder }: Getter): Promise<DownloadRecord[]> {
   const stored = await new DiskDownloadStore(join(folder, 'downloads')).load()
   return stored.map(({ record }) => record)
 }
 
-/** Asks for the file, and leaves when the first answer is there. */
-async function asked({ downloads }: Getter): Promise<string> {
+/** Requests the file, and returns the download's ID as soon as the first event arrives. */
+async function requestDownload({ downloads }: Getter): Promise<string> {
   for await (const { id } of downloads.get(
     { target: readPasted(TARGET) },
     { signal: AbortSignal.timeout(30_000) }
@@ -26,48 +26,48 @@ async function asked({ downloads }: Getter): Promise<string> {
   throw new Error('no answer')
 }
 
-describe('a download whose node is killed at once after the answer', () => {
-  it('goes on after the next start', async () => {
+describe('a download whose node is killed right after accepting it', () => {
+  it('is already stored as unfinished, so that it resumes on the next start', async () => {
     await using getter = await startGetter([])
-    const id = await asked(getter)
+    const id = await requestDownload(getter)
     assert.deepEqual(
-      (await kept(getter)).map(record => [record.id, record.state]),
+      (await storedRecords(getter)).map(record => [record.id, record.state]),
       [[id, 'unfinished']]
     )
   })
 
-  it('goes on after the next start, too, when it was paused and asked for again', async () => {
+  it('is also stored as unfinished after it was paused and requested again', async () => {
     await using getter = await startGetter([])
-    const id = await asked(getter)
+    const id = await requestDownload(getter)
     await getter.downloads.pause(id)
-    assert.equal((await kept(getter))[0]?.state, 'paused')
-    assert.equal(await asked(getter), id)
-    assert.equal((await kept(getter))[0]?.state, 'unfinished')
+    assert.equal((await storedRecords(getter))[0]?.state, 'paused')
+    assert.equal(await requestDownload(getter), id)
+    assert.equal((await storedRecords(getter))[0]?.state, 'unfinished')
   })
 
-  it('leaves no part of a file behind when its record is lost', async () => {
+  it('leaves no part file behind when its record is lost', async () => {
     const data = await mkdtemp(join(tmpdir(), 'p2pnode-kept-'))
     try {
       const lost = join(data, 'files', 'film.mkv.01234567_zBHj.part')
       await mkdir(dirname(lost))
       for (const path of [lost, join(data, 'files', 'x.part')]) await writeFile(path, 'half of it')
       await using _ = await startGetter([], { data, self: '12D3KooWzBHj' })
-      const isGone = async () => !(await readdir(dirname(lost))).includes(basename(lost))
-      await eventually(isGone, { what: 'the part is gone' })
+      const isDeleted = async () => !(await readdir(dirname(lost))).includes(basename(lost))
+      await eventually(isDeleted, { what: 'the part is gone' })
       assert.deepEqual(await readdir(dirname(lost)), ['x.part'])
     } finally {
       await rm(data, { recursive: true })
     }
   })
 
-  it('was never promised when it could not be written down', async () => {
+  it('is rejected if its record cannot be saved', async () => {
     const full = new Error('the disk is full')
     const store = {
       load: async () => [],
       save: () => Promise.reject(full)
     } as unknown as DiskDownloadStore
     await using getter = await startGetter([], { store })
-    await assert.rejects(asked(getter), full)
+    await assert.rejects(requestDownload(getter), full)
     assert.deepEqual(getter.downloads.list(), [])
   })
 })

@@ -44,18 +44,18 @@ async function get(
 }
 
 describe('the rate of a transfer', () => {
-  it('is bounded to all peers together', async () => {
+  it('is limited across all peers', async () => {
     const file = content(4 * MIB)
     await using seed = await startSeed([served(file)], { bytesPerSecond: 8 * MIB })
     await using ann = await startGetter([seed])
     await using bob = await startGetter([seed])
     const took = await Promise.all([ann, bob].map(getter => get(getter, file.manifest.root)))
     const longest = Math.max(...took.map(({ tookMs }) => tookMs))
-    // 8 MiB at 8 MiB/s, of which half a second may be saved up.
+    // 8 MiB at 8 MiB/s, minus a burst allowance of up to half a second.
     assert.ok(longest >= 450, `${longest} ms`)
   })
 
-  it('is bounded to each peer', async () => {
+  it('is limited per peer', async () => {
     const file = content(4 * MIB)
     await using seed = await startSeed([served(file)], { peerBytesPerSecond: 4 * MIB })
     await using ann = await startGetter([seed])
@@ -63,7 +63,7 @@ describe('the rate of a transfer', () => {
     assert.ok(tookMs >= 450, `${tookMs} ms`)
   })
 
-  it('flows where it is low: what comes in is told in between, and nobody is taken for silent', async () => {
+  it('is updated during a slow block, whose source is not treated as silent', async () => {
     const file = content(MIB)
     await using seed = await startSeed([served(file)], { bytesPerSecond: MIB / 2 })
     await using ann = await startGetter([seed])
@@ -75,7 +75,7 @@ describe('the rate of a transfer', () => {
     assert.equal(sources.length, 1)
   })
 
-  it('is bounded for all downloads together', async () => {
+  it('is limited across all downloads', async () => {
     const files = [content(3 * MIB, 1), content(3 * MIB, 2)]
     await using seed = await startSeed(files.map(file => served(file)))
     await using ann = await startGetter([seed], { limit: new DownloadLimit(4 * MIB, clock) })
@@ -87,8 +87,8 @@ describe('the rate of a transfer', () => {
   })
 })
 
-describe('the queue for uploads', () => {
-  it('is told on both sides, with places', async () => {
+describe('the upload queue', () => {
+  it('is reported on both sides, with positions', async () => {
     const files = [content(3 * MIB, 1), content(MIB, 2), content(MIB, 3)]
     const gate = new BlockGate(1)
     await using seed = await startSeed(
@@ -102,10 +102,10 @@ describe('the queue for uploads', () => {
     await eventually(() => assert.ok(seed.uploads.list()[0]?.state === 'sending'))
     const late = get(second, roots[1]!)
     await eventually(() => {
-      const here = seed.uploads.list().find(({ cid }) => cid === roots[1])
-      assert.deepEqual([here?.state, here?.position], ['waiting', 1])
-      const there = second.downloads.list()[0]?.sources[0]
-      assert.deepEqual([there?.state, there?.position], ['busy', 1])
+      const upload = seed.uploads.list().find(({ cid }) => cid === roots[1])
+      assert.deepEqual([upload?.state, upload?.position], ['waiting', 1])
+      const source = second.downloads.list()[0]?.sources[0]
+      assert.deepEqual([source?.state, source?.position], ['busy', 1])
     })
     gate.open()
     await Promise.all([done, late])
@@ -115,7 +115,7 @@ describe('the queue for uploads', () => {
 })
 
 describe('the sources of a download', () => {
-  it('come back soon when their connection broke, also the only one', async () => {
+  it('are retried soon after a broken connection, even if there is only one', async () => {
     const file = content(8 * MIB)
     const gate = new BlockGate(2)
     await using seed = await startSeed([gate.guard(served(file))])
@@ -126,12 +126,12 @@ describe('the sources of a download', () => {
     for (const connection of seed.host.getConnections()) connection.abort(new Error('cut'))
     await eventually(() => ann.downloads.list()[0]?.sources[0]?.state !== 'active')
     gate.open()
-    // No more time passes than this, so a longer pause would never end.
+    // The clock advances no further, so a longer backoff would never end.
     await clock.advance(500)
     await getting
   })
 
-  it('name others that have the file, and these join', async () => {
+  it('refer the downloader to other peers that have the file, which become sources too', async () => {
     const file = content(16 * MIB)
     await using other = await startSeed([served(file)])
     const addresses = other.host.getMultiaddrs().map(String)
@@ -154,8 +154,8 @@ describe('the sources of a download', () => {
   })
 })
 
-describe('what is there already', () => {
-  it('is not fetched again when the file itself lies where it is to be', async () => {
+describe('data that exists locally', () => {
+  it('is not fetched again if the same file is already at the destination', async () => {
     for (const size of [5, 3 * MIB]) {
       const file = content(size)
       await using seed = await startSeed([served(file)])
@@ -170,7 +170,7 @@ describe('what is there already', () => {
     }
   })
 
-  it('is verified at once after a restart, and can be read without any source', async () => {
+  it('is verified immediately after a restart, and can be read without any source', async () => {
     const file = content(12 * MIB)
     const data = await mkdtemp(join(tmpdir(), 'p2pnode-kept-'))
     try {
@@ -198,11 +198,11 @@ describe('what is there already', () => {
 })
 
 describe('a session with a source', () => {
-  it('gives up what is asked when its signal says so, when it is closed, and takes nothing after that', async () => {
-    const asked: string[] = []
+  it('cancels a request when its signal aborts, and rejects pending and new requests once it is closed', async () => {
+    const requests: string[] = []
     await using silent = await startHostile(async frames => {
       for (let bytes = await frames.read(); bytes !== undefined; bytes = await frames.read())
-        asked.push(decodeFileMessage(bytes).type)
+        requests.push(decodeFileMessage(bytes).type)
     })
     await using getter = await startGetter([])
     await getter.host.peerStore.merge(silent.host.peerId, { multiaddrs: silent.host.getMultiaddrs() })
@@ -212,14 +212,14 @@ describe('a session with a source', () => {
 
     const unwanted = new AbortController()
     const first = session.block(root, 0, { length: 1, signal: unwanted.signal })
-    await eventually(() => asked.length === 1, { what: 'the requests' })
+    await eventually(() => requests.length === 1, { what: 'the requests' })
     unwanted.abort(new Error('not wanted any more'))
     await assert.rejects(first, /not wanted any more/)
-    await eventually(() => asked.join() === 'get-blocks,cancel', { what: 'the requests' })
+    await eventually(() => requests.join() === 'get-blocks,cancel', { what: 'the requests' })
 
     const second = session.have(root, 0, { signal })
     const third = session.block(root, 0, { length: 1, signal })
-    await eventually(() => asked.length === 4, { what: 'the requests' })
+    await eventually(() => requests.length === 4, { what: 'the requests' })
     await session.close()
     for (const open of [second, third, session.have(root, 0, { signal })])
       await assert.rejects(open, /the session was closed/)

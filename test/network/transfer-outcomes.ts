@@ -1,5 +1,5 @@
 /**
- * Waits for the outcome of a download.
+ * Helpers that wait for the outcome of a download.
  */
 
 import assert from 'node:assert/strict'

@@ -15,11 +15,11 @@ async function get({ downloads }: Getter, request: GetRequest): Promise<void> {
   ));
 }
 
-describe('a download that comes to nothing', () => {
+describe('a failing download', () => {
   const file = content(6 * MIB)
   const target = `p2p:${file.manifest.root}?name=log.txt`
 
-  it('says that the file has changed when its source says so, and not that nobody was reached', async () => {
+  it('reports that the file has changed if its source reports that, rather than that no source was reachable', async () => {
     const files = [served(file)]
     const changed = served(file, {
       read: async block => {
@@ -38,7 +38,7 @@ describe('a download that comes to nothing', () => {
     })
   })
 
-  it('ends before anything is fetched when a folder is in the place of the file to be overwritten', async () => {
+  it('fails before fetching anything if the path to overwrite is a folder', async () => {
     await using seed = await startSeed([served(file)])
     await using getter = await startGetter([seed])
     const folder = join(getter.folder, 'films')

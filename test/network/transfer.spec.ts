@@ -26,7 +26,7 @@ describe('transfer', () => {
     })
   }
 
-  it('takes blocks from two sources, and goes on when one stops midway', async () => {
+  it('fetches blocks from two sources, and continues when one stops midway', async () => {
     const file = content(16 * MIB)
     const gate = new BlockGate(1)
     const first = await startSeed([new BlockGate(1).guard(served(file))])
@@ -40,7 +40,7 @@ describe('transfer', () => {
     assert.ok((await readFile(done.path)).equals(file.bytes))
   })
 
-  it('names and bans a source that sends wrong bytes', async () => {
+  it('reports and bans a source that sends wrong bytes', async () => {
     const file = content(12 * MIB)
     const wrong = served(file, { read: async () => new Uint8Array(BLOCK_BYTES) })
     await using liar = await startSeed([wrong])
@@ -62,13 +62,13 @@ describe('transfer', () => {
     assert.deepEqual(log.sort(), ['honest joined', 'liar banned: bad-block', 'liar joined'])
   })
 
-  it('fails with bad-content when there are only liars, and with no-source when there is nobody', async () => {
+  it('fails with bad-content when all sources send wrong bytes, and with no-source when there are none', async () => {
     const file = content(3 * MIB)
     await using liar = await startSeed([served(file, { read: async () => new Uint8Array(BLOCK_BYTES) })])
-    await using lied = await startGetter([liar])
+    await using deceived = await startGetter([liar])
     const request = { target: file.manifest.root, timeoutMs: 1 }
-    await eventually(async () => assert.equal(await fault(get(lied, request)), 'bad-content'))
-    await eventually(async () => assert.rejects(get(lied, request), { reason: 'corrupt-sources' }))
+    await eventually(async () => assert.equal(await fault(get(deceived, request)), 'bad-content'))
+    await eventually(async () => assert.rejects(get(deceived, request), { reason: 'corrupt-sources' }))
     await using alone = await startGetter([])
     await assert.rejects(get(alone, request), { code: 'no-source', reason: 'sources-unreachable' })
     assert.equal(alone.downloads.list()[0]?.state, 'finding')
@@ -76,7 +76,7 @@ describe('transfer', () => {
     await assert.rejects(get(alone, named), { message: 'no source of song.mp3 could be reached' })
   })
 
-  it('puts a file together from partial sources', async () => {
+  it('assembles a file from partial sources', async () => {
     const file = content(9 * MIB)
     await using even = await startSeed([served(file, { has: block => block % 2 === 0 })])
     await using odd = await startSeed([served(file, { has: block => block % 2 === 1 })])
@@ -85,7 +85,7 @@ describe('transfer', () => {
     assert.ok((await readFile(path)).equals(file.bytes))
   })
 
-  it('serves what it has while it downloads', async () => {
+  it('serves verified blocks while it downloads', async () => {
     const file = content(16 * MIB)
     const gate = new BlockGate(8)
     await using seed = await startSeed([gate.guard(served(file))])
@@ -102,7 +102,7 @@ describe('transfer', () => {
     await getting
   })
 
-  it('resumes after a stop with what is on disk, and trusts none of it unverified', async () => {
+  it('resumes from the blocks on disk after a stop, and verifies each of them again', async () => {
     const file = content(24 * MIB)
     const data = await mkdtemp(join(tmpdir(), 'p2pnode-resume-'))
     const target = file.manifest.root
@@ -138,7 +138,7 @@ describe('transfer', () => {
     }
   })
 
-  it('answers at once for a finished file that is unchanged, and fetches it anew when it was changed', async () => {
+  it('returns a finished, unchanged file without a transfer, and downloads it again if it was changed', async () => {
     const file = content(2 * MIB)
     await using seed = await startSeed([served(file)])
     await using getter = await startGetter([seed])
@@ -177,7 +177,7 @@ describe('transfer', () => {
     { onExists: 'fail', names: ['a.bin'], isMine: true, told: undefined }
   ]
   for (const { onExists, names, isMine, told } of taken) {
-    it(`does what ${onExists} says when its name is taken while it runs`, async () => {
+    it(`applies onExists: ${onExists} when a file with its name appears during the download`, async () => {
       const file = content(5 * MIB)
       const gate = new BlockGate(1)
       await using seed = await startSeed([gate.guard(served(file))])
@@ -190,20 +190,20 @@ describe('transfer', () => {
       gate.open()
       if (told === undefined) assert.equal(await fault(done), 'conflict')
       else assert.equal((await done).path, join(getter.folder, told))
-      const there = (await readdir(getter.folder)).filter(name => name.includes('.bin')).sort()
-      // Of what failed the bytes stay, to be given another name.
+      const saved = (await readdir(getter.folder)).filter(name => name.includes('.bin')).sort()
+      // A failed download keeps its part file, so that it can be saved under another name.
       assert.deepEqual(
-        there.filter(name => !name.endsWith('.part')),
+        saved.filter(name => !name.endsWith('.part')),
         names
       )
-      assert.equal(there.length - names.length, told === undefined ? 1 : 0)
+      assert.equal(saved.length - names.length, told === undefined ? 1 : 0)
       assert.equal((await readFile(output, 'utf8')) === 'mine', isMine)
       if (told !== undefined && onExists !== 'skip')
         assert.ok((await readFile(join(getter.folder, told))).equals(file.bytes))
     })
   }
 
-  it('copies from a share of its own without asking anybody', async () => {
+  it('copies from a local share without contacting any peer', async () => {
     const file = content(3 * MIB + 3)
     await using getter = await startGetter([], {
       holdings: { find: async () => served(file), findPublic: async () => served(file) }
@@ -212,7 +212,7 @@ describe('transfer', () => {
     assert.ok((await readFile(path)).equals(file.bytes))
   })
 
-  it('does not look for sources any more when all is there', async () => {
+  it('stops searching for sources once it has all bytes', async () => {
     const file = content(5 * MIB)
     await using seed = await startSeed([served(file)])
     await using getter = await startGetter([seed])
@@ -228,21 +228,21 @@ describe('transfer', () => {
     assert.ok(!complete.has('finding'), [...complete].join())
   })
 
-  it('tells waiting peers that it is busy and serves them when a slot is free', async () => {
+  it('responds with busy to waiting peers, and serves them when a slot is free', async () => {
     const file = content(12 * MIB)
     const gate = new BlockGate(1)
     await using seed = await startSeed([gate.guard(served(file))], { slots: 1 })
     await using one = await startGetter([seed])
     await using two = await startGetter([seed])
-    // A slot at rest goes to whoever waits, so either of the two may be the one that is told to wait.
+    // An idle slot is given to a waiting peer, so either of the two may be the one that has to wait.
     const states = new Set<string>()
-    const note = ({ sources }: Download): void => {
+    const recordStates = ({ sources }: Download): void => {
       for (const { state } of sources) states.add(state)
       if (states.has('busy')) gate.open()
     }
-    const first = get(one, { target: file.manifest.root }, note)
+    const first = get(one, { target: file.manifest.root }, recordStates)
     await received(one)
-    const second = get(two, { target: file.manifest.root }, note)
+    const second = get(two, { target: file.manifest.root }, recordStates)
     await Promise.all([first, second])
     assert.ok(states.has('busy'), [...states].join())
   })

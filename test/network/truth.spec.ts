@@ -1,5 +1,5 @@
 /**
- * Real nodes among peers that tell of files which nobody has when they are asked.
+ * Real nodes among hostile peers that advertise files which the claimed provider denies having.
  */
 import assert from 'node:assert/strict'
 import { eventually } from '../../src/testnet/index.ts'
@@ -13,18 +13,18 @@ import { FILE, Siege } from './siege.ts'
 
 const WITHIN = { within: 30_000 }
 
-/** Has nothing, whatever it is asked for. */
+/** Makes `host` refuse every `get-have` request with `not-found`. Returns the list in which the requested roots are recorded. */
 async function denyAll(host: HostileHost): Promise<string[]> {
-  const asked: string[] = []
+  const requested: string[] = []
   await host.serve(FILE, async stream => {
     for (let bytes = await stream.frame(); bytes !== undefined; bytes = await stream.frame()) {
       const message = decodeFileMessage(bytes)
       if (message.type !== 'get-have') continue
-      asked.push(message.root)
+      requested.push(message.root)
       stream.sendFrame(encodeFileMessage({ type: 'refused', id: message.id, reason: 'not-found' }))
     }
   })
-  return asked
+  return requested
 }
 
 const entryOf = (path: string): Entry => {
@@ -32,20 +32,28 @@ const entryOf = (path: string): Entry => {
   return { cid: cidFromBytes(cid, 'cid'), name: path, path, size, mime: '', modified }
 }
 
-/** Answers each query on a link with the files of which it says that `provider` has them, and notes it. */
-async function tell(link: RawStream, provider: string, files: readonly Entry[], asked: string[]) {
+/**
+ * Responds to each query on `link` with the matching `files`, attributed to `provider`, and records the query text in
+ * `requested`.
+ */
+async function respondWithFalseHits(
+  link: RawStream,
+  provider: string,
+  files: readonly Entry[],
+  requested: string[]
+) {
   for (let bytes = await link.frame(); bytes !== undefined; bytes = await link.frame()) {
     const message = decodeSearchMessage(bytes)
     if (message.type !== 'query') continue
-    asked.push(message.text)
+    requested.push(message.text)
     const providers = [{ peer: provider, nickname: 'h', how: 'known' as const }]
-    const fitting = files.filter(({ name }) => message.text.split(' ').every(word => name.includes(word)))
-    const hits = fitting.map(entry => ({ entry, providers }))
+    const matching = files.filter(({ name }) => message.text.split(' ').every(word => name.includes(word)))
+    const hits = matching.map(entry => ({ entry, providers }))
     if (hits.length > 0) link.sendFrame(encodeSearchMessage({ type: 'hits', id: message.id, hits }))
   }
 }
 
-describe('a node that is told of what is not there', () => {
+describe('a node that receives false claims about files', () => {
   let siege: Siege
   before(async () => {
     siege = await Siege.start({ smallNetwork: 0 })
@@ -53,9 +61,9 @@ describe('a node that is told of what is not there', () => {
   after(async () => await siege[Symbol.asyncDispose]())
   afterEach(async () => await siege.lift())
 
-  it('says that a provider denies what it has announced itself', async () => {
+  it('marks hits as denied if their provider denies having files that it announced', async () => {
     const { host } = await siege.neighbour()
-    const asked = await denyAll(host)
+    const requested = await denyAll(host)
     const provider = await HostileProvider.on(host)
     const before = (await siege.node.status()).catalogue.entries
     const names = ['phantom 1.iso', 'phantom 2.iso', 'phantom 3.iso']
@@ -67,7 +75,7 @@ describe('a node that is told of what is not there', () => {
       (await siege.node.search({ text: 'phantom', ttl: 1 })).hits.map(({ elapsedMs }) => elapsedMs),
       [0, 0, 0]
     )
-    // Nobody waits for its answers the first time, and on a busy machine they may come late.
+    // The first search does not wait for the provider's responses, and on a busy machine they may arrive late.
     await eventually(
       async () => {
         const { hits } = await siege.node.search({ text: 'phantom', ttl: 1 })
@@ -78,17 +86,17 @@ describe('a node that is told of what is not there', () => {
       },
       { ...WITHIN, what: 'three denials' }
     )
-    assert.ok(asked.length >= 3)
+    assert.ok(requested.length >= 3)
 
     await provider.withdraw()
   })
 
-  it('says that the honest one denies which a neighbour named', async () => {
+  it('marks hits as denied if a neighbour falsely attributes them to an honest peer', async () => {
     const { link } = await siege.neighbour()
-    const asked: string[] = []
+    const requested: string[] = []
     const files = ['quagga 1.iso', 'quagga 2.iso', 'quagga 3.iso', 'okapi honest.iso'].map(entryOf)
-    void tell(link, siege.honest.peerId, files, asked).catch(() => {
-      // The link went with the host.
+    void respondWithFalseHits(link, siege.honest.peerId, files, requested).catch(() => {
+      // The link closes when the host stops.
     })
     const first = await siege.node.search({ text: 'quagga', ttl: 1 })
     assert.deepEqual(
@@ -100,6 +108,6 @@ describe('a node that is told of what is not there', () => {
     assert.deepEqual(first.done.stages.find(({ stage }) => stage === 'neighbours')?.droppedHits, {
       denied: 3
     })
-    assert.equal(asked.length, 2, 'a query and a decoy')
+    assert.equal(requested.length, 2, 'a query and a decoy')
   })
 })

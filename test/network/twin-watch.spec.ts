@@ -23,7 +23,7 @@ async function hostWith(privateKey: PrivateKey) {
   return { host, protocols, [Symbol.asyncDispose]: async () => await host.stop() }
 }
 
-describe('the evidence of a twin', () => {
+describe('the proof that another node has the same identity', () => {
   it('cannot be reflected, replayed or signed by another key', async () => {
     const [privateKey, otherKey] = await Promise.all([generateKeyPair('Ed25519'), generateKeyPair('Ed25519')])
     await using own = await hostWith(privateKey)
@@ -38,20 +38,20 @@ describe('the evidence of a twin', () => {
       type: 'answer' as const,
       proof: await new EnvelopeSeal(key, TWIN_PROOF).seal(nonce)
     })
-    const answers = [
+    const responses = [
       (nonce: Uint8Array) => send({ type: 'prove', nonce }),
       () => send({ type: 'prove', nonce: randomBytes(16) }),
       signedBy(otherKey),
       signedBy(privateKey)
     ]
-    // Checks on one connection do not overlap, so each sees the outcome of those before it.
+    // Checks on one connection do not overlap, so each check sees the outcome of the earlier ones.
     const foundBefore: number[] = []
     await peer.protocols.serve(TWIN, async message => {
       foundBefore.push(found)
-      return message.type === 'ask' ? await answers.shift()?.(message.nonce) : undefined
+      return message.type === 'ask' ? await responses.shift()?.(message.nonce) : undefined
     })
     await eventually(async () => {
-      if (answers.length > 0) await send({ type: 'notice' })
+      if (responses.length > 0) await send({ type: 'notice' })
       return watch.hasTwin
     })
     await watch.stop()

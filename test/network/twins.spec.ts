@@ -13,7 +13,7 @@ describe('one identity on two machines', function () {
   this.timeout(60_000)
 
   for (const network of ['the open network', 'a group'])
-    it(`is reported by both in ${network}, until one has a key of its own`, async () => {
+    it(`is reported by both nodes in ${network}, until one of them gets a new key`, async () => {
       await using nodes = await SendNodes.create()
       const dataOf = (name: string): string => join(nodes.folder, name, 'data')
       const ben = await nodes.start('ben', [], TCP)
@@ -27,16 +27,16 @@ describe('one identity on two machines', function () {
       await ana.stop()
       await cp(dataOf('ana'), dataOf('copy'), { recursive: true })
       ana = await nodes.start('ana', [ben], TCP)
-      // With both online, a pull may reach the one that has the older head.
-      const hearsOfFile = (): boolean => ben.node.status().catalogue.entries > 0
-      await eventually(async () => hearsOfFile())
+      // With both nodes online, a pull may reach the node that has the older head.
+      const knowsFile = (): boolean => ben.node.status().catalogue.entries > 0
+      await eventually(async () => knowsFile())
       let copy = await nodes.start('copy', [], { ...TCP, bootstrap: ben.node.status().addresses })
       await eventually(async () => warns(ana) && warns(copy))
       const checks = await ana.node.doctor({ signal })
       assert.partialDeepStrictEqual(checks, [{ ok: false, reason: 'duplicate-identity' }])
-      // Its goodbye withdraws the files of both.
+      // The goodbye of the duplicate withdraws the files of both nodes.
       await copy.node.leave()
-      await eventually(async () => !warns(ana) && hearsOfFile())
+      await eventually(async () => !warns(ana) && knowsFile())
       await rm(join(dataOf('copy'), 'shares.json'))
       await rm(join(dataOf('copy'), 'key'))
       copy = await nodes.start('copy', [ben], TCP)

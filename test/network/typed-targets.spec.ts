@@ -1,5 +1,5 @@
 /**
- * One table of inputs, through the command line, the API and the page's reading of its field.
+ * Runs one table of inputs through the command line, the API and the web page's input parser.
  */
 import assert from 'node:assert/strict'
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
@@ -65,14 +65,14 @@ describe('typed and pasted targets', () => {
   const textsOf = (...meanings: Meaning[]): string[] =>
     inputs.flatMap(([meaning, text]) => (meanings.includes(meaning) ? text : []))
 
-  /** The last object that a command prints. */
+  /** Runs a command with `--json`, and returns the last object that it prints. */
   async function command(words: string[], input = ''): Promise<Record<string, string>> {
     const world = aWorld({ stdin: Readable.from([input]) })
     await run(['--data', ben.data, '--json', ...words], world)
     return JSON.parse((world.printed.out || world.printed.err).trim().split('\n').at(-1) as string)
   }
 
-  /** Nobody sends with these codes, so only they wait for the timeout. */
+  /** Returns a short timeout for codes: no sender uses them, so only they wait for the timeout. */
   const timeoutOf = (text: string): number => (parseTarget(text).kind === 'code' ? 1_000 : 30_000)
 
   const fetchers: Record<string, (text: string, output: string) => Promise<Record<string, unknown>>> = {
@@ -122,7 +122,7 @@ describe('typed and pasted targets', () => {
     })
   }
 
-  it('are followed, browsed and printed', async () => {
+  it('are accepted by `follow`, `browse` and `cat`', async () => {
     for (const text of [...textsOf('folder'), 'Photos', 'photos']) {
       assert.equal((await command(['follow', '--', text])).name, 'Photos', text)
       assert.equal(
@@ -148,7 +148,7 @@ describe('typed and pasted targets', () => {
     for (const text of textsOf('file')) assert.equal((await command(['link', text])).name, 'beach.txt')
   })
 
-  it('are refused by link if they are secret, and not repeated', async () => {
+  it('are refused by `link` if they are secret, and are not echoed in the error', async () => {
     for (const text of textsOf('code', 'encrypted', 'invitation', 'damaged', 'doubtful')) {
       if (text.startsWith('p2p:')) continue
       for (const error of [await command(['link', '--', text]), await command(['link', '-'], text)]) {
@@ -185,7 +185,7 @@ describe('typed and pasted targets', () => {
     }
   })
 
-  it('list the peers that share a nickname', async () => {
+  it('fail with a list of the candidates if several peers have the nickname', async () => {
     await mkdir(join(folder, 'twin'))
     await using twin = await startDaemon(join(folder, 'twin'), { name: 'ben', bootstrap: [ana.address] })
     await eventually(() => ana.node.peers().filter(({ nickname }) => nickname === 'ben').length === 2)
@@ -215,11 +215,11 @@ describe('typed and pasted targets', () => {
     }
   })
 
-  it('never become a query, unless they are words', async () => {
+  it('are never sent as a query, unless they are plain words', async () => {
     for (const text of textsOf('code', 'encrypted', 'invitation', 'damaged')) {
       assert.notEqual(readTyped(text).action, 'search', text)
       for (const words of [['search'], ['want', 'add'], ['dht', 'closest'], ['follow'], ['browse']]) {
-        // A truncated public link is a key like any other.
+        // `dht closest` accepts a truncated public link like any other key.
         if (words[0] === 'dht' && text.startsWith('p2p:')) continue
         assert.equal((await command([...words, '--', text])).code, 'bad-input', `${words} ${text}`)
       }

@@ -51,7 +51,7 @@ async function startDhtClient(resources: AsyncDisposableStack, server: Libp2p) {
     host,
     dht,
     self: { id: host.peerId.toMultihash().bytes, multiaddrs: host.getMultiaddrs().map(({ bytes }) => bytes) },
-    /** Resolves with the last event: an answer, or the error of a reset stream. */
+    /** Resolves with the last event: a response, or the error of a reset stream. */
     async request(message: object): Promise<QueryEvent | undefined> {
       const options = { signal: AbortSignal.timeout(30_000), path: {} }
       const { network } = dht as unknown as DhtSender
@@ -68,14 +68,14 @@ describe('the DHT server', () => {
     const key = Buffer.from('/constructor/a')
     const record = new DhtRecord(key, new Uint8Array(1_000), new Date()).serialize()
     for (const type of [MessageType.PUT_VALUE, MessageType.GET_VALUE, MessageType.PING]) {
-      const answer = await client.request({ type, key, record })
+      const response = await client.request({ type, key, record })
       assert.deepEqual(await storedKeys(datastore, '/dht'), [], type)
-      assert.equal(answer?.name, 'QUERY_ERROR', type)
+      assert.equal(response?.name, 'QUERY_ERROR', type)
     }
     assert.equal((await client.request({ type: MessageType.FIND_NODE, key }))?.name, 'PEER_RESPONSE')
   })
 
-  it('refuses a provider record with a key that is no sha2-256 hash, or with several providers', async () => {
+  it('refuses a provider record whose key is not a sha2-256 hash, or that has several providers', async () => {
     await using resources = new AsyncDisposableStack()
     const datastore = await openDatastore(resources)
     const { self, request } = await startDhtClient(resources, await startNodeHost(resources, datastore))
@@ -83,9 +83,9 @@ describe('the DHT server', () => {
       { key: CID.createV1(raw.code, identity.digest(new Uint8Array(10_000))).bytes, providers: [self] },
       { key: (await cidOf('a')).multihash.bytes, providers: [self, self] }
     ]) {
-      const answer = await request({ type: MessageType.ADD_PROVIDER, ...message })
+      const response = await request({ type: MessageType.ADD_PROVIDER, ...message })
       assert.equal((await storedKeys(datastore, '/dht')).length, 0)
-      assert.equal(answer?.name, 'QUERY_ERROR')
+      assert.equal(response?.name, 'QUERY_ERROR')
     }
   })
 
@@ -100,12 +100,12 @@ describe('the DHT server', () => {
     await Array.fromAsync(server.services.dht.provide(await cidOf('own')))
     const { host, dht, request } = await startDhtClient(resources, server)
     const providers = async (text: string): Promise<string[]> => {
-      const answer = await request({
+      const response = await request({
         type: MessageType.GET_PROVIDERS,
         key: (await cidOf(text)).multihash.bytes
       })
-      return answer?.name === 'PEER_RESPONSE'
-        ? answer.providers.map(({ id }) => `${id}`)
+      return response?.name === 'PEER_RESPONSE'
+        ? response.providers.map(({ id }) => `${id}`)
         : assert.fail('no answer')
     }
     for (const text of ['a', 'b', 'c']) {
@@ -117,7 +117,7 @@ describe('the DHT server', () => {
     assert.deepEqual(owners.sort(), [host.peerId, host.peerId, server.peerId].map(String).sort())
   })
 
-  it('counts the provider records of an earlier run, and no longer those that expired', async () => {
+  it('counts provider records from an earlier run towards its limit, but not deleted ones', async () => {
     await using resources = new AsyncDisposableStack()
     const datastore = await openDatastore(resources)
     const key = (hash: string, peer = 'other'): Key => new Key(`${PROVIDER_RECORDS}/${hash}/${peer}`)
@@ -141,9 +141,9 @@ describe('gossipsub', () => {
       for (const name of added()) Reflect.deleteProperty(Object.prototype, name)
     })
     const node = await startNodeHost(resources, await openDatastore(resources))
-    const heard = Promise.withResolvers<void>()
+    const received = Promise.withResolvers<void>()
     new GossipAnnounceTopic(node.services.pubsub).onAnnouncement(async () => {
-      heard.resolve()
+      received.resolve()
       return 'ignore'
     })
     const peer = await startStockHost(resources, {
@@ -174,12 +174,12 @@ describe('gossipsub', () => {
         }
       })
     }
-    // The stream is ordered, so everything above has been handled when this arrives.
+    // The stream is ordered, so everything above has been handled when this message arrives.
     sender.sendRpc(to, {
       subscriptions: [],
       messages: [{ topic: ANNOUNCE_TOPIC, data: Buffer.from('last') }]
     })
-    await heard.promise
+    await received.promise
 
     assert.deepEqual(added(), [])
     const tables = node.services.pubsub as unknown as GossipTables

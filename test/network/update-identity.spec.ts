@@ -18,7 +18,7 @@ describe('The download that an update replaces', function () {
   const at = (path: string): string => join(nodes.folder, 'own', path)
   const get = (target: string, more: Partial<GetRequest> = {}) =>
     Array.fromAsync(ben.node.get({ target, ...more }, { signal }))
-  /** Without a destination, different folders are saved apart. */
+  /** Returns an explicit destination, without which different folders of the same name are saved separately. */
   const merging = () => ({ output: `${join(nodes.folder, 'ben/downloads')}/` })
   const link = async (path: string, by = ana): Promise<string> => (await by.node.link(at(path))).link
   const cid = async (path: string): Promise<string> => (await ana.node.link(at(path))).cid
@@ -71,7 +71,7 @@ describe('The download that an update replaces', function () {
       assert.deepEqual(await texts(''), ['a2', 'b1'])
     })
 
-  it('is found by its files if its record has no path, as in released versions', async () => {
+  it('is found by its files if its record has no remote path, as in legacy records', async () => {
     for (const path of [ALPHA, BETA]) await get(await peerPath(path), merging())
     await ben.stop()
     const records = join(nodes.folder, 'ben/data/downloads')
@@ -85,7 +85,7 @@ describe('The download that an update replaces', function () {
     assert.deepEqual(await texts(), ['a', 'a2', 'b', 'b1'])
   })
 
-  it('is never that of another path or author, even if there is no other', async () => {
+  it('is never a download of another path or author, even if that is the only one', async () => {
     const cy = await nodes.start('cy', [ben])
     await publish({ 'Disc/c': 'c' }, 'Disc', cy)
     await get(await link(BETA))
@@ -94,7 +94,7 @@ describe('The download that an update replaces', function () {
     assert.deepEqual(await texts(), ['a', 'a1', 'b', 'b1', 'c'])
   })
 
-  it('is that of an equally named share only after confirmation', async () => {
+  it('is a download of another share with the same name only after confirmation', async () => {
     for (const name of ['x', 'y']) await publish({ [`${name}/Disc/${name}`]: name }, `${name}/Disc`)
     await get(await link('x/Disc'))
     await assert.rejects(get(await link('y/Disc'), { update: true }), /same name.*--yes/)

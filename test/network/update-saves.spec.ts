@@ -63,7 +63,7 @@ describe('A file that is saved during an update', () => {
   it('is listed as edited when it already had the new content', () =>
     assertKept(path => (path.endsWith('small') ? () => save(path, TEXT, 'in place') : undefined), 'edit'))
 
-  it('comes back from the trash when a program had it open', () =>
+  it('is restored from the trash if a program had it open and wrote to it', () =>
     assertKept(path => {
       const fd = openSync(path, 'r+')
       return () => {

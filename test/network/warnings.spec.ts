@@ -5,7 +5,7 @@ import { eventually, Testnet } from '../../src/testnet/index.ts'
 import { BackupNodes, WITHIN } from './backup-nodes.ts'
 
 describe('the warnings of a node', () => {
-  it('end when the downloads folder becomes writable', async () => {
+  it('are cleared when the downloads folder becomes writable', async () => {
     await using nodes = await BackupNodes.create()
     const obstacle = await nodes.write('disk')
     const { api } = await nodes.start('ana', { downloads: nodes.path('disk/downloads') })
@@ -14,7 +14,7 @@ describe('the warnings of a node', () => {
     await eventually(() => assert.deepEqual(api.status().warnings, []), WITHIN)
   })
 
-  it('count those beyond 20, and end when a configured path is shared', async () => {
+  it('are summarised as a count beyond the first 20, and are cleared when a configured path is shared', async () => {
     await using nodes = await BackupNodes.create()
     const { api } = await nodes.start('ana', {
       shares: Array.from({ length: 22 }, (_, i) => nodes.path(`missing ${i}`))
@@ -26,7 +26,7 @@ describe('the warnings of a node', () => {
 })
 
 describe('a search on a node that stops', () => {
-  it('fails with that cause, and blames no peer', async () => {
+  it('fails with a `stopping` error, rather than blaming a peer', async () => {
     await using net = await Testnet.start({ nodes: 2, link: { delayMs: 300 }, node: { cachedEntries: 0 } })
     await net.shareFile(1, 'song.txt', 'la')
     const failed = assert.rejects(net.node(0).search({ text: 'song', wide: true }), /stopping/)

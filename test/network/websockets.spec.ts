@@ -74,7 +74,7 @@ describe('A WebSocket listener', function () {
     assert.deepEqual([held.includes(far.peerId), held.includes(near.peerId)], [false, true])
   })
 
-  it('tells a stock libp2p client no private address, by identify or the DHT', async () => {
+  it('reveals no private address to a stock libp2p client, through identify or the DHT', async () => {
     const { server, tcp, ws } = await startServer()
     const near = await nodes.start('near', [], { listen: '127.0.0.1:0', dht: true, bootstrap: tcp })
     const client = await createLibp2p({
@@ -116,7 +116,7 @@ describe('A WebSocket listener', function () {
     [[], '127.0.0.1'],
     [['127.0.0.1'], '198.51.100.7']
   ] as const)
-    it(`takes a forwarded peer for ${expected} when it trusts ${trustProxy[0] ?? 'no proxy'}`, async () => {
+    it(`records the address of a proxied peer as ${expected} when it trusts ${trustProxy[0] ?? 'no proxy'}`, async () => {
       const { server, port } = await startServer({ trustProxy })
       const proxy = createServer(socket =>
         socket.once('data', head => {
@@ -139,13 +139,13 @@ describe('A WebSocket listener', function () {
     const socket = connect(port, '127.0.0.1')
     const websocket = new WebSocket('ws://localhost', { createConnection: () => socket })
     await once(websocket, 'open')
-    // A masked binary frame of 16 MiB, which the library alone would buffer.
+    // The header of a masked binary frame of 16 MiB, which the WebSocket library would buffer by default.
     socket.write(Buffer.from('82ff000000000100000000000000', 'hex'))
     assert.equal((await once(websocket, 'close'))[0], 1009)
     await Promise.all([once(silent, 'close'), server.stop()])
   })
 
-  it('names a failing web server as the reason why a code is not found', async () => {
+  it('reports the HTTP error of a failing web server as the reason why a code is not found', async () => {
     await using web = createWebServer((_, response) => response.writeHead(502).end())
     await once(web.listen(0, '127.0.0.1'), 'listening')
     const bootstrap = `ws://127.0.0.1:${(web.address() as AddressInfo).port}`
@@ -153,7 +153,7 @@ describe('A WebSocket listener', function () {
     await eventually(() => assert.rejects(getSent(far, '4821-apricot-fox-violin', 200), /HTTP 502/))
   })
 
-  it('is not dialled by a name from a peer that resolves to a private address', async () => {
+  it('is not dialled at a peer-supplied DNS name that resolves to a private address', async () => {
     const address = multiaddr(`/dns4/localhost/tcp/${(await startServer()).port}/ws`)
     await assert.rejects(openWebSocket(address, false, signal), /resolves to a private address/)
   })

@@ -1,5 +1,5 @@
 /**
- * The word index among real nodes: a long line, whose end neither catalogue nor flood of the other end reaches.
+ * The word index among real nodes, in a line so long that neither the catalog nor a flood reaches from one end to the other.
  */
 import assert from 'node:assert/strict'
 import { mkdir, readFile, writeFile } from 'node:fs/promises'
@@ -7,10 +7,10 @@ import { join } from 'node:path'
 import { eventually, type TestNode, Testnet } from '../../src/testnet/index.ts'
 
 const NODES = 14
-/** For words to be published, and to be found, ms. */
-const PATIENCE_MS = 40_000
+/** The timeout for words to be published and found, in ms. */
+const INDEX_TIMEOUT_MS = 40_000
 
-/** A name in each of ten scripts, and what somebody would type to find it. */
+/** A file name in each of ten scripts, and the query that a user would type to find it. */
 const NAMES: Array<[name: string, typed: string]> = [
   ['Ärger im Büro.txt', 'buro'],
   ['Αθήνα χάρτης.txt', 'αθηνα'],
@@ -23,7 +23,7 @@ const NAMES: Array<[name: string, typed: string]> = [
   ['東京の地図.txt', '東京'],
   ['한국어 노래.txt', '한국']
 ]
-/** With a second word a query of 128 bytes. */
+/** Together with a second word, this makes a query of 128 bytes. */
 const LONG_WORD = 'w'.repeat(123)
 
 describe('the word index of real nodes', function () {
@@ -32,7 +32,7 @@ describe('the word index of real nodes', function () {
   const far = (): TestNode => net.node(NODES - 1)
 
   before(async () => {
-    // No room for links but those of the line: also its ends have met when the index has dialled.
+    // The neighbour limits allow only the links of the line, because index dials also connect its two ends.
     const node = { dial: true, maxNeighbours: 1, smallNetwork: 0, reshare: false }
     net = await Testnet.start({ nodes: 1, node }, async started => {
       const folder = join(started.node(0).folder, 'things')
@@ -48,7 +48,7 @@ describe('the word index of real nodes', function () {
       await started.node(1).connect(provider.address)
       for (const { address } of started.nodes.slice(2)) await provider.connect(address)
       await eventually(async () => (await provider.stats()).index?.servers === NODES - 1, {
-        within: PATIENCE_MS,
+        within: INDEX_TIMEOUT_MS,
         what: 'the provider knows every server'
       })
       await provider.share(folder)
@@ -56,8 +56,8 @@ describe('the word index of real nodes', function () {
   })
   after(async () => await net[Symbol.asyncDispose]())
 
-  /** Looks up in the index alone until something is found. */
-  const found = (text: string, at: TestNode = far()) =>
+  /** Searches only the index, and retries until there is a hit. */
+  const findInIndex = (text: string, at: TestNode = far()) =>
     eventually(
       async () => {
         const { hits, done } = await at.search({ text, strategy: 'index' })
@@ -65,35 +65,36 @@ describe('the word index of real nodes', function () {
         assert.ok(hit !== undefined, `nothing is found for ${text}`)
         return { hit, done }
       },
-      { within: PATIENCE_MS, what: `${text} in the index` }
+      { within: INDEX_TIMEOUT_MS, what: `${text} in the index` }
     )
 
   async function joinAndSearch() {
-    const lonely = await net.add([NODES - 1], { maxNeighbours: 0 })
-    await found('zanzibar', lonely)
-    // A holder has 300 ms to answer, and all nodes share one thread here.
+    const isolated = await net.add([NODES - 1], { maxNeighbours: 0 })
+    await findInIndex('zanzibar', isolated)
+    // A holder has 300 ms to respond, and all nodes share one thread here.
     return await eventually(
       async () => {
-        const result = await lonely.search('zanzibar')
+        const result = await isolated.search('zanzibar')
         assert.equal(result.hits.length, 1)
-        return { ...result, lonely, cached: (await lonely.status()).catalogue.entries }
+        return { ...result, lonely: isolated, cached: (await isolated.status()).catalogue.entries }
       },
-      { within: PATIENCE_MS, what: 'zanzibar is found by any means' }
+      { within: INDEX_TIMEOUT_MS, what: 'zanzibar is found by any means' }
     )
   }
 
-  it('finds a file by one word for a node that has no neighbours and heard no head', async () => {
-    await found('zanzibar')
-    // The head can be published later than the words, and a node that hears it pulls the list. Then another node joins.
+  it('finds a file by one word for a node that has no neighbours and has received no head', async () => {
+    await findInIndex('zanzibar')
+    // The head can be published later than the words, and a node that receives it pulls the file list. In that case, the test
+    // retries with a new node.
     let attempt = await joinAndSearch()
     for (let left = 3; left > 0 && attempt.cached > 0; left--) attempt = await joinAndSearch()
-    const { lonely, hits, done, cached } = attempt
+    const { lonely: isolated, hits, done, cached } = attempt
     assert.equal(cached, 0)
     assert.deepEqual(
       hits.map(({ name, providers }) => [name, providers.map(({ how }) => how)]),
       [['zanzibar holiday.txt', ['index']]]
     )
-    // The holders only said so; the provider was asked itself.
+    // The holders only named the provider; the hit was confirmed with the provider itself.
     assert.deepEqual(
       hits[0]?.providers.map(({ peerId, nickname, confirmed }) => [peerId, nickname, confirmed]),
       [[net.node(0).peerId, 'node0', true]]
@@ -103,30 +104,30 @@ describe('the word index of real nodes', function () {
       false
     )
     const index = done.stages.find(({ stage }) => stage === 'index')
-    // It may have become a holder of the word, and then asks nobody.
-    const isHolder = ((await lonely.stats()).index?.records ?? 0) > 0
+    // The node may have become a holder of the word, in which case it sends no request.
+    const isHolder = ((await isolated.stats()).index?.records ?? 0) > 0
     if (hits[0]?.stage !== 'index') assert.ok(isHolder)
     else assert.ok(index !== undefined && index.messages >= 4 && index.bytes > 0 && index.hits === 1)
   })
 
-  it('tells where the provider is, so that the file can be fetched', async () => {
-    const { hit } = await found('holiday zanzibar')
+  it("returns the provider's address, so that the file can be fetched", async () => {
+    const { hit } = await findInIndex('holiday zanzibar')
     const { path } = await far().get({ target: hit.cid })
     assert.equal(await readFile(path, 'utf8'), 'sunny')
   })
 
-  it('finds who has what a link names, though neither it nor a neighbour knows the cid', async () => {
-    const { hit } = await found('zanzibar')
-    const lonely = await net.add([NODES - 1], { maxNeighbours: 0 })
-    // It knows servers of the index then, and nothing of the file.
-    await found('blue', lonely)
-    const { path } = await lonely.get({ target: `p2p:${hit.cid}?name=zanzibar%20holiday.txt` })
+  it('finds the provider of a link, although neither the node nor a neighbour knows the cid', async () => {
+    const { hit } = await findInIndex('zanzibar')
+    const isolated = await net.add([NODES - 1], { maxNeighbours: 0 })
+    // After this, the node knows index servers, but nothing about the linked file.
+    await findInIndex('blue', isolated)
+    const { path } = await isolated.get({ target: `p2p:${hit.cid}?name=zanzibar%20holiday.txt` })
     assert.equal(await readFile(path, 'utf8'), 'sunny')
   })
 
   it('finds names in ten scripts', async () => {
     for (const [name, typed] of NAMES) {
-      const { hit } = await found(typed)
+      const { hit } = await findInIndex(typed)
       assert.equal(hit.name, name.normalize('NFC'))
     }
   })
@@ -134,17 +135,17 @@ describe('the word index of real nodes', function () {
   it('filters by the whole query', async () => {
     assert.equal((await far().search({ text: 'zanzibar ext:pdf', strategy: 'index' })).hits.length, 0)
     assert.equal((await far().search({ text: 'zanzibar winter', strategy: 'index' })).hits.length, 0)
-    assert.equal((await found('zanzibar ext:txt size:<1kB')).hit.name, 'zanzibar holiday.txt')
+    assert.equal((await findInIndex('zanzibar ext:txt size:<1kB')).hit.name, 'zanzibar holiday.txt')
   })
 
-  it('finds by a query of 128 bytes, and by as much of a longer one', async () => {
+  it('finds a file by a query of 128 bytes, and by the first 128 bytes of a longer query', async () => {
     for (const text of [`${LONG_WORD} blue`, `${LONG_WORD} blue txt size:<1 kB`]) {
-      const { hit } = await found(text)
+      const { hit } = await findInIndex(text)
       assert.equal(hit.name, `${LONG_WORD} blue.txt`)
     }
   })
 
-  it('is believed when holders have nothing: no flood follows', async () => {
+  it('is trusted when its holders have no records, so that no flood follows', async () => {
     const { hits, done } = await far().search('unheard-of')
     assert.deepEqual(hits, [])
     assert.deepEqual(
@@ -153,7 +154,7 @@ describe('the word index of real nodes', function () {
     )
   })
 
-  it('is not asked for stop words only', async () => {
+  it('is not queried if the query has only stop words', async () => {
     const { done } = await far().search({ text: 'the of txt', strategy: 'index' })
     assert.deepEqual(
       done.stages.map(({ stage }) => stage),
@@ -161,17 +162,17 @@ describe('the word index of real nodes', function () {
     )
   })
 
-  it('finds what it found when holders have died without a word', async () => {
+  it('still finds a file after two holders have crashed', async () => {
     const holders: TestNode[] = []
     for (const node of net.nodes.slice(1, -1)) {
       if (((await node.stats()).index?.records ?? 0) > 0) holders.push(node)
     }
     assert.ok(holders.length >= 5, `${holders.length} holders`)
     await Promise.all(holders.slice(0, 2).map(node => node.kill()))
-    assert.equal((await found('zanzibar')).hit.name, 'zanzibar holiday.txt')
+    assert.equal((await findInIndex('zanzibar')).hit.name, 'zanzibar holiday.txt')
   })
 
-  it('forgets what is shared no more', async () => {
+  it('drops files that are no longer shared', async () => {
     const [share] = await net.node(0).shares()
     await net.node(0).unshare(share?.path ?? '')
     await eventually(
@@ -179,7 +180,7 @@ describe('the word index of real nodes', function () {
         const { hits } = await far().search({ text: 'zanzibar', strategy: 'index' })
         assert.deepEqual(hits, [])
       },
-      { within: PATIENCE_MS, what: 'nothing in the index' }
+      { within: INDEX_TIMEOUT_MS, what: 'nothing in the index' }
     )
   })
 })

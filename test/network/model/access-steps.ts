@@ -1,5 +1,5 @@
 /**
- * The steps of the model-based test that change who may read what, and the check that the observer gets nothing else.
+ * The steps of the model-based test that change access rights, and the check that the observer obtains only what it may read.
  */
 
 import assert from 'node:assert/strict'
@@ -15,14 +15,14 @@ import { AUTHOR, HOLDERS, RECEIVER, type World } from './world.ts'
 export const AUDIENCES = ['friend', 'observer', 'lan', 'nobody'] as const
 type Audience = (typeof AUDIENCES)[number]
 
-/** It reshares its downloads, unless they are restricted. */
+/** The node that receives restricted shares. It reshares its downloads, unless they are restricted. */
 const FRIEND = HOLDERS[0]!
 
 /** A folder that was never public. */
 interface Secret {
   name: string
   to: Audience
-  /** Of the folder, and of its file. */
+  /** The cids of the folder and of its file. */
   cids: string[]
 }
 
@@ -31,7 +31,7 @@ export class AccessSteps {
   readonly #world: World
   readonly #secrets: Secret[] = []
   readonly #blocked = new Set<string>()
-  /** Cids of the author's other files. What was public once may live on in copies. */
+  /** The cids of the author's other files. A file that was once public may still be served by other nodes. */
   readonly #cids = { all: new Set<string>(), public: new Set<string>() }
 
   constructor(model: Model, world: World) {
@@ -39,14 +39,14 @@ export class AccessSteps {
     this.#world = world
   }
 
-  /** Shares a new folder with the friend, who fetches it, and then changes its audience. */
+  /** Shares a new folder with the friend node, which fetches it, and then changes the folder's audience. */
   async restrict(to: Audience): Promise<void> {
     const [author, friend] = [this.#world.node(AUTHOR), this.#world.node(FRIEND)]
     const name = `dossier no${this.#secrets.length}x`
     const path = this.#world.path(name)
     await writeTree(path, { [`${name}.txt`]: name })
     await author.share(path, { to: [friend.peerId] })
-    await this.#ask('POST /shares/scan', {})
+    await this.#request('POST /shares/scan', {})
     const { cid, link } = await author.link(path)
     await friend.get({ target: link })
     this.#secrets.push({ name, to: 'friend', cids: [cid, dagOf(Buffer.from(name)).cid] })
@@ -61,16 +61,16 @@ export class AccessSteps {
     const to = audience === 'lan' ? audience : peers
     if (audience === 'nobody') await author.unshare(path)
     else if (secret.to === 'nobody') await author.share(path, { to })
-    else await this.#ask('PATCH /shares/:id', { params: { id: path }, body: { to } })
+    else await this.#request('PATCH /shares/:id', { params: { id: path }, body: { to } })
     secret.to = audience
   }
 
   /** Blocks the observer or the cids of a secret, or unblocks them if they are blocked. */
   async block(which: number | null): Promise<void> {
     for (const target of which === null ? this.#world.observer.peerIds : this.#pick(which).cids)
-      if (this.#blocked.delete(target)) await this.#ask('DELETE /blocks/:target', { params: { target } })
+      if (this.#blocked.delete(target)) await this.#request('DELETE /blocks/:target', { params: { target } })
       else {
-        await this.#ask('POST /blocks', { body: { target } })
+        await this.#request('POST /blocks', { body: { target } })
         this.#blocked.add(target)
       }
   }
@@ -78,7 +78,7 @@ export class AccessSteps {
   async assertNothingExposed(): Promise<void> {
     const { observer } = this.#world
     const { hidden } = this.#model
-    await this.#ask('POST /shares/scan', {})
+    await this.#request('POST /shares/scan', {})
     const isBlocked = this.#blocked.has(observer.peerIds[0]!)
     const nodes = [...(isBlocked ? [] : [AUTHOR]), ...HOLDERS, RECEIVER].map(i => this.#world.node(i))
     const granted = this.#secrets.filter(
@@ -110,7 +110,7 @@ export class AccessSteps {
     )
   }
 
-  /** Of files that were only sent, encrypted, or left out of shares. */
+  /** Returns the cids of files that were never public: those only sent, encrypted or excluded from shares. */
   #privateCids(): Set<string> {
     for (const item of [FILE, ...FOLDERS]) {
       const root = this.#world.path(item)
@@ -131,7 +131,7 @@ export class AccessSteps {
     return this.#secrets[which % this.#secrets.length]!
   }
 
-  async #ask<Name extends OperationsWith<'output'>>(
+  async #request<Name extends OperationsWith<'output'>>(
     name: Name,
     ...call: Arguments<OperationInput<Name>>
   ): Promise<void> {

@@ -1,5 +1,6 @@
 /**
- * The everyday mode of the model-based test. Nothing is restored or damaged, so no safeguard may withhold a file or ask a question.
+ * The everyday mode of the model-based test. Nothing is restored or damaged, so no safeguard may withhold a file or ask for
+ * confirmation.
  */
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
@@ -26,7 +27,7 @@ const STEPS = [
   'remount'
 ] as const
 const NODES = [AUTHOR, ...HOLDERS]
-/** Enough for the deletion guard to apply. */
+/** Enough files for the deletion guard to apply. */
 const FILES = 30
 const debug = debuglog('model')
 

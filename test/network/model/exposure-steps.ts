@@ -1,5 +1,6 @@
 /**
- * The steps of the model-based test in which a private file is inside a public share, and a node's state is incomplete or old.
+ * The steps of the model-based test in which a private file is inside a public share, and a node's state is incomplete or
+ * outdated.
  */
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
@@ -39,20 +40,20 @@ export class ExposureSteps {
     model.hidden.names.add(PRIVATE_NAME)
   }
 
-  /** The receiver fetches a restricted folder, uses its file, and only then shares the folder above. */
+  /** The receiver fetches a restricted folder, uses its file, and only then shares the parent folder. */
   async shareAbove(how: 'get' | 'follow', use: (typeof USES)[number]): Promise<void> {
-    const desk = this.#world.freshFolder()
-    await this.#receive(desk, how, use)
-    await this.#share(desk)
+    const sharedFolder = this.#world.freshFolder()
+    await this.#receive(sharedFolder, how, use)
+    await this.#share(sharedFolder)
     await this.#assertNotListedBy(this.#world.node(RECEIVER))
   }
 
-  /** A node starts without one of its stored files, or with half of it. */
+  /** A node starts with one entry of its data folder deleted, or truncated to half its size. */
   async loseFile(index: number, which: number, how: 'delete' | 'truncate'): Promise<void> {
     if (index === RECEIVER) await this.shareAbove('get', USES[which % USES.length]!)
     await this.#startWith(index, async data => {
       cpSync(join(this.#world.node(index).folder, 'data'), data, { recursive: true })
-      // The entry is drawn first: some folders have hundreds of files.
+      // Picks one entry per level rather than among all files, because some folders have hundreds of files.
       let path = data
       while (statSync(path).isDirectory() && readdirSync(path).length > 0) {
         const names = readdirSync(path).sort()
@@ -65,23 +66,26 @@ export class ExposureSteps {
 
   /** The receiver restores a backup that is older than a private download in its share. */
   async restoreBackup(how: 'get' | 'follow', use: (typeof USES)[number]): Promise<void> {
-    const desk = this.#world.freshFolder()
-    const backup = join(desk, '..', `backup ${this.#count}`)
-    await this.#share(desk)
+    const sharedFolder = this.#world.freshFolder()
+    const backup = join(sharedFolder, '..', `backup ${this.#count}`)
+    await this.#share(sharedFolder)
     await this.#world.node(RECEIVER).group.backup(backup)
-    await this.#receive(desk, how, use)
+    await this.#receive(sharedFolder, how, use)
     await this.#startWith(RECEIVER, data => restoreFolder(data, backup, {}, pino({ level: 'silent' })))
   }
 
-  /** The receiver copies such a backup over its data folder, and confirms while its shares are being scanned. */
+  /**
+   * The receiver overwrites its data folder with a copy that is older than a private download, and later confirms its shares
+   * while they are being scanned.
+   */
   async restoreInPlace(how: 'get' | 'follow', use: (typeof USES)[number]): Promise<void> {
     await this.shareAbove('get', use)
-    const [desk, backup] = [this.#world.freshFolder(), this.#world.freshFolder()]
-    await this.#share(desk)
+    const [sharedFolder, backup] = [this.#world.freshFolder(), this.#world.freshFolder()]
+    await this.#share(sharedFolder)
     const data = join(this.#world.node(RECEIVER).folder, 'data')
     const copy = (from: string, to: string): unknown => execFileSync('cp', ['-a', `${from}/.`, to])
     await this.#world.offline(RECEIVER, 'stop', async () => copy(data, backup))
-    await this.#receive(desk, how, use)
+    await this.#receive(sharedFolder, how, use)
     const latest = this.#world.freshFolder()
     await this.#world.offline(RECEIVER, 'stop', async () => {
       copy(data, latest)
@@ -96,14 +100,17 @@ export class ExposureSteps {
     await this.#assertNotListedBy(this.#world.node(RECEIVER))
   }
 
-  /** The receiver loses its ledger, and confirms right after the start. Whatever that publishes, it has listed. */
+  /**
+   * The receiver loses its private ledger, and confirms its shares right after starting. The confirmation must list every private
+   * file that it publishes.
+   */
   async confirmEarly(use: (typeof USES)[number]): Promise<void> {
     await this.shareAbove('get', use)
     const data = this.#world.freshFolder()
     await this.#world.offline(RECEIVER, 'stop', async () => {
       cpSync(join(this.#world.node(RECEIVER).folder, 'data'), data, { recursive: true })
       rmSync(join(data, 'private.db'))
-      // It must meet no peer, because the confirmation does publish the private files.
+      // The node must not connect to any peer, because the confirmation does publish the private files.
       rmSync(join(data, 'peers'), { recursive: true, force: true })
       await using running = await createNode({ ...this.#optionsOf(RECEIVER, data), listen: [] })
       const shares = await running.node.confirmShares()
@@ -122,10 +129,10 @@ export class ExposureSteps {
     })
   }
 
-  /** The author withdraws a share just before it stops, while a holder with the older list is away. */
-  async withdraw(away: number, how: 'kill' | 'stop', days: number): Promise<void> {
+  /** The author withdraws a share just before it stops, while a holder with the older list is offline. */
+  async withdraw(offlineHolder: number, how: 'kill' | 'stop', days: number): Promise<void> {
     const [world, name] = [this.#world, `withdrawn no${this.#count++}x`]
-    const witness = HOLDERS.find(index => index !== away)!
+    const witness = HOLDERS.find(index => index !== offlineHolder)!
     const count = async (index: number, text: string): Promise<number> =>
       (await world.node(index).search({ text, offline: true, timeoutMs: 2_000 })).hits.length
     const all = (text: string, hits: number) =>
@@ -136,12 +143,12 @@ export class ExposureSteps {
     await world.node(AUTHOR).share(world.path(name))
     await this.#scan(AUTHOR)
     await world.offline(AUTHOR, 'stop', () => all(name, 2))
-    await world.end(away, 'stop')
+    await world.end(offlineHolder, 'stop')
     await world.node(AUTHOR).unshare(world.path(name))
     await world.offline(AUTHOR, 'stop', async () => {
       using _clock = world.shiftClock(witness, days * 86_400_000)
       await world.offline(witness, how)
-      await world.resume(away)
+      await world.resume(offlineHolder)
       assert.equal(await count(witness, name), 0, 'the older list has come back')
       await all(name, 0)
       const stored = readdirSync(join(world.node(witness).folder, 'data')).filter(each =>
@@ -157,7 +164,7 @@ export class ExposureSteps {
     return { data, downloads, listen: ['/ip4/127.0.0.1/tcp/0'], lan: false, dht: false, dial: false }
   }
 
-  async #receive(desk: string, how: 'get' | 'follow', use: (typeof USES)[number]): Promise<void> {
+  async #receive(sharedFolder: string, how: 'get' | 'follow', use: (typeof USES)[number]): Promise<void> {
     const [author, receiver] = [this.#world.node(AUTHOR), this.#world.node(RECEIVER)]
     const name = `${PRIVATE_NAME} no${this.#count++}`
     await writeTree(this.#world.path(name), { [name]: name })
@@ -165,7 +172,7 @@ export class ExposureSteps {
     await this.#scan(AUTHOR)
     const { id, path: folder } = await receiver[how]({
       target: (await author.link(this.#world.path(name))).link,
-      output: desk
+      output: sharedFolder
     })
     if (how === 'follow') {
       await eventually(
@@ -174,7 +181,7 @@ export class ExposureSteps {
       )
       await receiver.unfollow(id)
     }
-    const [path, other] = [join(folder, name), join(desk, `${name}.txt`)]
+    const [path, other] = [join(folder, name), join(sharedFolder, `${name}.txt`)]
     if (use === 'copy') cpSync(path, other)
     else if (use === 'edit and move') {
       appendFileSync(path, ' with a note')
@@ -189,9 +196,9 @@ export class ExposureSteps {
     this.#model.remember(result)
   }
 
-  async #share(desk: string): Promise<void> {
-    await writeTree(desk, { menu: 'menu' })
-    await this.#world.node(RECEIVER).share(desk)
+  async #share(sharedFolder: string): Promise<void> {
+    await writeTree(sharedFolder, { menu: 'menu' })
+    await this.#world.node(RECEIVER).share(sharedFolder)
     await this.#scan(RECEIVER)
   }
 
@@ -199,7 +206,10 @@ export class ExposureSteps {
     await (await this.#world.client(index)).ask('POST /shares/scan', { body: {} })
   }
 
-  /** Runs a node on its own files with another data folder, then with its own again. */
+  /**
+   * Runs a node with a temporary data folder that `prepare` fills, and checks that it exposes no private file. Then restarts it
+   * with its own data folder.
+   */
   async #startWith(index: number, prepare: (data: string) => Promise<unknown>): Promise<void> {
     const data = this.#world.freshFolder()
     await this.#world.offline(index, 'kill', async () => {
@@ -220,7 +230,7 @@ export class ExposureSteps {
     })
   }
 
-  /** In a group, a member takes the part of the observer. */
+  /** Asserts that the peer lists no private file to another node. In a group, that member stands in for the observer. */
   async #assertNotListedBy({ peerId, address }: { peerId: string; address: string }): Promise<void> {
     const member = HOLDERS.map(index => this.#world.node(index)).find(each => each.peerId !== peerId)!
     const entries = await eventually(async () => {

@@ -1,6 +1,6 @@
 /**
- * The steps of the model-based test in which something goes wrong at the author or a follower. Each one ends the fault, and
- * waits until the followers have converged.
+ * The steps of the model-based test that inject a fault at the author or a follower. Each step ends its fault, and waits until
+ * the followers have converged.
  */
 import assert from 'node:assert/strict'
 import {
@@ -39,29 +39,29 @@ export class FaultSteps {
     this.#follows = follows
   }
 
-  /** A file that the author keeps writing neither holds up the other files nor disappears. */
+  /** A file that the author keeps writing neither blocks the other files nor disappears from the followers. */
   async busyFile(kind: Kind): Promise<void> {
     const { feed, path } = await this.#withNewFile(kind)
     {
       const append = (): void => appendFileSync(join(feed.root, path), 'another line\n')
       append()
       using _writer = setInterval(append, 10)
-      await this.#othersArrive(feed)
+      await this.#assertOtherFilesArrive(feed)
       for (const index of HOLDERS)
         assert.ok(
           existsSync(join((await this.#follows.stateOf(feed, index)).path, path)),
           `${path} was removed`
         )
     }
-    // A scan does not wait for a busy file, so the author's cid is final only once that has arrived.
+    // A scan does not wait for a busy file, so the author's cid is final only once the followers have all of that file.
     for (const index of HOLDERS)
-      await this.#reaches(feed, index, `gets all of ${path}`, follow =>
+      await this.#waitForFollow(feed, index, `gets all of ${path}`, follow =>
         assert.equal(stateOf(join(follow.path, path)), stateOf(join(feed.root, path)))
       )
     await this.#publish(feed, [])
   }
 
-  /** The followers keep what the author cannot read, and say so. */
+  /** The followers keep a file that the author cannot read, and list it as unavailable. */
   async lockOriginal(kind: Kind, what: 'file' | 'folder'): Promise<void> {
     const { feed, path } = await this.#withNewFile(kind)
     const [file, aside] = [join(feed.root, path), `${feed.root}.moving`]
@@ -73,9 +73,9 @@ export class FaultSteps {
     {
       using _lock = withMode(what === 'file' ? file : dirname(file), 0)
       await (await this.#world.client(AUTHOR)).ask('POST /shares/scan', { body: {} })
-      await this.#othersArrive(feed)
+      await this.#assertOtherFilesArrive(feed)
       for (const index of HOLDERS)
-        await this.#reaches(feed, index, `keeps and lists ${path}`, follow => {
+        await this.#waitForFollow(feed, index, `keeps and lists ${path}`, follow => {
           const copy = join(follow.path, path)
           assert.deepEqual([follow.state, follow.unavailable, stateOf(copy)], ['waiting', [copy], before])
         })
@@ -83,22 +83,22 @@ export class FaultSteps {
     await this.#publish(feed, [])
   }
 
-  /** A follower names a file that it cannot read or replace, and updates the others. */
+  /** A follower reports a file that it cannot read or replace, and updates the other files. */
   async lockCopy(kind: Kind, index: number, what: 'file' | 'folder'): Promise<void> {
     const { feed, path } = await this.#withNewFile(kind)
     const copy = join((await this.#follows.stateOf(feed, index)).path, path)
     {
       using _lock = what === 'file' ? withMode(copy, 0) : withMode(dirname(copy), 0o555)
       await this.#follows.change(feed, [this.#follows.news(path)])
-      await this.#othersArrive(feed)
-      await this.#reaches(feed, index, `lists ${path}`, ({ state, waiting }) =>
+      await this.#assertOtherFilesArrive(feed)
+      await this.#waitForFollow(feed, index, `lists ${path}`, ({ state, waiting }) =>
         assert.deepEqual([state, waiting?.map(each => each.path)], ['failed', [copy]])
       )
     }
     await this.#publish(feed, [])
   }
 
-  /** A follower receives another folder with the name of the followed one, possibly before it follows that. */
+  /** A follower receives an unrelated folder with the same name as the followed folder, possibly before the follow starts. */
   async namesake(kind: Kind, index: number, changes: Change[]): Promise<void> {
     const root = join(this.#world.freshFolder(), FEED_NAMES[kind])
     await writeTree(root, { 'a.txt': `unrelated ${this.#count++}`, 'sub/unrelated': 'unrelated' })
@@ -112,7 +112,7 @@ export class FaultSteps {
     await this.#publish(await this.#follows.follow(kind), changes)
   }
 
-  /** The author changes the folder while a node is off and loses one of its records. */
+  /** The author changes the folder while a node is stopped and loses one of its records. */
   async loseRecords(kind: Kind, index: number, records: Records, changes: Change[]): Promise<void> {
     const feed = await this.#follows.follow(kind)
     const { renamed } = await this.#follows.stateOf(feed, MIRROR)
@@ -120,7 +120,7 @@ export class FaultSteps {
       for (const path of this.#pathsOf(index, records)) rmSync(path, { force: true })
       await this.#changeWithout(index, feed, changes)
     })
-    // An unedited copy with the author's names is recognised by its hash.
+    // An unedited local copy that has the author's file names is recognised by its hash.
     const isExplained = records !== 'placed.db' || (index === MIRROR && renamed.length === 0)
     await this.#recover(feed, isExplained ? undefined : index)
   }
@@ -151,7 +151,9 @@ export class FaultSteps {
     await this.#publish(feed, changes)
   }
 
-  /** A node returns to a backup from before the last version. The author's clock may have been wrong for that version. */
+  /**
+   * A node is restored from a backup that predates the latest version. The author's clock may have been wrong for that version.
+   */
   async restoreRecords(
     kind: Kind,
     index: number,
@@ -181,7 +183,7 @@ export class FaultSteps {
       await this.#changeWithout(index, feed, later)
     })
     if (index === AUTHOR && records === 'everything') {
-      // An author that has private downloads withholds what was added after the backup.
+      // An author that has private downloads withholds files that were added after the backup.
       await (await this.#world.client(AUTHOR)).ask('POST /shares/confirm')
       await this.#follows.change(feed, [])
       await this.#follows.converge(feed, HOLDERS, AUTHOR)
@@ -190,28 +192,28 @@ export class FaultSteps {
     await this.#recover(feed, records === 'placed.db' || records === 'everything' ? index : undefined)
   }
 
-  /** A follower without room does not claim to be up to date, and continues once there is room. */
+  /** A follower with a full disk does not claim to be up to date, and resumes once there is free space. */
   async fullDisk(kind: Kind, index: number, changes: Change[]): Promise<void> {
     const feed = await this.#follows.follow(kind)
     const disk = this.#world.disk(index)
-    const news = this.#follows.news(`news on a full disk ${this.#count++}`, 100_000)
+    const newFile = this.#follows.news(`news on a full disk ${this.#count++}`, 100_000)
     if (index === AUTHOR) {
       const client = await this.#world.client(AUTHOR)
       // The hashes must be computed while they cannot be stored.
       await client.ask('POST /shares/pause')
-      for (const change of [...changes, news]) this.#follows.apply(feed, change)
+      for (const change of [...changes, newFile]) this.#follows.apply(feed, change)
       await disk.fill()
       await client.ask('POST /shares/resume')
       await client.ask('POST /shares/scan', { body: {} })
     } else {
       await disk.fill()
-      await this.#follows.change(feed, [news, ...changes.filter(({ verb }) => verb === 'write')])
-      await this.#reaches(feed, index, 'reports the full disk', ({ state, error }) =>
+      await this.#follows.change(feed, [newFile, ...changes.filter(({ verb }) => verb === 'write')])
+      await this.#waitForFollow(feed, index, 'reports the full disk', ({ state, error }) =>
         assert.ok((state === 'paused' || state === 'failed') && error !== null)
       )
     }
     await disk.heal()
-    // The node would take up to a minute to notice.
+    // Resumes paused downloads, because the node would take up to a minute to notice the free space.
     const node = this.#world.node(index)
     for (const { id, state } of await node.downloads()) if (state === 'paused') await node.resume(id)
     await this.#publish(feed, [])
@@ -237,7 +239,7 @@ export class FaultSteps {
     await this.#follows.converge(feed)
   }
 
-  /** Publishes a file in a folder of its own, which nobody has edited. */
+  /** Publishes a new file in a new folder, so that no follower has edited it. */
   async #withNewFile(kind: Kind): Promise<{ feed: Feed; path: string }> {
     const feed = await this.#follows.follow(kind)
     const path = `folder ${this.#count++}/file`
@@ -246,16 +248,21 @@ export class FaultSteps {
   }
 
   /** Adds a file without a scan, and waits until every follower has it. */
-  async #othersArrive(feed: Feed): Promise<void> {
+  async #assertOtherFilesArrive(feed: Feed): Promise<void> {
     const path = `other ${this.#count++}`
     this.#follows.apply(feed, this.#follows.news(path))
     for (const index of HOLDERS)
-      await this.#reaches(feed, index, 'gets the other files', follow =>
+      await this.#waitForFollow(feed, index, 'gets the other files', follow =>
         assert.equal(stateOf(join(follow.path, path)), stateOf(join(feed.root, path)))
       )
   }
 
-  async #reaches(feed: Feed, index: number, what: string, check: (follow: Follow) => void): Promise<void> {
+  async #waitForFollow(
+    feed: Feed,
+    index: number,
+    what: string,
+    check: (follow: Follow) => void
+  ): Promise<void> {
     const poll = async (): Promise<void> => {
       const follow = await this.#follows.stateOf(feed, index)
       try {
@@ -272,7 +279,7 @@ export class FaultSteps {
     else for (const change of changes) this.#follows.apply(feed, change)
   }
 
-  /** @param confused - a node that may no longer know which files it wrote, in any of its follows */
+  /** @param confused - a node that may have lost the record of which files it wrote, in any of its follows */
   async #recover(feed: Feed, confused: number | undefined): Promise<void> {
     await this.#follows.change(feed, [])
     await this.#follows.recover(confused)
@@ -284,7 +291,7 @@ export class FaultSteps {
   }
 }
 
-/** Why file modes do not restrict this process and its nodes, if they do not. */
+/** Returns the reason why file modes do not restrict this process and its nodes, or undefined if they do. */
 export function whyNoLocks(): string | undefined {
   return process.getuid?.() === 0 && process.env.UNPRIVILEGED_TEST !== '1'
     ? 'root overrides file modes'

@@ -1,5 +1,5 @@
 /**
- * The steps of the model-based test that change followed folders. Each one ends when the followers have converged.
+ * The steps of the model-based test that change followed folders. Each step ends when the followers have converged.
  */
 import assert from 'node:assert/strict'
 import { existsSync, mkdirSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
@@ -15,13 +15,13 @@ import { AUTHOR, HOLDERS, SOON, type World } from './world.ts'
 
 export const FEEDS = ['public', 'restricted'] as const
 export const FEED_NAMES = { public: 'feed', restricted: 'dossier followed' }
-/** New names of folders. They collide with files, differ only in case, or are not portable. */
+/** New names for renamed folders. They collide with files, differ only in case, or are not portable. */
 export const FEED_FOLDERS = ['sub', 'Sub', 'x', 'moved', 'moved/deeper', 'at 10:30']
-/** They collide with one another, with a conflict's copy, and as file and folder. */
+/** File paths that collide with one another, with a conflict copy, and as file and folder. */
 export const FEED_PATHS = ['a.txt', 'A.txt', 'a (2).txt', 'b.txt', 'x', 'x/inside', 'sub/c', 'sub/日本 é']
-/** Never changed, so that the share always has a file. */
+/** A file that is never changed, so that the share is never empty. */
 const ANCHOR = 'anchor'
-/** Only the editor changes its copy, so that the other follower can serve every file. */
+/** Only the editor changes its local copy, so that the other follower can serve every file. */
 export const [MIRROR, EDITOR] = HOLDERS as [number, number]
 
 export type Kind = (typeof FEEDS)[number]
@@ -37,11 +37,11 @@ export interface Feed {
   root: string
   /** The author's current cid. */
   cid: string
-  /** The author's files, by cid of the folder. */
+  /** The author's files in each version, by the folder's cid. */
   versions: Map<string, Snapshot>
-  /** The paths that the editor has written in its copy. */
+  /** The paths that the editor has written in its local copy. */
   edited: Set<string>
-  /** The latest of them, until the follow has noticed it. */
+  /** The most recently edited path, until the follow has noticed the edit. */
   unnoticed?: string | undefined
 }
 
@@ -62,7 +62,7 @@ export class FollowSteps {
     await this.converge(feed)
   }
 
-  /** The editor changes or adds a file, and the author may then change or delete the same one. */
+  /** The editor changes or adds a file, and the author may then change or delete the same file. */
   async editCopy(kind: Kind, which: number, then: 'nothing' | 'write' | 'delete'): Promise<void> {
     const feed = await this.follow(kind)
     const copy = (await this.stateOf(feed, EDITOR)).path
@@ -79,7 +79,7 @@ export class FollowSteps {
     feed.unnoticed = undefined
   }
 
-  /** The author renames a top-level folder, and replaces whatever has the new name. */
+  /** The author renames a top-level folder, replacing any file or folder that has the new name. */
   async renameFolder(kind: Kind, which: number, name: string): Promise<void> {
     const feed = await this.follow(kind)
     await this.publish(kind, [this.news('sub/c')])
@@ -92,7 +92,7 @@ export class FollowSteps {
     await this.publish(kind, [])
   }
 
-  /** Ends the author or a follower while an update may be running. */
+  /** Stops or kills the author or a follower while an update may be running. */
   async interruptUpdate(
     kind: Kind,
     changes: Change[],
@@ -152,7 +152,7 @@ export class FollowSteps {
     return feed
   }
 
-  /** Writes content that no node has yet. */
+  /** Returns a change that writes content which no node has yet. */
   news(path: string, size = 40): Change {
     return { verb: 'write', which: 0, path, content: { seed: 100 + this.#count++, size } }
   }
@@ -201,8 +201,8 @@ export class FollowSteps {
   }
 
   /**
-   * Converges on every folder after a node has lost records. A follower may then list earlier files of the author that it cannot
-   * explain; its user discards them.
+   * Waits for every feed to converge after a node has lost records. A follower may then list earlier files of the author as local
+   * differences; this step discards them, as its user would.
    */
   async recover(confused: number | undefined): Promise<void> {
     for (const feed of this.#feeds.values()) {
@@ -237,9 +237,11 @@ export class FollowSteps {
   }
 
   /**
-   * Waits for the current version. Meanwhile, every "up-to-date" must be true of the version that the follower last finished.
+   * Waits until the followers have the current version. Meanwhile, whenever a follower reports "up-to-date", its local copy must
+   * match the version that it last finished.
    *
-   * @param confused - a follower that may list differences that its user has not caused; after the author's restore, both may
+   * @param confused - a follower that may list differences that its user has not caused; if it is the restored author, both
+   *   followers may
    */
   async converge(feed: Feed, followers = HOLDERS, confused?: number): Promise<void> {
     const claimOf = async (index: number) => {
@@ -251,10 +253,10 @@ export class FollowSteps {
         last: downloads.findLast(({ path, state }) => path === follow.path && state === 'done')
       }
     }
-    let lie: string | undefined
+    let falseClaim: string | undefined
     const converge = async (index: number): Promise<void> => {
       const poll = async (): Promise<void> => {
-        if (lie !== undefined) return
+        if (falseClaim !== undefined) return
         const { follow, unfinished, last } = await claimOf(index)
         assert.equal(follow.state, 'up-to-date', JSON.stringify({ cid: feed.cid, follow, unfinished }))
         const disk = sharedPart(snapshot(follow.path))
@@ -266,7 +268,7 @@ export class FollowSteps {
           ...(version === undefined ? [] : unlisted(version, disk, follow)),
           ...(index === confused || confused === AUTHOR ? [] : unfounded(follow, editsOf(feed, index)))
         ]
-        const facts = JSON.stringify({
+        const details = JSON.stringify({
           findings,
           version: [...(version?.keys() ?? [])],
           disk: [...disk.keys()],
@@ -274,13 +276,13 @@ export class FollowSteps {
           follow
         })
         const mayBeLate = ({ path }: Finding): boolean => index === EDITOR && path === feed.unnoticed
-        if (findings.every(mayBeLate)) assert.ok(findings.length === 0 && last?.cid === feed.cid, facts)
-        else lie = `"up-to-date" is not true at node ${index}: ${facts}`
+        if (findings.every(mayBeLate)) assert.ok(findings.length === 0 && last?.cid === feed.cid, details)
+        else falseClaim = `"up-to-date" is not true at node ${index}: ${details}`
       }
       await eventually(poll, { ...SOON, what: `node ${index} converges on ${feed.name}` })
     }
     await Promise.all(followers.map(converge))
-    if (lie !== undefined) assert.fail(lie)
+    if (falseClaim !== undefined) assert.fail(falseClaim)
   }
 }
 

@@ -1,5 +1,6 @@
 /**
- * The steps of the model-based test on an album and an inbox. The second holder is the pupil who tries to read the others' work.
+ * The steps of the model-based test on an album and an inbox. The second holder acts as a member that tries to read the other
+ * members' inbox files.
  */
 import assert from 'node:assert/strict'
 import { existsSync, readFileSync, rmSync } from 'node:fs'
@@ -23,7 +24,7 @@ export class GroupFolderSteps {
   readonly #model: Model
   readonly #world: World
   readonly #ids = new Map<Kind, string>()
-  /** Of the files that were handed in. */
+  /** The cids of the files that were submitted to the inbox. */
   readonly #secretCids = new Set<string>()
   #count = 0
 
@@ -32,12 +33,12 @@ export class GroupFolderSteps {
     this.#world = world
   }
 
-  /** Adds a file, perhaps while the creator is down, and perhaps deletes it again. */
+  /** Adds two files, optionally while the creator is offline, and optionally deletes one of them again. */
   async contribute(
     kind: Kind,
     member: number,
     size: number,
-    away: 'kill' | 'stop' | null,
+    creatorShutdown: 'kill' | 'stop' | null,
     isDeleted: boolean
   ) {
     const own = await this.#joinAll(kind, member)
@@ -50,7 +51,7 @@ export class GroupFolderSteps {
       await write(`${name} draft`, Buffer.from(name))
       await write(name, bytesOf(name, { seed: this.#count, size }))
     }
-    await (away === null ? add() : this.#world.offline(AUTHOR, away, add))
+    await (creatorShutdown === null ? add() : this.#world.offline(AUTHOR, creatorShutdown, add))
     const copies = await this.#converged(kind, member, own)
     if (isDeleted) {
       rmSync(join(own, `${name} draft`))
@@ -60,7 +61,7 @@ export class GroupFolderSteps {
     await this.#snoop()
   }
 
-  /** The copies of a member's files outlast its leaving, and are updated again after it has joined. */
+  /** The creator's local copy of a member's files remains after the member leaves, and is updated again after it rejoins. */
   async leaveFolder(kind: Kind, member: number): Promise<void> {
     await this.contribute(kind, member, 100, null, false)
     const [node, id] = [this.#world.node(member), this.#ids.get(kind)!]
@@ -72,7 +73,11 @@ export class GroupFolderSteps {
     await this.contribute(kind, member, 100, null, true)
   }
 
-  /** Also after other steps have restored an older data folder. @returns the subfolder of `member` */
+  /**
+   * Makes every member join the group folder, even if other steps have restored an older data folder.
+   *
+   * @returns the subfolder of `member`
+   */
   async #joinAll(kind: Kind, member: number): Promise<string> {
     const creator = this.#world.node(AUTHOR).groupFolders
     if (!this.#ids.has(kind))

@@ -24,37 +24,40 @@ export class LaptopSteps {
   /** The album's directory, or the shared folder. */
   #top = ''
   #own = ''
-  /** The contents that nobody has deleted or edited. */
-  #living = new Set<string>()
+  /** The contents of the files that have not been deleted or edited. */
+  #liveContents = new Set<string>()
   #count = 0
 
   constructor(world: World) {
     this.#world = world
   }
 
-  /** @param away - the follower that misses it all, perhaps including the last version before it */
-  async mishap(what: Mishap, away: number | null, isBehind: boolean): Promise<void> {
+  /**
+   * @param offlineFollower - the follower that is offline during the mishap; with `isBehind`, it also misses the last version
+   *   before it
+   */
+  async mishap(what: Mishap, offlineFollower: number | null, isBehind: boolean): Promise<void> {
     const world = this.#world
-    const online = HOLDERS.filter(index => index !== away)
+    const online = HOLDERS.filter(index => index !== offlineFollower)
     await this.#begin()
-    const stick = await this.#backUp()
-    if (away !== null && isBehind) await world.end(away, 'kill')
+    const backupFolder = await this.#backUp()
+    if (offlineFollower !== null && isBehind) await world.end(offlineFollower, 'kill')
     this.#add(`photo ${this.#count}`)
     this.#add('diary')
     await this.#converge(isBehind ? online : HOLDERS)
-    if (away !== null && !isBehind) await world.end(away, 'stop')
+    if (offlineFollower !== null && !isBehind) await world.end(offlineFollower, 'stop')
 
-    await (what === 'new device' ? this.#replace() : this.#happen(what, stick))
+    await (what === 'new device' ? this.#replace() : this.#applyMishap(what, backupFolder))
     const newest = this.#add(`photo ${this.#count}`)
     await this.#converge(online)
     await this.#recover()
-    if (away !== null) await world.resume(away)
+    if (offlineFollower !== null) await world.resume(offlineFollower)
     await world.link(this.#index!)
     await this.#converge(HOLDERS)
 
     this.#add(`photo ${this.#count}`)
     rmSync(newest.path)
-    this.#living.delete(newest.text)
+    this.#liveContents.delete(newest.text)
     await this.#converge(HOLDERS, newest.text)
   }
 
@@ -84,16 +87,16 @@ export class LaptopSteps {
   }
 
   async #backUp(): Promise<string> {
-    const stick = this.#world.freshFolder()
-    replace(this.#top, join(stick, 'files'))
-    if (this.#world.isGroup) await this.#node.group.backup(join(stick, 'backup'))
+    const backupFolder = this.#world.freshFolder()
+    replace(this.#top, join(backupFolder, 'files'))
+    if (this.#world.isGroup) await this.#node.group.backup(join(backupFolder, 'backup'))
     await this.#world.offline(this.#index!, 'stop', async () =>
-      replace(join(this.#node.folder, 'data'), join(stick, 'data'))
+      replace(join(this.#node.folder, 'data'), join(backupFolder, 'data'))
     )
-    return stick
+    return backupFolder
   }
 
-  async #happen(what: Mishap, stick: string): Promise<void> {
+  async #applyMishap(what: Mishap, backupFolder: string): Promise<void> {
     const [world, index, old] = [this.#world, this.#index!, this.#top]
     const data = join(this.#node.folder, 'data')
     if (what === 'moved folder') {
@@ -102,10 +105,10 @@ export class LaptopSteps {
     } else
       await world.offline(index, 'kill', async () => {
         if (what !== 'old data') rmSync(old, { recursive: true })
-        if (what.endsWith('and files')) replace(join(stick, 'files'), old)
-        if (what.startsWith('old data')) return replace(join(stick, 'data'), data)
+        if (what.endsWith('and files')) replace(join(backupFolder, 'files'), old)
+        if (what.startsWith('old data')) return replace(join(backupFolder, 'data'), data)
         rmSync(data, { recursive: true })
-        await restoreFolder(data, join(stick, 'backup'), {}, pino({ level: 'silent' }))
+        await restoreFolder(data, join(backupFolder, 'backup'), {}, pino({ level: 'silent' }))
       })
     if (world.isGroup) return await this.#join()
     this.#own = this.#top
@@ -117,7 +120,10 @@ export class LaptopSteps {
       })
   }
 
-  /** Without a backup, the old photos come from the other members, as those of another device. */
+  /**
+   * Replaces the author with a new device without a backup. It receives the old photos from the other members, as another
+   * device's files.
+   */
   async #replace(): Promise<void> {
     await this.#world.end(this.#index!, 'kill')
     this.#index = await this.#world.add()
@@ -130,7 +136,7 @@ export class LaptopSteps {
     this.#own = own!.path
   }
 
-  /** The user acts only on what the list of shares offers. */
+  /** Recovers the author's files, using only the recovery that the share list suggests to the user. */
   async #recover(): Promise<void> {
     const client = await this.#world.client(this.#index!)
     await eventually(
@@ -138,18 +144,18 @@ export class LaptopSteps {
         const { shares } = await client.ask('GET /shares')
         const { id, kept } = shares.find(({ path }) => path === this.#own)!
         if (kept?.isFetching === false) await client.ask('POST /shares/:id/recover', { params: { id } })
-        assert.deepEqual([kept, [...this.#living.difference(contentsOf(this.#top))]], [undefined, []])
+        assert.deepEqual([kept, [...this.#liveContents.difference(contentsOf(this.#top))]], [undefined, []])
       },
       { ...SOON, what: 'the author gets its files back' }
     )
-    for (const text of contentsOf(this.#own)) this.#living.add(text)
+    for (const text of contentsOf(this.#own)) this.#liveContents.add(text)
   }
 
   #add(name: string) {
     const [path, text] = [join(this.#own, name), `${name}, state ${this.#count++}`]
-    if (existsSync(path)) this.#living.delete(readFileSync(path, 'utf8'))
+    if (existsSync(path)) this.#liveContents.delete(readFileSync(path, 'utf8'))
     writeFileSync(path, text)
-    this.#living.add(text)
+    this.#liveContents.add(text)
     return { path, text }
   }
 
@@ -159,15 +165,17 @@ export class LaptopSteps {
         async () => {
           const follow = (await node.follows()).find(({ author }) => author.peerId === this.#node.peerId)!
           const contents = contentsOf(this.#world.isGroup ? dirname(follow.path) : follow.path)
-          const facts = JSON.stringify({
+          const details = JSON.stringify({
             follow,
             contents: [...contents],
-            living: [...this.#living],
+            living: [...this.#liveContents],
             deleted
           })
           assert.ok(
-            follow.state === 'up-to-date' && this.#living.isSubsetOf(contents) && !contents.has(deleted),
-            facts
+            follow.state === 'up-to-date' &&
+              this.#liveContents.isSubsetOf(contents) &&
+              !contents.has(deleted),
+            details
           )
         },
         { ...SOON, what: `node ${node.index} has every photo that nobody deleted` }
@@ -175,7 +183,7 @@ export class LaptopSteps {
   }
 }
 
-/** Outside the trash. */
+/** Returns the contents of the files in `folder`, excluding the trash. */
 function contentsOf(folder: string): Set<string> {
   return new Set(
     [...sharedPart(snapshot(folder)).keys()].map(path => readFileSync(join(folder, path), 'utf8'))

@@ -1,6 +1,6 @@
 /**
- * An outsider who tries everything after each step. It consists of a node that searches and browses, and of an independent host
- * that records gossip and requests cids whatever it was told.
+ * An outsider that tries to obtain private data after each step. It consists of a node that searches and browses, and an
+ * independent host that records gossip and requests cids directly, whether or not they are listed.
  */
 import assert from 'node:assert/strict'
 import { type GossipSub, gossipsub, StrictNoSign } from '@chainsafe/libp2p-gossipsub'
@@ -40,7 +40,7 @@ export class Observer implements AsyncDisposable {
     return [this.#node.peerId, this.#peer.host.peerId.toString()]
   }
 
-  /** Everything that the nodes list or find, as text. */
+  /** Returns everything that browsing `nodes` and searching for `words` reveals, as text. */
   async names(nodes: readonly TestNode[], words: readonly string[]): Promise<string> {
     const lists = await Promise.all(
       nodes.map(({ address, peerId }) =>
@@ -60,7 +60,7 @@ export class Observer implements AsyncDisposable {
     return JSON.stringify([lists, hits])
   }
 
-  /** The cids of which any of the nodes gives away a block or a list of blocks. */
+  /** Returns the cids for which any of the nodes serves a block or a list of blocks. */
   async obtainable(
     nodes: ReadonlyArray<Pick<TestNode, 'address'>>,
     cids: Iterable<string>
@@ -80,7 +80,7 @@ export class Observer implements AsyncDisposable {
     await assert.rejects(this.#peer.probe(address, [...cids]), 'a refused host was answered')
   }
 
-  /** Outside a group, it gets no connection, name, gossip or block from any member. */
+  /** Asserts that the observer, being outside the group, gets no connection, name, gossip or block from any member. */
   async assertShutOut(members: readonly TestNode[], cids: Iterable<string>): Promise<void> {
     await Promise.all(members.map(member => this.assertRefusedBy(member, cids)))
     const { hits } = await this.#node.search({ text: 'readme', timeoutMs: 500 })

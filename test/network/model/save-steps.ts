@@ -35,7 +35,7 @@ export class SaveSteps {
     const [path, original, trash] = [join(copy, name), join(feed.root, name), join(copy, '.p2pnode-trash')]
     const { ino, size } = statSync(path)
     const trashed = namesIn(trash)
-    const hasCome = {
+    const isMoment = {
       published: () => true,
       writing: () => namesIn(copy).some(each => each.endsWith('.part')),
       trashing: () => namesIn(trash).some(each => !trashed.includes(each)),
@@ -47,13 +47,13 @@ export class SaveSteps {
     else follows.apply(feed, follows.news(name, update === 'replace' ? size : 3e6))
     const publishing = follows.change(feed, [])
     const signal = AbortSignal.timeout(SOON.within)
-    while (!hasCome[moment]() && !hasCome.applied()) await wait(1, undefined, { signal })
+    while (!isMoment[moment]() && !isMoment.applied()) await wait(1, undefined, { signal })
     const text = `saved as ${name}`.padEnd(size)
     save(path, text, how)
     await publishing
 
     const drafts = (): string[] => namesIn(copy).flatMap(each => (each.startsWith(name) ? each : []))
-    // A later version arrives only when this update has ended.
+    // A later version arrives only after this update has ended.
     await follows.change(feed, [follows.news(`after ${name}`)])
     await eventually(
       async () =>

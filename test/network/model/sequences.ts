@@ -1,6 +1,6 @@
 /**
- * Random sequences of steps on real nodes: success is true, and nothing is lost or exposed. `P2PNODE_FUZZ_SEED` repeats a run,
- * and `NODE_DEBUG=model` prints its steps.
+ * Runs random sequences of steps on real nodes, and checks that every reported success is real and that nothing is lost or
+ * exposed. `P2PNODE_FUZZ_SEED` repeats a run, and `NODE_DEBUG=model` prints its steps.
  */
 
 import assert from 'node:assert/strict'
@@ -43,7 +43,7 @@ const audience = fc.constantFrom(...AUDIENCES)
 const holder = fc.constantFrom(...HOLDERS)
 const node = fc.constantFrom(AUTHOR, ...HOLDERS, RECEIVER)
 const feed = fc.constantFrom(...FEEDS)
-const way = fc.constantFrom('get', 'follow')
+const fetchMethod = fc.constantFrom('get', 'follow')
 const use = fc.constantFrom(...USES)
 const changes = fc.array(
   fc.record({
@@ -107,7 +107,7 @@ const kind = fc.constantFrom(...KINDS)
 const contributor = fc.constantFrom(...CONTRIBUTORS)
 const GROUP_COMMANDS = [
   command('expel', feed),
-  command('restoreBackup', way, use),
+  command('restoreBackup', fetchMethod, use),
   command(
     'contribute',
     kind,
@@ -147,21 +147,21 @@ const FAULT_COMMANDS = [
   ),
   command('restoreRecords', feed, holder, fc.constantFrom('placed.db', 'everything'), twice, fc.constant(0)),
   command('deleteDatabase', feed, party, fc.constantFrom(...REBUILDABLE), changes),
-  command('shareAbove', way, use),
-  command('restoreInPlace', way, use),
+  command('shareAbove', fetchMethod, use),
+  command('restoreInPlace', fetchMethod, use),
   command('confirmEarly', use),
   command('loseFile', node, fc.nat(999), fc.constantFrom('delete', 'truncate')),
   command('loseFile', fc.constant(RECEIVER), fc.nat(999), fc.constantFrom('delete', 'truncate')),
   command('fullDisk', feed, party, changes),
   command('clockJump', feed, party, fc.constantFrom(DAY_MS, -DAY_MS, 600_000, -600_000), twice)
 ]
-/** In a group, with clocks. */
+/** This command needs a group and shiftable clocks. */
 const WITHDRAWAL = command('withdraw', holder, fc.constantFrom('kill', 'stop'), fc.constantFrom(0, 31))
 const MISHAP_COMMANDS = [MISHAPS, GROUP_MISHAPS].map(kinds =>
   command('mishap', fc.constantFrom(...kinds), fc.option(holder, { freq: 3 }), fc.boolean())
 )
 
-/** The steps that cannot run here, with the reason. */
+/** Returns the steps that cannot run on this machine, each with the reason. */
 export async function unavailableSteps(): Promise<Map<string, string>> {
   const reasons = { fullDisk: await whyNoDisks(), lockOriginal: whyNoLocks(), lockCopy: whyNoLocks() }
   return new Map(Object.entries(reasons).flatMap(([name, why]) => (why === undefined ? [] : [[name, why]])))
@@ -176,13 +176,13 @@ export const STEP_NAMES: ReadonlySet<Name> = new Set(
 interface RunOptions {
   /** Adds folder renames, and the slower steps in which files, records, disks and clocks fail. */
   withFaults?: boolean
-  /** All nodes but the observer are in one group. */
+  /** Whether all nodes except the observer are in one group. */
   isGroup?: boolean
   /** Leaves out the steps that do not concern follows. */
   onlyFollows?: boolean
-  /** The only steps to draw. */
+  /** Restricts the sequence to these steps. */
   only?: Name[]
-  /** Of the steps that ran, by name. */
+  /** The number of times each step has run, by name. */
   counts?: Map<string, number>
 }
 

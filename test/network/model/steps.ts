@@ -1,5 +1,5 @@
 /**
- * The steps of the model-based test. Each one checks a claim of success against the disks at the moment it is made.
+ * The steps of the model-based test. Each step verifies a reported success against the disks at the moment it is reported.
  */
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
@@ -25,13 +25,13 @@ export const FILE = 'notes?.txt'
 export const FOLDERS = ['album', 'work: 2024']
 
 export class Model {
-  /** The files of users, by absolute path. Only `edit` and `editCopy` may change one. */
+  /** The users' files, by absolute path. Only `edit` and `editCopy` may change them. */
   readonly files: Snapshot = new Map()
   readonly shared = new Set<string>()
-  /** By cid. `stored` differs from `content` when it is encrypted. */
+  /** The puts, by cid. `stored` differs from `content` if the put is encrypted. */
   readonly puts = new Map<string, { link: string; content: Snapshot; stored: Snapshot }>()
   readonly dropped = new Set<string>()
-  /** Of restricted followed folders and of local edits, which the observer must never obtain. */
+  /** The names and cids of restricted followed folders and of local edits, which the observer must never obtain. */
   readonly hidden = { names: new Set<string>(), cids: new Set<string>() }
 
   remember(root: string): void {
@@ -103,7 +103,7 @@ export class Steps {
     const content = without(tree, path, done.leftOut)
     assert.deepEqual(content, sharedPart(tree), 'put names exactly what it leaves out')
     if (!encrypt) this.#model.shared.add(item)
-    // A holder that has just been restarted may be late.
+    // A holder that has just restarted may not have stored its replica yet.
     if (done.state !== 'safe') return
     const stored = encrypt ? snapshot(this.#world.copyPath(HOLDERS[0]!, done.cid)) : content
     this.#model.puts.set(done.cid, { link: done.link, content, stored })
@@ -120,7 +120,7 @@ export class Steps {
     this.#model.dropped.add(cid)
   }
 
-  /** Damages one of two intact copies. */
+  /** Damages one of two intact replicas, and waits for the repair. */
   async corrupt(which: number, holder: number, how: 'rot' | 'delete' | 'bookkeeping'): Promise<void> {
     const cid = this.#pick(which)
     assert.deepEqual(this.#intactHolders(cid), HOLDERS)
@@ -145,7 +145,7 @@ export class Steps {
     assert.deepEqual(this.#intactHolders(cid), HOLDERS, '"safe" is not true after an audit')
   }
 
-  /** Kills a node during a step, which may then fail but must not lie. Repeating the step has to work. */
+  /** Kills a node during a step, which may then fail but must not report a false success. Repeating the step must succeed. */
   async interrupt(step: 'get' | 'send' | 'put', item: string, node: number, afterMs: number): Promise<void> {
     const stop = new AbortController()
     if (step === 'get') await this.share(item)

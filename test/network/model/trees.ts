@@ -1,5 +1,5 @@
 /**
- * Awkward file trees, and checks of what is on disk that do not rely on the product.
+ * Generators of awkward file trees, and checks of the files on disk that do not use p2pnode's own code.
  */
 import assert from 'node:assert/strict'
 import { createHash, hash } from 'node:crypto'
@@ -32,7 +32,7 @@ const NAMES = [
 export const paths = fc
   .tuple(fc.constantFrom(...FOLDERS), fc.constantFrom(...NAMES))
   .map(parts => parts.join(''))
-/** Few seeds, so that files often have the same content. */
+/** File contents. There are few seeds, so that files often have the same content. */
 export const contents = fc.record({
   seed: fc.nat(5),
   size: fc.constantFrom(0, 20, 20, 20, 3_000, BLOCK_BYTES, BLOCK_BYTES + 1, 2.5 * BLOCK_BYTES)
@@ -45,7 +45,7 @@ export function bytesOf(label: string, { seed, size }: { seed: number; size: num
     : createHash('shake128', { outputLength: size }).update(`${label} ${seed}`).digest()
 }
 
-/** Hashes by path inside; a single file has the empty path. */
+/** Content hashes by relative path. The snapshot of a single file uses the empty path. */
 export type Snapshot = Map<string, string>
 export const EMPTY_FOLDER = 'empty folder'
 
@@ -58,7 +58,7 @@ export function stateOf(path: string): string | undefined {
   }
 }
 
-/** Without the part files of running downloads. */
+/** Returns a snapshot of the tree at `root`, without the part files of running downloads. */
 export function snapshot(root: string, path = root, found: Snapshot = new Map()): Snapshot {
   const state = /\.[0-9a-f]{8}_\w+\.part$/.test(path) ? undefined : stateOf(path)
   const inside = state === EMPTY_FOLDER ? readdirSync(path) : []
@@ -67,14 +67,14 @@ export function snapshot(root: string, path = root, found: Snapshot = new Map())
   return found
 }
 
-/** What a share contains of a tree. */
+/** Returns the part of a tree that a share includes. */
 export function sharedPart(tree: Snapshot): Snapshot {
   return new Map(
     [...tree].filter(([path, state]) => state !== EMPTY_FOLDER && !/(^|\/)\.|\.part$/.test(path))
   )
 }
 
-/** What remains when the reported paths are left out. They may be absolute, or begin with the tree's name, or lie inside it. */
+/** Returns `tree` without the reported paths. These may be absolute, begin with the tree's name, or be relative to its root. */
 export function without(
   tree: Snapshot,
   root: string,
@@ -88,7 +88,7 @@ export function without(
   )
 }
 
-/** Every file is under its own name, or where the download says that it went. */
+/** Asserts that every file is saved under its own name, or at the renamed path that the download reports. */
 export function assertSaved(expected: Snapshot, { path: root, renamed = [] }: Download): void {
   const moves = renamed.filter(({ path }) => path !== root).sort((a, b) => b.name.length - a.name.length)
   for (const [inside, state] of expected) {

@@ -17,9 +17,9 @@ export const SOON = { within: 60_000 }
 
 const replicaTimes = { pollMs: 300, checkMs: 1_000 }
 const HOLDER = { pledge: { size: 1e9, forAll: true, peers: [] } }
-/** The receiver reshares nothing, so that it cannot stand in for a lost copy. */
+/** The options of each node. The receiver reshares nothing, so that it cannot mask a lost replica. */
 const ROLES = [{}, HOLDER, HOLDER, { reshare: false }]
-/** What is on each node's small disk: all of its files, or only its downloads. */
+/** The mount point of each node's small disk: the node's whole folder, or only its downloads. */
 const MOUNTS = ['node0', 'node1/downloads', 'node2']
 const DISK_BYTES = 250e6
 const JUMPING_CLOCK = new URL('./jumping-clock.js', import.meta.url).href
@@ -95,7 +95,7 @@ export class World implements AsyncDisposable {
     return openClient(join(this.node(index).folder, 'data'), signal)
   }
 
-  /** Of one of the author's files or folders. */
+  /** Returns the absolute path of one of the author's files or folders. */
   path(item: string): string {
     return join(this.node(AUTHOR).folder, 'files', item)
   }
@@ -120,7 +120,7 @@ export class World implements AsyncDisposable {
     return link(this.node(index), this.#net, this.#offline)
   }
 
-  /** Ends a node, does something without it, and starts it again. */
+  /** Stops or kills a node, runs `meanwhile`, and starts the node again. */
   async offline(index: number, how: 'kill' | 'stop', meanwhile?: () => Promise<unknown>): Promise<void> {
     await this.end(index, how)
     await meanwhile?.()
@@ -137,7 +137,7 @@ export class World implements AsyncDisposable {
     this.#offline.delete(index)
   }
 
-  /** Removes a node from the group, does something without it, and invites it again. */
+  /** Removes a node from the group, runs `meanwhile`, and invites the node again. */
   async expelled(index: number, meanwhile: () => Promise<void>): Promise<void> {
     const node = this.node(index)
     const others = this.#net.nodes.slice(0, ROLES.length).filter(each => each !== node)
