@@ -15,7 +15,7 @@ const WITHIN = { within: 30_000 }
 
 type Started = TestApi & { address: string; url: string }
 
-describe('Data folders of an author and a holder, written by the previous release', function () {
+describe('Data folders of an author and a holder, written by a version before 0.2.0', function () {
   requires(this, 'POSIX paths')
   let resources: AsyncDisposableStack
   let folder: string
