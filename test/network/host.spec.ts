@@ -64,13 +64,13 @@ async function startHost(
 }
 
 describe('the libp2p host', () => {
-  it('responds to concurrent pings on one connection, so that the connection monitor and the DHT do not close it', async () => {
+  it('responds to concurrent pings on one connection without closing it', async () => {
     await using resources = new AsyncDisposableStack()
     const [ann, bob] = [await startHost(resources), await startHost(resources)]
     const connection = await ann.dial(bob.getMultiaddrs())
     // A dial can resolve before the other side has registered the connection.
     await eventually(() => bob.getConnections(ann.peerId).length > 0)
-    // The connection monitor pings every connection every 10 s, and the DHT pings contacts whose liveness is in doubt.
+    // Pings can overlap: a stock libp2p peer pings every connection every 10 s, and the DHT pings contacts that may be dead.
     await Promise.all([
       ...Array.from({ length: 3 }, () => ann.services.ping.ping(bob.peerId)),
       ...Array.from({ length: 3 }, () => bob.services.ping.ping(ann.peerId))

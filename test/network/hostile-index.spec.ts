@@ -129,7 +129,7 @@ describe('the word index with a hostile peer', () => {
     assert.deepEqual(taken, { type: 'taken', records: 2 })
   })
 
-  it('accepts no records from a hand-over by an untrusted server', async () => {
+  it('accepts no records from a legacy hand-over request', async () => {
     const host = await server(async () => {})
     assert.deepEqual(await sendRequest(host, { type: 'hand-over' }), { type: 'taken', records: 0 })
   })

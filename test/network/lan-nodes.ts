@@ -1,5 +1,5 @@
 /**
- * Two nodes that were told of nobody, on a LAN of their own: network namespaces joined by a bridge.
+ * Two nodes without bootstrap peers on an isolated LAN, built from network namespaces joined by a bridge.
  */
 
 import assert from 'node:assert/strict'
@@ -20,27 +20,27 @@ import {
 } from '../../src/testnet/index.ts'
 import type { CrowdCost } from './lan-crowd.ts'
 
-/** From the plug to the neighbour. */
-const BACK_MS = 30_000
-/** For both to notice that the other is gone: a ping every 30 s, and its patience. */
+/** The time allowed for two nodes to become neighbours once the network is up, in ms. */
+const DISCOVERY_TIMEOUT_MS = 30_000
+/** The time allowed for both nodes to detect a lost connection, in ms. It covers the idle ping interval plus the ping timeout. */
 export const NOTICE_MS = 60_000
 
-/** Why there are no such networks here; undefined when there are. */
+/** The reason why this machine cannot create network namespaces. Undefined if it can. */
 const whyNoLan = await whyNoNamespaces()
 
-/** For the title of what needs one. */
+/** A title suffix for tests that need a LAN: empty, or the reason for skipping them. */
 export const ifLan = whyNoLan === undefined ? '' : ` (skipped: ${whyNoLan})`
 
-/** Call it in `describe`: skips all of it where there are none. */
+/** Skips the enclosing `describe` if network namespaces are unavailable. */
 export function skipWithoutLan(): void {
   before(function () {
     if (whyNoLan !== undefined) this.skip()
   })
 }
 
-/** What `nodes` nodes on one machine send and write, each, while they look for one another for `seconds`. */
+/** Measures the packets and peer store writes per node while `nodes` nodes on one machine run mDNS discovery for `seconds`. */
 export async function crowdCost(nodes: number, seconds: number): Promise<CrowdCost> {
-  // Two crowds may run at a time.
+  // Two measurements may run concurrently, so each gets its own LAN number.
   await using lan = await Lan.create({ hosts: 1, number: nodes })
   const { namespace } = lan.hosts[0] as { namespace: string }
   const script = fileURLToPath(new URL('lan-crowd.ts', import.meta.url))
@@ -64,7 +64,7 @@ export class LanNodes {
     return new LanNodes(lan, await mkdtemp(join(tmpdir(), 'p2pnode-lan-')))
   }
 
-  /** Starts a node on host `index` with nothing but its folders, and one file of its own. */
+  /** Starts a node on host `index` with default options and one shared file. */
   async start(index: number, options: Partial<NodeOptions> = {}): Promise<ProcessNode> {
     const { namespace } = this.lan.hosts[index] as { namespace: string }
     const own = join(this.#folder, `node${index}`)
@@ -89,43 +89,49 @@ export class LanNodes {
   }
 }
 
-/** When `node` told of `peer` as its neighbour last; ms since the epoch. */
+/**
+ * Returns the time at which `node` last reported the peer as a new neighbour, in ms since the epoch. Undefined if the peer is not
+ * a neighbour now.
+ */
 export function joinedAt(node: ProcessNode, { peerId }: ProcessNode): number | undefined {
-  const told = node.run.lines.map(line => JSON.parse(line) as { type: string; peerId?: string; at: number })
-  const last = told.findLast(({ type, peerId: of }) => /^neighbour:/.test(type) && of === peerId)
+  const events = node.run.lines.map(line => JSON.parse(line) as { type: string; peerId?: string; at: number })
+  const last = events.findLast(({ type, peerId: of }) => /^neighbour:/.test(type) && of === peerId)
   return last?.type === 'neighbour:joined' ? last.at : undefined
 }
 
 export async function findOneAnother(a: ProcessNode, b: ProcessNode): Promise<void> {
   const areNeighbours = (): boolean => joinedAt(a, b) !== undefined && joinedAt(b, a) !== undefined
-  await eventually(areNeighbours, { within: BACK_MS, what: 'neighbours' })
+  await eventually(areNeighbours, { within: DISCOVERY_TIMEOUT_MS, what: 'neighbours' })
 }
 
-/** Both have noticed that the other is gone. */
+/** Waits until both nodes have detected that the other is unreachable. */
 export async function loseOneAnother(a: ProcessNode, b: ProcessNode): Promise<void> {
-  const areStrangers = (): boolean => joinedAt(a, b) === undefined && joinedAt(b, a) === undefined
-  await eventually(areStrangers, { within: NOTICE_MS, what: 'the loss' })
+  const areDisconnected = (): boolean => joinedAt(a, b) === undefined && joinedAt(b, a) === undefined
+  await eventually(areDisconnected, { within: NOTICE_MS, what: 'the loss' })
 }
 
-/** `asker` finds and fetches the file of `owner`. */
-export async function finds(asker: ProcessNode, owner: ProcessNode): Promise<void> {
+/** Asserts that `requester` finds and downloads the file of `owner`. */
+export async function finds(requester: ProcessNode, owner: ProcessNode): Promise<void> {
   const isFound = async () => {
-    const [hit] = (await asker.search(`letter ${owner.index}`)).hits
+    const [hit] = (await requester.search(`letter ${owner.index}`)).hits
     assert.equal(hit?.providers[0]?.peerId, owner.peerId)
     return hit
   }
   const hit = await eventually(isFound, { what: `the letter of node ${owner.index}` })
-  const { path } = await asker.get({ target: hit?.cid as string })
+  const { path } = await requester.get({ target: hit?.cid as string })
   assert.equal(await readFile(path, 'utf8'), `A letter of node ${owner.index}.\n`)
 }
 
-/** Two nodes start on `net`, and find one another and their files; the second has the first from an address that is `seen`. */
-export async function meet(net: LanNodes, seen: RegExp): Promise<void> {
+/**
+ * Starts two nodes on `net`, and asserts that they discover each other and download each other's files. The second node must see
+ * the first at an address that matches `expectedAddress`.
+ */
+export async function meet(net: LanNodes, expectedAddress: RegExp): Promise<void> {
   const first = await net.start(0)
   const second = await net.start(1)
   await findOneAnother(first, second)
   const { address, path } = (await second.peers())[0] ?? {}
-  assert.match(address ?? '', seen)
+  assert.match(address ?? '', expectedAddress)
   assert.equal(path, 'lan')
   await Promise.all([finds(first, second), finds(second, first)])
 }

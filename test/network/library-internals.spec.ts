@@ -128,7 +128,7 @@ describe('private members of the libp2p packages', () => {
     raw.abort(new Error('done'))
   })
 
-  it('line: the pings and streams of yamux', async () => {
+  it('paced-connection: the pings and streams of yamux', async () => {
     const muxer = member(connection, 'muxer')
     const pingMuxer = member<() => Promise<number>>(muxer, 'ping').bind(muxer)
     // Joins the keep-alive ping, if one is in flight.

@@ -110,7 +110,7 @@ describe('Folders of a peer', function () {
     assert.deepEqual(await get(`${ana.peerId}/${ALBUM}`, '--only', `${ALBUM}/*.jpg`), ['cover.jpg'])
   })
 
-  it('give a range of rows, or nothing when the list is shorter', async () => {
+  it('are downloaded by a range of rows, or not at all if the range exceeds the list', async () => {
     await ben.command('search', 'ferry', 'ext:mp3')
     const before = ben.node.downloads().length
     assert.equal((await ben.command('get', '1-99')).code, 2)
@@ -119,7 +119,7 @@ describe('Folders of a peer', function () {
     assert.deepEqual(await get('1-2'), TRACKS.slice(0, 2))
   })
 
-  it('are searched by prefix for people, and not for scripts', async () => {
+  it('are searched by prefix as a fallback in text output, but not with --json', async () => {
     const { code, out, err } = await ben.command('search', 'holiday')
     assert.deepEqual([code, out], [(await ben.command('search', 'absent')).code, ''])
     assert.match(err, /showing results for holiday\*:\n +1 .*holidays\.txt/)
@@ -127,7 +127,7 @@ describe('Folders of a peer', function () {
     assert.match((await ben.command('search', 'ferr', '--limit', '1')).err, /there may be more matches/)
   })
 
-  it('are downloaded as a ZIP without a token, and nothing is kept', async () => {
+  it('are downloaded as a ZIP without a token, and without adding a download', async () => {
     const before = ben.node.downloads().length
     const { path } = await ben.client.ask('POST /archives', {
       body: { place: ana.peerId, path: 'Music', names: ['Ana [live]'] }
@@ -142,7 +142,7 @@ describe('Folders of a peer', function () {
     assert.equal(ben.node.downloads().length, before)
   })
 
-  it('start as a ZIP before a large file has arrived', async () => {
+  it('start streaming as a ZIP before a large file has arrived', async () => {
     await using nodes = new AsyncDisposableStack()
     await mkdir(join(folder, 'Films'))
     await writeFile(join(folder, 'Films/film.bin'), randomBytes(1_500_000))
@@ -162,7 +162,7 @@ describe('Folders of a peer', function () {
     assert.equal((await zipEntries(join(folder, 'b.zip')))['film.bin']?.size, 1_500_000)
   })
 
-  it('can be read after an unshared download, as they are on disk', async () => {
+  it('are read from disk after a download that is not reshared', async () => {
     await get(`${ana.peerId}/${ALBUM}`)
     const { id, path } = ben.node.downloads().at(-1)!
     const { items } = await list({ place: `download:${id}`, kind: 'image' })
@@ -189,7 +189,7 @@ describe('Folders of a peer', function () {
     )
   })
 
-  it('are refused when two shares have their name', async () => {
+  it('are refused when two shares have the same name', async () => {
     await mkdir(join(folder, 'other/Music'), { recursive: true })
     await writeFile(join(folder, 'other/Music/x'), 'x')
     const { id } = await ana.node.share(join(folder, 'other/Music'))
@@ -199,7 +199,7 @@ describe('Folders of a peer', function () {
     await ana.node.unshare(id)
   })
 
-  it('are updated from their own share, whatever other shares have its name', async () => {
+  it('are updated only from their original share, even if other shares have the same name', async () => {
     await writeTree(folder, { 'r/Pics/r1': 'r1', 's/Pics/s1': 's1' })
     const share = async (path: string) =>
       (await ana.node.scan((await ana.node.share(join(folder, path))).id, new AbortController()))[0]!.id
@@ -214,11 +214,11 @@ describe('Folders of a peer', function () {
     await ana.node.unshare(second)
   })
 
-  it('are browsed without rows for the folders above them', async () => {
+  it('are browsed without rows for their parent folders', async () => {
     assert.deepEqual((await ben.command('browse', `ana/${ALBUM}`)).out.match(/Music.*\/$/gm), [`${ALBUM}/`])
   })
 
-  it('are marked as incomplete if they change between two pages, and are withdrawn at once when their audience changes', async () => {
+  it('are marked as incomplete if they change between two pages, and are withdrawn immediately when their audience changes', async () => {
     const many = join(folder, 'Many')
     await writeTree(
       many,
@@ -302,7 +302,7 @@ describe('Folders of a peer', function () {
       await ben.node.follows.remove(id)
     })
 
-    it('are downloaded where the path has one meaning', async () => {
+    it('are downloaded if the path is unambiguous', async () => {
       assert.deepEqual(await get('ana/Docs/equal'), ['same.txt'])
       assert.deepEqual(await get('ana/Docs/equal/same.txt'), ['same.txt'])
       assert.deepEqual(await get('ana/Notes/y'), ['only.txt'])
@@ -334,7 +334,7 @@ describe('Folders of a peer', function () {
     const target = `${ana.peerId}/Tax/2025/return.txt`
     const { cid } = await ana.node.link(join(folder, 'Tax/2025/return.txt'))
     await eventually(async () => assert.match((await ben.command('get', target)).err, /several files/))
-    const answer = await ben.request('POST', '/downloads', { target }, token)
-    assert.doesNotMatch(await answer.text(), RegExp(cid))
+    const response = await ben.request('POST', '/downloads', { target }, token)
+    assert.doesNotMatch(await response.text(), RegExp(cid))
   })
 })

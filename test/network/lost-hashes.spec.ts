@@ -9,7 +9,7 @@ import { getSent, SendNodes } from './send-nodes.ts'
 
 const SOON = { within: 20_000 }
 const { signal } = new AbortController()
-/** Ana adds a file of several blocks to her share and her index loses its block digests. */
+/** Adds a multi-block file to Ana's share, then deletes its block digests from her index. */
 async function shareFilm(nodes: SendNodes) {
   let ana = await nodes.start('ana')
   const note = await nodes.write('Trip/note', 'note')

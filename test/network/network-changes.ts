@@ -1,22 +1,22 @@
 /**
- * What can happen to the network of a machine in a simulated `Internet` while its programs run.
+ * Changes the network of a machine in a simulated `Internet` while its programs are running.
  */
 import { execFileSync } from 'node:child_process'
 import type { Internet } from '../../src/testnet/index.ts'
 
-/** Behind the router of a home, or at a public address. */
-type Place = number | 'public'
+/** A network location: the index of a home network behind a router, or a public address. */
+type NetworkLocation = number | 'public'
 
-function hubOf({ homes, servers }: Internet, place: Place): string {
-  return (place === 'public' ? servers[0] : homes[place])!.namespace.replace(/0$/, 'hub')
+function hubOf({ homes, servers }: Internet, location: NetworkLocation): string {
+  return (location === 'public' ? servers[0] : homes[location])!.namespace.replace(/0$/, 'hub')
 }
 
 function sh(namespace: string, script: string): void {
   execFileSync('ip', ['netns', 'exec', namespace, 'sh', '-ec', script])
 }
 
-/** Plugs the machine of a home into another network. */
-export function moveMachine(internet: Internet, home: number, to: Place): void {
+/** Moves a home's machine to another network. */
+export function moveMachine(internet: Internet, home: number, to: NetworkLocation): void {
   const hub = hubOf(internet, to)
   const [address, route] =
     to === 'public' ? [`11.3.${home}.1/32`, 'dev eth0'] : [`192.168.1.${100 + home}/24`, 'via 192.168.1.1']
@@ -31,7 +31,7 @@ export function moveMachine(internet: Internet, home: number, to: Place): void {
   )
 }
 
-/** The router forgets its mappings, and assigns other ports at the same IP address. */
+/** Simulates a router restart: it drops its NAT mappings, and assigns different ports at the same IP address. */
 export function restartRouter(internet: Internet, home: number): void {
   sh(
     hubOf(internet, home),

@@ -13,7 +13,7 @@ describe('the new folders of peers', function () {
   let nodes: BackupNodes
   let ana: BackupNode
   let ben: BackupNode
-  const lists = async (api: GuestApi, ...paths: string[]) => {
+  const expectFolders = async (api: GuestApi, ...paths: string[]) => {
     await eventually(async () => {
       const { folders, unanswered } = await api.news(options)
       assert.deepEqual([folders.map(({ path }) => path), unanswered], [paths, []])
@@ -33,18 +33,18 @@ describe('the new folders of peers', function () {
     await ana.cli('share', '--wait', nodes.path('Music'))
   })
 
-  it('keep their times through a rescan, rename and restart, and have none after the index is rebuilt', async () => {
+  it('keep their timestamps through a rescan, rename and restart, and lose them when the index is rebuilt', async () => {
     await add('Music/New/CD1/1.mp3', 'Music/New/Disc 2/1.mp3')
-    const times = (await lists(ben.api, 'Music/New', 'Music/Old')).map(({ since }) => since)
+    const times = (await expectFolders(ben.api, 'Music/New', 'Music/Old')).map(({ since }) => since)
     await rename(nodes.path('Music/Old'), nodes.path('Music/Older'))
     await add()
-    await lists(ben.api, 'Music/New', 'Music/Older')
+    await expectFolders(ben.api, 'Music/New', 'Music/Older')
     await ana.kill()
-    await lists(ben.api)
+    await expectFolders(ben.api)
     await rename(nodes.path('Music/Older'), nodes.path('Music/Oldest'))
     ana = await nodes.start('ana')
     assert.deepEqual(
-      (await lists(ben.api, 'Music/New', 'Music/Oldest')).map(({ since }) => since),
+      (await expectFolders(ben.api, 'Music/New', 'Music/Oldest')).map(({ since }) => since),
       times
     )
 
@@ -54,25 +54,25 @@ describe('the new folders of peers', function () {
     ana = await nodes.start('ana')
     await add()
     await add('Music/Newest/1.mp3')
-    await lists(ben.api, 'Music/Newest')
+    await expectFolders(ben.api, 'Music/Newest')
   })
 
-  it('stay old when they get artwork, or when their tracks are edited and renamed', async () => {
+  it('do not count as new again when artwork is added, or when their tracks are edited and renamed', async () => {
     await add('Music/New/1.mp3')
-    await lists(ben.api, 'Music/New', 'Music/Old')
+    await expectFolders(ben.api, 'Music/New', 'Music/Old')
     await nodes.write('Music/Old/1.mp3', 'with other tags')
     await rename(nodes.path('Music/Old/1.mp3'), nodes.path('Music/Old/01 Dawn.mp3'))
     await add('Music/Old/cover.jpg', 'Music/Old/Scans/back.jpg', 'Music/artist.jpg')
     await add('Music/Newest/Newest CD1/1.mp3', 'Music/Newest/Newest CD2/1.mp3')
-    await lists(ben.api, 'Music/Newest', 'Music/New', 'Music/Old')
+    await expectFolders(ben.api, 'Music/Newest', 'Music/New', 'Music/Old')
   })
 
-  it('exclude downloads, and mark what the node has', async () => {
-    const [before] = await lists(ben.api, 'Music/Old')
+  it('exclude reshared downloads, and mark folders that this node already has', async () => {
+    const [before] = await expectFolders(ben.api, 'Music/Old')
     assert.equal(before?.have, undefined)
     await ben.get({ target: `${ana.peerId}/Music/Old`, parents: true })
-    await eventually(async () => (await lists(ben.api, 'Music/Old'))[0]?.have === true, WITHIN)
-    await lists(ana.api)
+    await eventually(async () => (await expectFolders(ben.api, 'Music/Old'))[0]?.have === true, WITHIN)
+    await expectFolders(ana.api)
   })
 
   it('hide a restricted folder from other peers and from accounts, also among the uploads', async () => {
@@ -80,9 +80,9 @@ describe('the new folders of peers', function () {
     await nodes.write('Tax/2025/return.txt')
     await ana.share(nodes.path('Tax'), { to: [ben.peerId] })
     await add()
-    await lists(ben.api, 'Tax/2025', 'Music/Old')
-    await lists(ben.api.asGuest('dan'), 'Music/Old')
-    await lists(cleo.api, 'Music/Old')
+    await expectFolders(ben.api, 'Tax/2025', 'Music/Old')
+    await expectFolders(ben.api.asGuest('dan'), 'Music/Old')
+    await expectFolders(cleo.api, 'Music/Old')
     for (const path of ['Music/Old/1.mp3', 'Tax/2025/return.txt'])
       await ben.get({ target: `${ana.peerId}/${path}` })
     const folders = (api: GuestApi) => api.uploads().map(({ folder }) => folder)

@@ -3,8 +3,8 @@ import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { eventually, line, Testnet } from '../../src/testnet/index.ts'
 
-describe('A node that dials nobody', () => {
-  it('says so when only those have a file whom it may not dial', async () => {
+describe('A node with dialling disabled', () => {
+  it('reports --no-dial as the cause when it would have to dial every provider of a file', async () => {
     await using net = await Testnet.start({ nodes: 3, topology: line })
     const [ann, cid] = [net.node(0), net.node(2)]
     const path = join(ann.folder, 'recipe.txt')

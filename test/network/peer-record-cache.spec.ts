@@ -36,7 +36,7 @@ describe('the cache of peer records', () => {
     assert.ok(!reads.includes(`/peers/${id.toCID()}`))
   })
 
-  it('keeps a record when addresses that it has are merged again, as after every DHT answer', async () => {
+  it('keeps a record cached when known addresses are merged again, as after every DHT response', async () => {
     const multiaddrs = [multiaddr(`/ip4/127.0.0.1/tcp/1/p2p/${id}`)]
     await host.peerStore.merge(id, { multiaddrs })
     await protocols()
@@ -46,7 +46,7 @@ describe('the cache of peer records', () => {
     assert.ok(!reads.includes(`/peers/${id.toCID()}`))
   })
 
-  it('returns the result of every kind of write', async () => {
+  it('returns the updated record after every kind of write', async () => {
     const { peerStore } = host
     assert.deepEqual(await protocols(), ['/a'])
     await peerStore.merge(id, { protocols: ['/b'] })

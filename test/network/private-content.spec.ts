@@ -1,5 +1,5 @@
 /**
- * A peer that knows only the cid of a private file names it in a folder or a replica order.
+ * Tests a peer that knows only the cid of a private file, and references it in a folder or a replica order.
  */
 import assert from 'node:assert/strict'
 import type { DownloadRequest } from '../../src/node/download/download-record.ts'
@@ -37,7 +37,7 @@ describe('private content', () => {
   const NO_SOURCE = /not shared with you|no source/
   const target = { cid: SECRET.manifest.root }
 
-  it('is not copied into a folder that names it', async () => {
+  it('is not copied into a downloaded folder that references its cid', async () => {
     await assert.rejects(get((await victim()).getter, { target: FOLDER }), NO_SOURCE)
   })
 
@@ -46,13 +46,13 @@ describe('private content', () => {
     await assert.rejects(get(getter, { target, owner: 'replica' }), NO_SOURCE)
   })
 
-  it('is copied for its owner, but not into a share', async () => {
+  it("is copied at the local user's request, but not into a share", async () => {
     const { local, getter } = await victim()
     await assert.rejects(get(getter, { target, output: local.folder.join('public/new/copy') }), NO_SOURCE)
     assert.equal((await get(getter, { target, timeoutMs: 20_000 })).at(-1)?.restricted, true)
   })
 
-  it('is not reshared because it happens to be where a folder is saved', async () => {
+  it('is not reshared when it already exists at the destination of a folder download', async () => {
     const { local, getter } = await victim()
     await local.folder.write('inbox/secret', SECRET.bytes)
     await get(getter, {

@@ -1,5 +1,6 @@
 /**
- * Nodes as users start them, each a process that may be killed at any moment, and that knows one or two others.
+ * Nodes started as users start them: each is a separate process that may be killed at any time, and has one or two bootstrap
+ * peers.
  */
 import assert from 'node:assert/strict'
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
@@ -10,16 +11,19 @@ import { eventually, type ProcessNode, random, startProcessNode } from '../../sr
 import { freePort } from '../support/free-port.ts'
 import type { PerTest } from '../support/per-test.ts'
 
-/** Every node's file has this word in its name, and one that no other file has. */
+/** The word that all file names have in common. Each name also contains a unique word. */
 const COMMON = 'postcard'
-const PLACES = ['aarhus', 'bergen', 'cadiz', 'dover', 'evora', 'fez', 'genoa', 'haifa', 'izmir', 'jaffa']
+const CITIES = ['aarhus', 'bergen', 'cadiz', 'dover', 'evora', 'fez', 'genoa', 'haifa', 'izmir', 'jaffa']
 
-/** For a network to stand, whoever came first: the longest pause between two tries (15 s) and what follows. */
+/**
+ * The time allowed for the network to form in any start order, in ms: the maximum redial backoff (15 s) plus the time to connect
+ * and synchronise.
+ */
 const JOIN_MS = 45_000
 
 export const loopback = (port: number): string => `/ip4/127.0.0.1/tcp/${port}`
 
-/** Nodes 0 to n - 1, of which each but the first was told of one or two of those before it. */
+/** Nodes 0 to n - 1. Each node except the first bootstraps from one or two earlier nodes. */
 export class Nodes implements AsyncDisposable {
   readonly running = new Map<number, ProcessNode>()
   readonly #starting: Array<Promise<ProcessNode>> = []
@@ -61,7 +65,7 @@ export class Nodes implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    // Where one start fails, others are still on their way.
+    // If one start has failed, other starts may still be in progress.
     await Promise.allSettled(this.#starting)
     await Promise.allSettled(this.alive.map(node => node.kill()))
     await rm(this.#folder, { recursive: true, force: true, maxRetries: 5 })
@@ -80,7 +84,7 @@ export class Nodes implements AsyncDisposable {
         bootstrap: this.#bootstraps[index] as string[],
         shares: [postcard],
         lan: false,
-        // What was fetched comes from its owner, always.
+        // Without resharing, every download comes from the file's owner.
         reshare: false
       }
     })
@@ -90,14 +94,14 @@ export class Nodes implements AsyncDisposable {
 }
 
 function nameOf(index: number): string {
-  return `${COMMON} from ${PLACES[index]}.txt`
+  return `${COMMON} from ${CITIES[index]}.txt`
 }
 
 function contentOf(index: number): string {
-  return `Node ${index} greets from ${PLACES[index]}.\n`
+  return `Node ${index} greets from ${CITIES[index]}.\n`
 }
 
-/** Waits until every node has heard of the files of all `count`. */
+/** Waits until the catalog of every running node has all `count` files. */
 async function allKnown(nodes: Nodes, count: number): Promise<void> {
   const isKnown = async ({ index, status }: ProcessNode): Promise<void> => {
     const knowsAll = async (): Promise<boolean> => (await status()).catalogue.entries === count
@@ -106,7 +110,7 @@ async function allKnown(nodes: Nodes, count: number): Promise<void> {
   await Promise.all(nodes.alive.map(isKnown))
 }
 
-/** Every node that lives finds the file of every other by its word, and fetches it. */
+/** Asserts that every running node finds the file of every other node by its unique word, and downloads it. */
 async function everyPairWorks(nodes: Nodes): Promise<void> {
   const pairs = nodes.alive.flatMap(node =>
     nodes.alive.filter(other => other !== node).map(other => pairWorks(node, other))
@@ -115,7 +119,7 @@ async function everyPairWorks(nodes: Nodes): Promise<void> {
 }
 
 async function pairWorks(node: ProcessNode, { index, peerId }: ProcessNode): Promise<void> {
-  const { hits } = await node.search(PLACES[index] as string)
+  const { hits } = await node.search(CITIES[index] as string)
   assert.deepEqual(
     hits.map(({ name, providers }) => [name, providers[0]?.peerId]),
     [[nameOf(index), peerId]],
@@ -128,7 +132,7 @@ async function pairWorks(node: ProcessNode, { index, peerId }: ProcessNode): Pro
   assert.equal(await readFile(path, 'utf8'), contentOf(index))
 }
 
-/** Nodes that start in any order find and fetch from one another, and still when `victims` are killed. */
+/** Asserts that nodes started in any order find and download each other's files, also after `victims` are killed. */
 export async function startsAndDeaths(
   test: PerTest,
   { count, seed, victims }: { count: number; seed: number; victims: readonly number[] }
@@ -136,7 +140,7 @@ export async function startsAndDeaths(
   const nodes = test.use(await Nodes.plan(count, seed))
   const others = Array.from({ length: count - 1 }, (_, i) => i + 1)
   const starting = sample(others, count - 1, seededRandom(seed)).map(index => nodes.start(index))
-  // Node 0, on which the others hang, comes when somebody has tried it in vain.
+  // Node 0, on which the other nodes depend, starts only after the first of them is running without it.
   await Promise.race(starting)
   await Promise.all([...starting, nodes.start(0)])
   await allKnown(nodes, count)

@@ -1,6 +1,6 @@
 /**
- * Offers that are declined. The hosts have no relay with a public address, so nothing is dialled. Paths that open are tested in
- * system/direct-paths.spec.ts and long/punching.spec.ts.
+ * Tests declined hole-punch offers. The hosts have no relay with a public address, so nothing is dialled. Successful hole
+ * punching is tested in system/direct-paths.spec.ts and long/punching.spec.ts.
  */
 import assert from 'node:assert/strict'
 import { noise } from '@libp2p/noise'
@@ -25,7 +25,7 @@ const REFUSED = [
   BLOCKED
 ]
 
-it('applies the dial-back rules to offers of a TCP path', async () => {
+it('applies the dial-back rules to TCP hole-punch offers', async () => {
   await using resources = new AsyncDisposableStack()
   const startHost = async () => {
     const host = await createLibp2p({
@@ -52,8 +52,8 @@ it('applies the dial-back rules to offers of a TCP path', async () => {
   const { signal } = new AbortController()
   const offer = async (address: string, hasRandomPorts = false): Promise<string> => {
     const message = { type: 'offer', end: { address, hasRandomPorts } } as const
-    const answer = await openProtocols(ann).request(connection, PUNCH, message, signal)
-    return answer.type === 'declined' ? answer.reason : answer.type
+    const response = await openProtocols(ann).request(connection, PUNCH, message, signal)
+    return response.type === 'declined' ? response.reason : response.type
   }
   assert.equal(await offer(PUBLIC), 'unwilling', 'on a direct connection')
 
@@ -63,7 +63,7 @@ it('applies the dial-back rules to offers of a TCP path', async () => {
   assert.equal(punches.obstacle(), undefined)
   assert.equal(await offer(PUBLIC, true), 'unable')
   assert.deepEqual(punches.obstacle(), { router: 'peer', peer: String(ann.peerId) })
-  // Allowed, and then reset for lack of a relay.
+  // This offer is allowed, but its stream is then reset because there is no relay.
   await assert.rejects(offer(PUBLIC))
   assert.equal(await offer(PUBLIC), 'over-rate')
 })

@@ -7,7 +7,7 @@ import { type BackupNode, BackupNodes } from './backup-nodes.ts'
 
 const { signal } = new AbortController()
 
-describe('A real node gives the reason', () => {
+describe('A real node reports an error reason', () => {
   let net: BackupNodes
   let ana: BackupNode
 
@@ -53,7 +53,7 @@ describe('A real node gives the reason', () => {
     assert.equal((await post('users', { name: 'ana', password: 'short' })).reason, 'short-password')
   })
 
-  it('when it has no search to continue, or nobody to ask', async () => {
+  it('for an expired search, a missing sender and a failed connection', async () => {
     await assert.rejects(ana.search({ after: 'last' }), { reason: 'search-expired' })
     await assert.rejects(ana.get({ target: EXAMPLE_CODE, timeoutMs: 100 }), { reason: 'sender-not-found' })
     const ben = await net.start('ben', {}, [])
@@ -61,7 +61,7 @@ describe('A real node gives the reason', () => {
     assert.equal(await reasonFor('connect', ben.address), 'connection-failed')
   })
 
-  it('for files that it does not offer', async () => {
+  it('for files that it does not share', async () => {
     const draft = await net.write('Docs/draft')
     await net.write('Docs/.p2pignore', 'draft')
     await net.write('Docs/letter')

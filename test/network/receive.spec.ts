@@ -69,7 +69,7 @@ describe('receiving from a browser', () => {
     assert.deepEqual((await readdir(folder)).sort(), ['a (2).jpg', 'a.jpg', ...Object.values(names)].sort())
   })
 
-  it('responds only below its secret path, and closes when the loop is left', async () => {
+  it('responds only under its secret path, and closes when the caller stops iterating', async () => {
     const { url, stop } = await receive()
     const wrong = uploadUrl(`${new URL(url).origin}/${'A'.repeat(22)}`, 'a')
     assert.equal((await fetch(wrong, { method: 'PUT', body: 'a' })).status, 404)
@@ -80,7 +80,7 @@ describe('receiving from a browser', () => {
     assert.deepEqual(await readdir(folder), [])
   })
 
-  it('keeps uploads out of a share around them', async () => {
+  it('keeps uploads out of an enclosing share', async () => {
     await writeFile(join(folder, 'public.txt'), 'public')
     await ann.node.share(folder)
     const { url } = await receive()
@@ -102,14 +102,14 @@ describe('receiving from a browser', () => {
     assert.deepEqual(await shared(), ['public.txt'])
   })
 
-  it('does not take the place of a shared file that was deleted', async () => {
+  it('does not save an upload at the path of a deleted shared file', async () => {
     await ann.node.share(await nodes.write('a.txt', 'public'))
     await shared()
     await rm(join(folder, 'a.txt'))
     assert.deepEqual(await upload((await receive()).url, 'a.txt', 'secret'), { name: 'a (2).txt' })
   })
 
-  it('refuses the data folder, also through a link, and a path that is no folder', async function () {
+  it('refuses the data folder, also through a symlink, and a path that is relative or not a folder', async function () {
     requires(this, 'symbolic links')
     await symlink(join(nodes.folder, 'ann', 'data'), join(folder, 'link'))
     await assert.rejects(receive(join(folder, 'link', 'new')), /inside the data folder/)
@@ -176,7 +176,7 @@ describe('receiving from a browser', () => {
     assert.deepEqual(await readdir(folder), ['film.mp4'])
   })
 
-  it('keeps a limited number of paused uploads for a limited time, and they block no other', async () => {
+  it('keeps a limited number of paused uploads for a limited time, without blocking other uploads', async () => {
     const clock = new SkippingClock()
     ann = await nodes.start('bob', [], { clock })
     const { url } = await receive()
@@ -188,7 +188,7 @@ describe('receiving from a browser', () => {
     await hasFiles(1)
   })
 
-  it('saves equal content once for each name, also under a numbered one', async () => {
+  it('saves identical content only once per name, even if it was saved under a numbered name', async () => {
     await writeFile(join(folder, 'a.jpg'), 'mine')
     const { url } = await receive()
     const twins = await Promise.all([upload(url, 'a.jpg', 'ours'), upload(url, 'a.jpg', 'ours')])
@@ -198,7 +198,7 @@ describe('receiving from a browser', () => {
     assert.deepEqual((await readdir(folder)).sort(), ['a (2).jpg', 'a.jpg', 'b.jpg'])
   })
 
-  it('keeps the folders of an upload, but enters none that was there before', async () => {
+  it('keeps the folder structure of an upload, but never writes into a pre-existing folder', async () => {
     await mkdir(join(folder, 'Mine'))
     const { url } = await receive()
     const into = (path: string, name: string): Promise<unknown> =>

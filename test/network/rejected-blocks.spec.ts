@@ -18,8 +18,12 @@ import {
 
 const { signal } = new AbortController()
 
-/** Serves files from the disk. @param damaged - the offset of a wrong byte, by name */
-async function hold(
+/**
+ * Writes files to disk and opens them for serving.
+ *
+ * @param damaged - the offset of a corrupted byte, by file name
+ */
+async function openForServing(
   stack: AsyncDisposableStack,
   files: Record<string, Content>,
   damaged: Record<string, number>
@@ -38,7 +42,7 @@ async function hold(
   return { held, stale }
 }
 
-async function claim(
+async function rejectBlocks(
   getter: Getter,
   seed: Seed,
   blocks: Array<{ root: string; block: number }>
@@ -51,20 +55,20 @@ async function claim(
 
 describe('A block that a peer rejects', () => {
   for (const size of [1_000, 3 * BLOCK_BYTES])
-    it(`is found to be damaged by its source, in a file of ${size} bytes`, async () => {
+    it(`is checked by its source, which detects the damage, in a file of ${size} bytes`, async () => {
       await using stack = new AsyncDisposableStack()
       const file = content(size)
-      const { held, stale } = await hold(stack, { film: file }, { film: size / 2 })
+      const { held, stale } = await openForServing(stack, { film: file }, { film: size / 2 })
       const getter = stack.use(await startGetter([stack.use(await startSeed(held))]))
       await assert.rejects(fetched(getter, file.manifest.root, { timeoutMs: 1_000 }))
       await eventually(() => assert.deepEqual(stale, ['film content']))
     })
 
-  it('is found among the small files of a folder', async () => {
+  it('is detected as damaged among the small files of a folder', async () => {
     await using stack = new AsyncDisposableStack()
     const files = numbered(10, 1_000)
     const folder = folderOf(files)
-    const { held, stale } = await hold(stack, files, { '3.bin': 0, '7.bin': 999 })
+    const { held, stale } = await openForServing(stack, files, { '3.bin': 0, '7.bin': 999 })
     const getter = stack.use(await startGetter([stack.use(await startSeed([servedFolder(folder), ...held]))]))
     await assert.rejects(fetched(getter, folder.cid, { timeoutMs: 1_000 }))
     await eventually(() => assert.deepEqual(stale.sort(), ['3.bin content', '7.bin content']))
@@ -73,11 +77,11 @@ describe('A block that a peer rejects', () => {
   it('changes nothing if it is intact, unknown or beyond the end of the file', async () => {
     await using stack = new AsyncDisposableStack()
     const files = { good: content(2 * BLOCK_BYTES), bad: content(100, 2) }
-    const { held, stale } = await hold(stack, files, { bad: 0 })
+    const { held, stale } = await openForServing(stack, files, { bad: 0 })
     const seed = stack.use(await startSeed(held))
     const getter = stack.use(await startGetter([seed]))
     const { root } = files.good.manifest
-    await claim(getter, seed, [
+    await rejectBlocks(getter, seed, [
       { root, block: 1 },
       { root, block: 2 },
       { root: content(10, 3).manifest.root, block: 0 },
@@ -87,19 +91,19 @@ describe('A block that a peer rejects', () => {
     assert.equal((await fetched(getter, root)).state, 'done')
   })
 
-  it('is checked at a bounded rate, and does not wait behind the claims of another peer', async () => {
+  it("is checked at a bounded rate, and does not wait behind another peer's rejections", async () => {
     await using stack = new AsyncDisposableStack()
     const checks: Array<{ block: number; at: number }> = []
     const verify = async (block: number) => void checks.push({ block, at: performance.now() })
     const { root, ...file } = served(content(10))
     const seed = stack.use(await startSeed([{ ...file, root, blocks: 1_000, verify }]))
     const [noisy, honest] = [stack.use(await startGetter([])), stack.use(await startGetter([]))]
-    await claim(
+    await rejectBlocks(
       noisy,
       seed,
       Array.from({ length: 100 }, (_, block) => ({ root, block }))
     )
-    await claim(honest, seed, [{ root, block: 999 }])
+    await rejectBlocks(honest, seed, [{ root, block: 999 }])
     const before = checks.length
     await eventually(() => checks.some(({ block }) => block === 999))
     assert.ok(checks.findIndex(({ block }) => block === 999) <= before + 1)

@@ -15,7 +15,7 @@ import { eventually } from '../../src/testnet/eventually.ts'
 
 const HOUR_MS = 60 * 60_000
 
-/** A guest, and a mock relay on loopback that grants two hours by its own clock. */
+/** A relay client, and a mock relay on loopback that grants two-hour reservations by its own clock. */
 class Pair implements AsyncDisposable {
   now = 0
   granted = 0
@@ -32,10 +32,10 @@ class Pair implements AsyncDisposable {
   async startRelay(aheadMs: number): Promise<Libp2p> {
     const relay = await this.#start([])
     await this.serve(relay, aheadMs)
-    const guest = await this.#start([this.reservations.transport])
-    this.reservations.start(guest as Host)
-    const connection = await guest.dial(relay.getMultiaddrs())
-    // Only relays with a public address are used. Nothing dials this one.
+    const client = await this.#start([this.reservations.transport])
+    this.reservations.start(client as Host)
+    const connection = await client.dial(relay.getMultiaddrs())
+    // Only relays with a public address are used. This address is never dialled.
     Object.assign(connection, { remoteAddr: multiaddr('/ip4/11.1.0.1/tcp/4801') })
     return relay
   }

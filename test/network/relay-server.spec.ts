@@ -52,7 +52,7 @@ async function startHost(
   return host
 }
 
-it('a relay limits the circuits of one peer, even when all are requested at once, and idle ones make room', async () => {
+it('a relay limits the circuits of one peer, even if they are requested concurrently, and closes idle circuits to admit new ones', async () => {
   await using resources = new AsyncDisposableStack()
   let now = 0
   const clock = { now: () => now }
@@ -64,53 +64,54 @@ it('a relay limits the circuits of one peer, even when all are requested at once
   })
   await server.turn('on')
   resources.defer(() => server.turn('off'))
-  const place = `${relay.getMultiaddrs()[0]}/p2p-circuit`
-  const called = await startHost(resources, CLIENT, place)
-  const caller = await startHost(resources, CLIENT)
-  await caller.dial(relay.getMultiaddrs())
+  const relayAddress = `${relay.getMultiaddrs()[0]}/p2p-circuit`
+  const target = await startHost(resources, CLIENT, relayAddress)
+  const dialler = await startHost(resources, CLIENT)
+  await dialler.dial(relay.getMultiaddrs())
   const others: Host[] = []
   // One at a time: on a busy machine, simultaneous reservations time out.
-  while (others.length <= MAX_CIRCUITS_FROM_PEER) others.push(await startHost(resources, CLIENT, place))
+  while (others.length <= MAX_CIRCUITS_FROM_PEER)
+    others.push(await startHost(resources, CLIENT, relayAddress))
   const dial = ({ peerId }: Host) =>
-    caller.dial(multiaddr(`${place}/p2p/${peerId}`), { signal: AbortSignal.timeout(30_000) })
-  const calls = await Promise.allSettled(others.map(dial))
-  const refusals = calls.flatMap(call => (call.status === 'rejected' ? String(call.reason) : []))
+    dialler.dial(multiaddr(`${relayAddress}/p2p/${peerId}`), { signal: AbortSignal.timeout(30_000) })
+  const dials = await Promise.allSettled(others.map(dial))
+  const refusals = dials.flatMap(result => (result.status === 'rejected' ? String(result.reason) : []))
   assert.equal(refusals.length, 1, refusals.join('\n'))
-  // Fresh connections talk for a moment, and are idle only after that.
+  // New connections exchange data briefly, and become idle only after that.
   const dialLater = async (): Promise<void> => {
     now += 60_000
-    await dial(called)
+    await dial(target)
   }
   await eventually(dialLater)
-  // The circuits, and the connection with the relay.
-  await eventually(() => caller.getConnections().length === MAX_CIRCUITS_FROM_PEER + 1)
+  // Expects the circuits plus the connection to the relay.
+  await eventually(() => dialler.getConnections().length === MAX_CIRCUITS_FROM_PEER + 1)
 })
 
-it('two that call one peer at the same moment have each its own limits', async () => {
+it('a relay applies separate limits to two peers that dial the same peer concurrently', async () => {
   await using resources = new AsyncDisposableStack()
   const clock = { now: () => 0 }
   const quota = new RelayQuota(2 ** 30, 0)
-  // All who come from there have used up their day.
+  // Peers from this address have used up their daily quota.
   quota.spend(['127.0.0.1'], 2 ** 26, 0)
   const server = new RelayServer({ quota, clock, isOurs: () => true })
   const parts = { ...CLIENT, service: server.service, gater: () => server.gater() }
   const relay = await startHost(resources, parts, '/ip6/::1/tcp/0')
   await server.turn('on')
   resources.defer(() => server.turn('off'))
-  const place = (ip: string): Multiaddr =>
+  const relayAddress = (ip: string): Multiaddr =>
     relay.getMultiaddrs().find(address => address.toString().startsWith(ip)) as Multiaddr
-  const called = await startHost(resources, CLIENT, `${place('/ip6')}/p2p-circuit`)
-  const [rich, poor] = [await startHost(resources, CLIENT), await startHost(resources, CLIENT)]
-  await Promise.all([rich.dial(place('/ip6')), poor.dial(place('/ip4'))])
-  const calls = [rich, poor].map((caller, i) =>
-    caller.dial(multiaddr(`${place(i === 0 ? '/ip6' : '/ip4')}/p2p-circuit/p2p/${called.peerId}`))
+  const target = await startHost(resources, CLIENT, `${relayAddress('/ip6')}/p2p-circuit`)
+  const [withQuota, overQuota] = [await startHost(resources, CLIENT), await startHost(resources, CLIENT)]
+  await Promise.all([withQuota.dial(relayAddress('/ip6')), overQuota.dial(relayAddress('/ip4'))])
+  const dials = [withQuota, overQuota].map((dialler, i) =>
+    dialler.dial(multiaddr(`${relayAddress(i === 0 ? '/ip6' : '/ip4')}/p2p-circuit/p2p/${target.peerId}`))
   )
-  const bytes = (await Promise.all(calls)).map(({ limits }) => Number(limits?.bytes))
+  const bytes = (await Promise.all(dials)).map(({ limits }) => Number(limits?.bytes))
   assert.ok((bytes[0] as number) > 2 ** 25, `${bytes[0]} bytes`)
   assert.ok((bytes[1] as number) <= 2 ** 17, `${bytes[1]} bytes`)
 })
 
-it('a relay cannot read what it forwards, and does not make a peer local', async () => {
+it('a relay cannot read the data that it forwards, and a relayed peer does not count as local', async () => {
   await using resources = new AsyncDisposableStack()
   const server = new RelayServer({
     quota: new RelayQuota(2 ** 30, 0),
@@ -124,20 +125,23 @@ it('a relay cannot read what it forwards, and does not make a peer local', async
   })
   await server.turn('on')
   resources.defer(() => server.turn('off'))
-  const place = `${relay.getMultiaddrs()[0]}/p2p-circuit`
-  const [called, caller] = [await startHost(resources, CLIENT, place), await startHost(resources, CLIENT)]
-  const connection = await caller.dial(multiaddr(`${place}/p2p/${called.peerId}`))
+  const relayAddress = `${relay.getMultiaddrs()[0]}/p2p-circuit`
+  const [target, dialler] = [
+    await startHost(resources, CLIENT, relayAddress),
+    await startHost(resources, CLIENT)
+  ]
+  const connection = await dialler.dial(multiaddr(`${relayAddress}/p2p/${target.peerId}`))
   const seen = { relay: '', called: '' }
-  const record = (who: keyof typeof seen) => (stream: Stream) =>
+  const record = (side: keyof typeof seen) => (stream: Stream) =>
     stream.addEventListener('message', ({ data }) => {
-      seen[who] += Buffer.from(data.subarray()).toString('latin1')
+      seen[side] += Buffer.from(data.subarray()).toString('latin1')
     })
   relay
     .getConnections()
     .flatMap(({ streams }) => streams)
     .forEach(record('relay'))
   const options = { runOnLimitedConnection: true }
-  await called.handle('/test', record('called'), options)
+  await target.handle('/test', record('called'), options)
   const text = 'passport '.repeat(1_000)
   const stream = await connection.newStream('/test', options)
   stream.send(Buffer.from(text))
@@ -145,7 +149,7 @@ it('a relay cannot read what it forwards, and does not make a peer local', async
   assert.ok(seen.relay.length >= text.length && !seen.relay.includes('passport'))
   const networks = new LocalNetworks({ connections: () => [], mayProbe: false, onError: assert.ifError })
   assert.deepEqual(
-    called.getConnections(caller.peerId).map(each => networks.originOf(each).networks),
+    target.getConnections(dialler.peerId).map(each => networks.originOf(each).networks),
     [[]]
   )
 })

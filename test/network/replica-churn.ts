@@ -1,5 +1,5 @@
 /**
- * Nodes that keep files for one another while they are killed, one after the other.
+ * Nodes that hold replicas for each other while they are killed one by one.
  */
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
@@ -11,40 +11,47 @@ import { sha256Of, writeNoise } from '../support/noise-file.ts'
 export interface Churn {
   nodes: number
   files: number
-  /** Copies besides the author's. */
+  /** The number of replicas of each file, in addition to the author's original. */
   copies: number
-  /** Bytes of each file. */
+  /** The size of each file, in bytes. */
   size: number
-  /** Nodes that live to the end. */
+  /** The number of nodes that survive to the end. */
   left: number
   isolation: 'memory' | 'process'
   seed: number
-  /** From one kill to the next, ms. Without it the next one comes when all files are whole again. */
+  /** The interval between kills, in ms. If undefined, each kill waits until all files are fully replicated again. */
   killEveryMs?: number
 }
 
 const TIMES = { pollMs: 400, repairAfterMs: 2_000, checkMs: 1_000, reserveMs: 20_000 }
 const PLEDGE = { size: 1_000_000_000, forAll: false, peers: [] }
-/** For a dead node to be missed, and its files to be copied, on a busy machine. */
+/** The time allowed to detect a dead node and re-replicate its files on a busy machine, in ms. */
 const REPAIR_WITHIN_MS = 90_000
 
-/** @returns bytes that went over the line for repairs */
+/**
+ * Asserts that all files survive the churn.
+ *
+ * @returns the number of bytes sent for repairs
+ */
 export async function survivesChurn(churn: Churn): Promise<number> {
   const { nodes, files, copies, size, left, isolation, seed } = churn
   const random = seededRandom(seed)
-  // Twelve processes on two cores may be silent for seconds.
+  // Twelve processes on two cores may be unresponsive for seconds.
   const replicaTimes =
     isolation === 'process' ? { ...TIMES, pollMs: 1_000, repairAfterMs: 8_000, checkMs: 3_600_000 } : TIMES
   const node = { pledge: PLEDGE, replicaTimes, dial: true }
   await using net = await Testnet.start({ nodes, isolation, node })
   const known = new Map<string, string>()
   const alive = new Set(net.nodes)
-  const untilWhole = async (when: string): Promise<void> => {
-    const isWhole = async (): Promise<boolean> => {
-      const holders = await copiesOf(alive)
+  const untilReplicated = async (when: string): Promise<void> => {
+    const isReplicated = async (): Promise<boolean> => {
+      const holders = await holdersByCid(alive)
       return [...known.keys()].every(cid => (holders.get(cid)?.size ?? 0) >= Math.min(copies, alive.size))
     }
-    await eventually(isWhole, { within: REPAIR_WITHIN_MS, what: `all files whole ${when} (seed ${seed})` })
+    await eventually(isReplicated, {
+      within: REPAIR_WITHIN_MS,
+      what: `all files whole ${when} (seed ${seed})`
+    })
   }
   await Promise.all(
     Array.from({ length: files }, async (_, i) => {
@@ -54,34 +61,34 @@ export async function survivesChurn(churn: Churn): Promise<number> {
       known.set((await author.put({ path, replicas: copies })).cid, hash)
     })
   )
-  // On a busy machine some nodes are not ready to be asked at first.
-  await untilWhole('at first')
+  // On a busy machine, some nodes are not ready to accept replicas at first.
+  await untilReplicated('at first')
   let sent = 0
   let before = await sentBy(alive)
   for (const victim of sample(net.nodes, nodes - left, random)) {
     await victim.kill()
     alive.delete(victim)
     if (churn.killEveryMs !== undefined) await sleep(churn.killEveryMs)
-    else await untilWhole(`with ${alive.size} nodes`)
+    else await untilReplicated(`with ${alive.size} nodes`)
     const now = await sentBy(alive)
     for (const [node, bytes] of now) sent += bytes - (before.get(node) ?? 0)
     before = now
   }
-  await untilWhole('at the end')
+  await untilReplicated('at the end')
   const reader = [...alive][0] as TestNode
   for (const [cid, hash] of known)
     assert.equal(await sha256Of((await reader.get({ target: cid })).path), hash)
   return sent
 }
 
-/** Which of the nodes have each file: as its author, or as a holder. */
-async function copiesOf(nodes: ReadonlySet<TestNode>): Promise<Map<string, Set<string>>> {
+/** Returns, by cid, the nodes that have the complete file, as its author or as a holder. */
+async function holdersByCid(nodes: ReadonlySet<TestNode>): Promise<Map<string, Set<string>>> {
   const found = new Map<string, Set<string>>()
   for (const node of nodes) {
     const { replicas } = await node.replicas()
     for (const { cid, isOwn, copies, holders } of replicas) {
-      const whole = isOwn || copies > holders.filter(({ state }) => state === 'here').length
-      if (whole) found.set(cid, (found.get(cid) ?? new Set()).add(node.peerId))
+      const isComplete = isOwn || copies > holders.filter(({ state }) => state === 'here').length
+      if (isComplete) found.set(cid, (found.get(cid) ?? new Set()).add(node.peerId))
     }
   }
   return found

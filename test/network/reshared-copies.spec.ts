@@ -15,7 +15,7 @@ async function hits(node: Pick<RunningNode['node'], 'search'>, text: string): Pr
   return events.filter(event => event.type === 'hit')
 }
 
-describe('A copy of a folder', () => {
+describe('A local copy of a folder', () => {
   let nodes: SendNodes
   let ana: RunningNode
   let ben: RunningNode
@@ -23,7 +23,7 @@ describe('A copy of a folder', () => {
   let copy: string
 
   const link = async (): Promise<string> => (await ana.node.link(folder)).plainLink
-  const offered = (): number[] => ben.node.shares().map(({ files }) => files)
+  const sharedFileCounts = (): number[] => ben.node.shares().map(({ files }) => files)
   const arrives = (text: string): Promise<unknown> =>
     eventually(async () => {
       assert.equal(await readFile(join(copy, 'note'), 'utf8'), text)
@@ -58,7 +58,7 @@ describe('A copy of a folder', () => {
     assert.equal((await ben.node.list({ place: 'shares' }, never)).total, 1)
   })
 
-  it('is found only by its owner if it is restricted and the author is offline', async () => {
+  it('is found only by the local user if it is restricted and the author is offline', async () => {
     await ana.node.setAudience(folder, [ben.peerId])
     await ana.node.scan(undefined, never)
     await follow()
@@ -73,7 +73,7 @@ describe('A copy of a folder', () => {
     for (const other of [cai.node, ben.node.asGuest('guest')]) assert.deepEqual(await hits(other, 'sub'), [])
   })
 
-  it('is not passed on as complete without an edited file, and what arrives of it can be found', async () => {
+  it('is not reshared as complete once a file is edited, and the files that a peer does receive are searchable', async () => {
     await getSent(ben, await link())
     await writeTree(copy, { 'sub/plan': 'edited' })
     await ben.node.scan(undefined, never)
@@ -98,18 +98,18 @@ describe('A copy of a folder', () => {
     await eventually(async () => (await hits(dan.node, 'map'))[0]?.providers[0]?.peerId === dan.peerId)
   })
 
-  it('is unshared together with the share around it, which is reported', async () => {
+  it('is unshared together with its enclosing share, with a remark to the user', async () => {
     const parent = join(copy, '..')
     await writeTree(parent, { own: 'own' })
     await ben.node.share(parent)
     await follow()
     const { remarks } = await ben.node.unshare(parent)
     await update('second')
-    assert.deepEqual(offered(), [])
+    assert.deepEqual(sharedFileCounts(), [])
     assert.match(remarks.join(), /downloads inside it are no longer shared/)
   })
 
-  it('stays unshared when a part is updated after its download has left the list', async () => {
+  it('stays unshared when a subfolder is updated after its download was removed from the list', async () => {
     await getSent(ben, await link())
     await ben.node.unshare(copy)
     await ben.node.cancel(ben.node.downloads()[0]!.id)
@@ -118,7 +118,7 @@ describe('A copy of a folder', () => {
     const target = (await ana.node.link(join(folder, 'sub'))).plainLink
     await Array.fromAsync(ben.node.get({ target, update: true, output: `${copy}/` }, never))
     assert.equal(await readFile(join(copy, 'sub/new'), 'utf8'), 'new')
-    assert.deepEqual(offered(), [])
+    assert.deepEqual(sharedFileCounts(), [])
   })
 
   it('reports a pause that could not be saved', async () => {
@@ -134,7 +134,7 @@ describe('A copy of a folder', () => {
   it('is withheld if it is newer than a restored data folder, until the user confirms', async () => {
     const [data, backup] = [join(nodes.folder, 'ben/data'), join(nodes.folder, 'backup')]
     await ben.stop()
-    // The disk's clock tells a copy from the original.
+    // Lets time pass, because file timestamps distinguish a restored data folder from the original.
     await wait(3_100)
     await cp(data, backup, { recursive: true })
     ben = await nodes.start('ben', [ana])
@@ -147,9 +147,9 @@ describe('A copy of a folder', () => {
     ben = await nodes.start('ben', [ana])
     await ben.node.share(join(copy, '..'))
     await ben.node.scan(undefined, never)
-    assert.deepEqual(offered(), [0])
+    assert.deepEqual(sharedFileCounts(), [0])
     await ben.node.confirmShares()
-    await eventually(() => assert.deepEqual(offered(), [3]))
+    await eventually(() => assert.deepEqual(sharedFileCounts(), [3]))
   })
 
   it('keeps the files of a declined deletion when a later one is confirmed', async () => {
@@ -164,19 +164,19 @@ describe('A copy of a folder', () => {
     await eventually(() => assert.rejects(readFile(join(copy, 'sub/map'))))
     await update('second')
     assert.equal((await readdir(join(copy, 'old'))).length, 30)
-    assert.deepEqual(offered(), [2])
+    assert.deepEqual(sharedFileCounts(), [2])
   })
 
   it('is not reshared while its author restricts it', async () => {
     await follow()
     await ana.node.setAudience(folder, [ben.peerId])
-    await eventually(() => assert.deepEqual(offered(), []))
+    await eventually(() => assert.deepEqual(sharedFileCounts(), []))
     await ana.node.setAudience(folder, 'all')
     await update('second')
-    await eventually(() => assert.deepEqual(offered(), [3]))
+    await eventually(() => assert.deepEqual(sharedFileCounts(), [3]))
   })
 
-  it('is reshared after the loss of the index only if it was before', async () => {
+  it('is reshared after the loss of the index only if it was reshared before', async () => {
     await follow()
     for (const isShared of [true, false]) {
       if (!isShared) await ben.node.unshare(copy)
@@ -185,7 +185,7 @@ describe('A copy of a folder', () => {
       ben = await nodes.start('ben', [ana])
       await update(`shared: ${isShared}`)
       await ben.node.scan(undefined, never)
-      assert.deepEqual(offered(), isShared ? [3] : [])
+      assert.deepEqual(sharedFileCounts(), isShared ? [3] : [])
     }
   })
 })
