@@ -24,8 +24,8 @@ const anyDecimal = anyText.map(text => parseDecimal(text))
 const add = (...texts: string[]) =>
   formatDecimal(texts.map(text => parseDecimal(text)).reduce(addDecimals, ZERO))
 
-/** The number as a fraction over 10^90, which all of the above have. */
-const over = ({ unscaled, scale }: Decimal): bigint => unscaled * 10n ** BigInt(90 - scale)
+/** Returns the number times 10^90, which is an integer for every decimal generated above. */
+const scaled = ({ unscaled, scale }: Decimal): bigint => unscaled * 10n ** BigInt(90 - scale)
 const fault = (expected: DecimalFault) => (error: unknown) => {
   assert.ok(error instanceof DecimalError)
   assert.deepEqual(error.fault, expected)
@@ -47,7 +47,7 @@ describe('a decimal', () => {
     [`0.${'0'.repeat(MAX_VALUE_DIGITS - 1)}1`, `0.${'0'.repeat(MAX_VALUE_DIGITS - 1)}1`]
   ]
   for (const [text, shortest] of forms) {
-    it(`reads ${text.slice(0, 20)} and writes it as short as can be`, () => {
+    it(`parses ${text.slice(0, 20)} and formats it in its shortest form`, () => {
       assert.equal(formatDecimal(parseDecimal(text)), shortest)
     })
   }
@@ -71,11 +71,11 @@ describe('a decimal', () => {
     '12\n'
   ]
   for (const text of wrong) {
-    it(`is not ${JSON.stringify(text)}`, () =>
+    it(`cannot be parsed from ${JSON.stringify(text)}`, () =>
       assert.throws(() => parseDecimal(text), fault({ code: 'malformed' })))
   }
 
-  it('has at most as many digits as it may', () => {
+  it('is rejected if it exceeds the digit limit', () => {
     const tooLong = fault({ code: 'too-long', limit: 1_000 })
     for (const text of [
       '1'.repeat(1_001),
@@ -89,11 +89,11 @@ describe('a decimal', () => {
     assert.throws(() => parseDecimal('x'.repeat(10_000)), fault({ code: 'malformed' }))
   })
 
-  it('is the same after a turn through text', () => {
+  it('round-trips through text', () => {
     fc.assert(fc.property(anyDecimal, it => assert.deepEqual(parseDecimal(formatDecimal(it)), it)))
   })
 
-  it('has one form only, whatever zeros it was written with', () => {
+  it('has one canonical form, regardless of trailing zeros', () => {
     fc.assert(
       fc.property(anyText, fc.nat({ max: 9 }), (text, zeros) => {
         const padded = `${text}${text.includes('.') ? '' : '.'}${'0'.repeat(zeros)}`
@@ -108,11 +108,13 @@ describe('a decimal', () => {
     assert.equal(add('1e3'.replace('e3', '000'), '-1000.00'), '0')
     assert.equal(add('9'.repeat(1_000), '1'), `1${'0'.repeat(1_000)}`)
     fc.assert(
-      fc.property(anyDecimal, anyDecimal, (a, b) => assert.equal(over(addDecimals(a, b)), over(a) + over(b)))
+      fc.property(anyDecimal, anyDecimal, (a, b) =>
+        assert.equal(scaled(addDecimals(a, b)), scaled(a) + scaled(b))
+      )
     )
   })
 
-  it('adds up to the same in any order', () => {
+  it('gives the same sum in any order', () => {
     fc.assert(
       fc.property(fc.array(anyDecimal, { maxLength: 12 }), list => {
         assert.deepEqual(list.reduce(addDecimals, ZERO), list.toReversed().reduce(addDecimals, ZERO))
@@ -123,7 +125,7 @@ describe('a decimal', () => {
   it('is compared exactly', () => {
     fc.assert(
       fc.property(anyDecimal, anyDecimal, (a, b) => {
-        const expected = over(a) < over(b) ? -1 : over(a) > over(b) ? 1 : 0
+        const expected = scaled(a) < scaled(b) ? -1 : scaled(a) > scaled(b) ? 1 : 0
         assert.equal(compareDecimals(a, b), expected)
       })
     )
@@ -132,7 +134,7 @@ describe('a decimal', () => {
   it('is multiplied exactly', () => {
     fc.assert(
       fc.property(anyDecimal, fc.nat({ max: 1e13 }), (a, times) => {
-        assert.equal(over(multiplyDecimal(a, times)), over(a) * BigInt(times))
+        assert.equal(scaled(multiplyDecimal(a, times)), scaled(a) * BigInt(times))
       })
     )
   })
@@ -156,7 +158,7 @@ describe('a decimal', () => {
     })
   }
 
-  it('is divided exactly when that is possible, else to the nearest', () => {
+  it('is divided exactly when possible, and otherwise rounded to nearest', () => {
     fc.assert(
       fc.property(anyDecimal, fc.integer({ min: 1, max: 1e6 }), (dividend, by) => {
         const { value, exact } = divideDecimal(dividend, by)
@@ -165,14 +167,16 @@ describe('a decimal', () => {
         else {
           // Off by at most half a unit of the last digit, times the divisor.
           const off = addDecimals(back, multiplyDecimal(dividend, -1))
-          const most = { unscaled: BigInt(by) * 5n, scale: dividend.scale + QUOTIENT_DIGITS + 1 }
-          assert.ok(compareDecimals(off, most) <= 0 && compareDecimals(multiplyDecimal(off, -1), most) <= 0)
+          const maxError = { unscaled: BigInt(by) * 5n, scale: dividend.scale + QUOTIENT_DIGITS + 1 }
+          assert.ok(
+            compareDecimals(off, maxError) <= 0 && compareDecimals(multiplyDecimal(off, -1), maxError) <= 0
+          )
         }
       })
     )
   })
 
-  it('divided by a product of twos and fives always ends', () => {
+  it('divided by a product of twos and fives always gives an exact quotient', () => {
     fc.assert(
       fc.property(anyDecimal, fc.nat({ max: 12 }), fc.nat({ max: 8 }), (dividend, twos, fives) => {
         assert.ok(divideDecimal(dividend, 2 ** twos * 5 ** fives).exact)

@@ -3,7 +3,7 @@ import fc from 'fast-check'
 import { EventParser } from '../../../src/base/event-parser.ts'
 
 describe('EventParser', () => {
-  it('reads events however the text was cut', () => {
+  it('parses events regardless of how the text is split into chunks', () => {
     const names = fc.array(fc.string({ unit: 'grapheme' }), { maxLength: 5 })
     fc.assert(
       fc.property(names, fc.integer({ min: 1, max: 9 }), (names, size) => {

@@ -17,7 +17,7 @@ describe('readExif', () => {
       })
   })
 
-  it('takes a date without a zone as local time, and ignores impossible values', () => {
+  it('treats a date without a time zone as local time, and ignores invalid values', () => {
     const { taken } = dated
     assert.equal(readExif(cameraJpeg(paint, { taken }))?.taken, new Date(2024, 6, 31, 18, 5).getTime())
     for (const taken of ['0000:00:00 00:00:00', '2024:13:01 00:00:00']) {
@@ -33,7 +33,7 @@ describe('readExif', () => {
       assert.equal(readExif(other), undefined)
   })
 
-  it('refuses a thumbnail that is cut off, is no JPEG, or claims a huge or tiny size', () => {
+  it('refuses a thumbnail that is truncated, is not a JPEG, or claims a huge or tiny size', () => {
     const huge = Buffer.from(thumbnail)
     huge.writeUInt32BE(0xffff_ffff, huge.indexOf('ffc0', 0, 'hex') + 5)
     for (const bad of [
@@ -48,7 +48,7 @@ describe('readExif', () => {
     }
   })
 
-  it('does not throw wherever the file ends or is damaged', () => {
+  it('does not throw on a file that is truncated or corrupted at any offset', () => {
     const photo = cameraJpeg(paint, dated)
     for (let at = 0; at < 400; at++) {
       assert.equal(readExif(photo.subarray(0, at))?.thumbnail, undefined)

@@ -3,7 +3,7 @@ import { joinAddresses, linkAddresses } from '../../../src/base/join-addresses.t
 
 const at = (host: string): string => `${host}/tcp/4801/p2p/self`
 
-describe('the address for joining from elsewhere', () => {
+describe('the join address for other networks', () => {
   it('is never private', () => {
     const ips = ['127.0.0.1', '10.0.0.2', '100.64.0.7', '169.254.1.1', '172.17.0.1', '192.168.1.20']
     const hosts = [...ips.map(ip => `/ip4/${ip}`), '/ip6/fd00::1', '/ip6/::1', '/dns4/nas.local', '/dns4/nas']
@@ -17,7 +17,7 @@ describe('the address for joining from elsewhere', () => {
     assert.equal(joinAddresses([at('/dns4/example.org')]).elsewhere, at('/dns4/example.org'))
   })
 
-  it('is that of the relay for a node that has one', () => {
+  it("is the relay's address for a relayed node", () => {
     const relayed = '/ip4/11.1.0.1/tcp/4801/p2p/relay/p2p-circuit/p2p/self'
     assert.equal(joinAddresses([at('/ip4/192.168.1.20'), relayed], false).elsewhere, '11.1.0.1:4801')
   })

@@ -2,13 +2,13 @@ import assert from 'node:assert/strict'
 import { markAsUntransferable } from 'node:worker_threads'
 import { moveInto, trackTlsRecord } from '../../../src/base/read-buffers.ts'
 
-function move(...pieces: Uint8Array[]): number[] {
-  const target = new Uint8Array(pieces.reduce((sum, { length }) => sum + length, 0))
-  pieces.forEach(moveInto(target))
+function move(...chunks: Uint8Array[]): number[] {
+  const target = new Uint8Array(chunks.reduce((sum, { length }) => sum + length, 0))
+  chunks.forEach(moveInto(target))
   return [...target]
 }
 
-/** A buffer that Node has filled, and has left for another one. */
+/** Returns a tracked read buffer that Node has filled and then replaced with a new one. */
 function filled(): Uint8Array<ArrayBuffer> {
   const bytes = Uint8Array.of(1, 2, 3, 4)
   trackTlsRecord(bytes)
@@ -23,13 +23,13 @@ describe('read buffers of TLS sockets', () => {
     assert.ok(first.buffer.detached && second.buffer.detached)
   })
 
-  it('stay when they hold a byte for somebody else', () => {
+  it('are not freed while they hold a byte for another reader', () => {
     const bytes = filled()
     assert.deepEqual(move(bytes.subarray(0, 1), bytes.subarray(2)), [1, 3, 4])
     assert.equal(bytes[1], 2)
   })
 
-  it('stay while Node may still use them', () => {
+  it('are not freed while Node may still use them', () => {
     const [pooled, current] = [filled(), Uint8Array.of(5)]
     markAsUntransferable(pooled.buffer)
     trackTlsRecord(current)
@@ -37,7 +37,7 @@ describe('read buffers of TLS sockets', () => {
     assert.deepEqual([...pooled, ...current], [1, 2, 3, 4, 5])
   })
 
-  it('are not confused with memory of a sender in the same process', () => {
+  it('do not include untracked buffers, such as those of a sender in the same process', () => {
     const bytes = Uint8Array.of(1, 2)
     move(bytes)
     assert.deepEqual([...bytes], [1, 2])

@@ -20,7 +20,7 @@ describe('reason codes', () => {
     assert.deepEqual([...documented], REASONS)
   })
 
-  it('follow the code of a system error, and never the message', () => {
+  it('are derived from the code of a system error, never from its message', () => {
     assert.equal(reasonOf(systemError('ENOSPC')), 'disk-full')
     assert.equal(reasonOf(new Error('ENOSPC: the disk is full')), undefined)
     assert.equal(reasonOf(systemError('ENOENT', 'spawn systemctl')), undefined)
@@ -54,7 +54,7 @@ describe('reason codes', () => {
     assert.throws(() => parseHostPort('api', 'no way'), { reason: 'invalid-address' })
   })
 
-  it('reports the first failure behind errors of disposal, and a full disk under LevelDB', () => {
+  it('come from the first failure inside a SuppressedError, and recognise a full disk under LevelDB', () => {
     const message = 'Error: IO error: /data/datastore/000003.log: No space left on device'
     const first = Object.assign(new Error(message), { code: 'ERR_PUT_FAILED' })
     const error = new SuppressedError(new Error('third'), new SuppressedError(new Error('second'), first))

@@ -22,7 +22,7 @@ describe('recordedDate', () => {
   )
   const heif = (pixels: number): Buffer => {
     const start = joined(box('ftyp', 'heic'), box('mdat', Buffer.alloc(pixels), u32(0), onlyDateTime))
-    const places = box(
+    const locations = box(
       'iloc',
       hex('01000000 4400 0002 0001 0000 0000 0001'),
       u32(20),
@@ -32,7 +32,7 @@ describe('recordedDate', () => {
       u32(50)
     )
     const items = box('iinf', hex('00000000 0001'), box('infe', hex('02000000 0002 0000'), 'Exif\0'))
-    return joined(start, box('meta', u32(0), items, places))
+    return joined(start, box('meta', u32(0), items, locations))
   }
   const movie = (seconds: number, ...more: Buffer[]): Buffer =>
     joined(
@@ -75,7 +75,7 @@ describe('recordedDate', () => {
     assert.equal(await dateOf(movie(0)), undefined)
   })
 
-  it('stays inside a file that is cut off or damaged anywhere', async () => {
+  it('never reads out of bounds in a file that is truncated or corrupted at any offset', async () => {
     for (const file of [heif(0), movie(1, apple)])
       for (let at = 0; at < file.length; at++)
         for (const bad of [

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { SeenTable } from '../../../src/base/seen-table.ts'
 
 describe('SeenTable', () => {
-  it('remembers a key for its lifetime and forgets it within two', () => {
+  it('retains a key for at least one lifetime, and drops it within two lifetimes', () => {
     const table = new SeenTable<string, number>({ lifetimeMs: 100, capacity: 100 }, 0)
     table.set('a', 1, 0)
     table.set('b', 2, 100)

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { TokenBucket } from '../../../src/base/token-bucket.ts'
 
 describe('TokenBucket', () => {
-  it('allows its burst at once, then its rate', () => {
+  it('allows its burst immediately, then refills at its rate', () => {
     const bucket = new TokenBucket({ perSecond: 10, burst: 20 }, 0)
     assert.ok(bucket.take(20, 0))
     assert.ok(!bucket.take(1, 0))
@@ -11,12 +11,12 @@ describe('TokenBucket', () => {
     assert.ok(bucket.take(5, 500))
   })
 
-  it('does not save up more than its burst', () => {
+  it('does not accumulate more tokens than its burst', () => {
     const bucket = new TokenBucket({ perSecond: 10, burst: 20 }, 0)
     assert.ok(!bucket.take(21, 1_000_000))
   })
 
-  it('gives nothing until a debt is paid off', () => {
+  it('grants no tokens until a negative balance is repaid', () => {
     const bucket = new TokenBucket({ perSecond: 10, burst: 20 }, 0)
     bucket.charge(50, 0)
     assert.equal(bucket.available(0), -30)
@@ -24,7 +24,7 @@ describe('TokenBucket', () => {
     assert.ok(bucket.take(1, 3_100))
   })
 
-  it('goes on when the clock was set back', () => {
+  it('keeps refilling after the clock is set back', () => {
     const bucket = new TokenBucket({ perSecond: 10, burst: 10 }, 1_000_000)
     assert.ok(bucket.take(10, 1_000_000))
     assert.ok(!bucket.take(1, 0))

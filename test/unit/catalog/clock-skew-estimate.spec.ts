@@ -5,7 +5,7 @@ const NOW = 1_750_000_000_000
 const MINUTE_MS = 60_000
 
 describe('ClockSkewEstimate', () => {
-  /** `minutes`: how far the clock of each neighbour is ahead; the others are silent. */
+  /** `minutes` is how far the clock of each reporting peer is ahead. The remaining neighbours send no head. */
   const cases: Array<{ name: string; minutes: number[]; neighbours: number; expect: number }> = [
     { name: 'nobody', minutes: [], neighbours: 0, expect: 0 },
     { name: 'the only neighbour', minutes: [11], neighbours: 1, expect: 11 },
@@ -18,7 +18,7 @@ describe('ClockSkewEstimate', () => {
     { name: 'many that are no neighbours', minutes: [0, 11, 11, 11], neighbours: 1, expect: 0 }
   ]
   for (const { name, minutes, neighbours, expect } of cases) {
-    it(`takes the clock for ${expect === 0 ? 'right' : 'wrong'} after hearing ${name}`, () => {
+    it(`considers the local clock ${expect === 0 ? 'right' : 'wrong'} after heads from ${name}`, () => {
       const clocks = new ClockSkewEstimate()
       for (const [i, ahead] of minutes.entries()) clocks.onHead(`p${i}`, NOW + ahead * MINUTE_MS, NOW, true)
       const peers = Array.from({ length: neighbours }, (_, i) => `p${i}`)
@@ -26,7 +26,7 @@ describe('ClockSkewEstimate', () => {
     })
   }
 
-  it('does not take a head that may be old for a clock that is behind', () => {
+  it('does not treat a possibly old head as evidence of a slow clock', () => {
     const clocks = new ClockSkewEstimate()
     clocks.onHead('ana', NOW - 11 * MINUTE_MS, NOW, false)
     assert.equal(clocks.differenceMs(['ana']), 0)
@@ -34,7 +34,7 @@ describe('ClockSkewEstimate', () => {
     assert.equal(clocks.differenceMs(['ana']), 11 * MINUTE_MS)
   })
 
-  it('goes by the last word of each, and by none from before the clock was set', () => {
+  it('uses the latest head of each peer, and discards all samples on forget()', () => {
     const clocks = new ClockSkewEstimate()
     clocks.onHead('ana', NOW + 11 * MINUTE_MS, NOW, true)
     clocks.onHead('ana', NOW, NOW, true)

@@ -1,6 +1,6 @@
 /**
- * How far away a provider is, as real catalogues learn it: the topic brings its heads without saying so, neighbours say so in
- * their own time, and pages come when they come.
+ * Tests how real catalogs learn the distance to a provider. The topic delivers heads without a hop count, neighbours report hop
+ * counts later, and pages arrive at arbitrary times.
  */
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
@@ -11,15 +11,15 @@ import { MemoryEntryStore } from '../../support/memory-entry-store.ts'
 import { entry, ownCatalog, peer, publishAll } from './fixtures.ts'
 
 const NOW = 1_750_000_000_000
-/** The provider. The others are 1, 2 … */
+/** The node index of the provider. The other nodes are 1, 2 … */
 const ANA = 0
 const PROVIDER = peer('ana')
 
 interface Node {
   catalogue: KnownCatalog
-  /** Version up to which each neighbour was told. */
+  /** The catalog version up to which each neighbour has been notified. */
   told: Map<number, number>
-  /** `seq` of what the topic brought. */
+  /** The `seq` of each head received from the topic. */
   seen: Set<number>
 }
 
@@ -29,8 +29,8 @@ class Neighbourhood {
   readonly #ana = ownCatalog('ana')
   readonly #heads = new Map<string, SignedHead>()
   readonly #nodes = new Map<number, Node>()
-  /** Neighbours that ana told a head, and the `seq` of the last one that they have from her or from the topic. */
-  readonly #toldByAna = new Map<number, number>()
+  /** For each neighbour that ana has sent a head to, the `seq` of the last head that it got from her or from the topic. */
+  readonly #sentByAna = new Map<number, number>()
   #onTopic: Array<{ from: number; to: number; published: PublishedHead }> = []
   #published = 0
 
@@ -62,10 +62,10 @@ class Neighbourhood {
     const { envelope, head } = published.signed
     this.#heads.set(Buffer.from(envelope).toString('hex'), published.signed)
     this.#spread(ANA, published)
-    for (const neighbour of this.#toldByAna.keys()) this.#toldByAna.set(neighbour, head.seq)
+    for (const neighbour of this.#sentByAna.keys()) this.#sentByAna.set(neighbour, head.seq)
   }
 
-  /** One message of the topic arrives. */
+  /** Delivers one pending topic message. */
   deliver(index: number): void {
     const [message] = this.#onTopic.splice(index % Math.max(1, this.#onTopic.length), 1)
     if (message === undefined) return
@@ -80,14 +80,14 @@ class Neighbourhood {
     this.#spread(to, published)
   }
 
-  /** A node tells a neighbour what is new; says whether there was anything. */
+  /** Sends the new heads of `from` to its neighbour `to`, and returns whether there were any. */
   tell(from: number, to: number): boolean {
     const receiver = this.#nodes.get(to)?.catalogue
     if (receiver === undefined) return false
     if (from === ANA) {
       const { current } = this.#ana
-      if (current == null || current.head.seq <= (this.#toldByAna.get(to) ?? 0)) return false
-      this.#toldByAna.set(to, current.head.seq)
+      if (current == null || current.head.seq <= (this.#sentByAna.get(to) ?? 0)) return false
+      this.#sentByAna.set(to, current.head.seq)
       receiver.onHead(current, 0, PROVIDER, NOW)
       return true
     }
@@ -105,7 +105,7 @@ class Neighbourhood {
     return heads.length > 0
   }
 
-  /** A node has pulled what it wants; says whether it wanted anything. */
+  /** Pulls the pages that `node` wants, and returns whether it made progress. */
   pull(node: number): boolean {
     const catalogue = this.#nodes.get(node)?.catalogue
     const [wanted] = catalogue?.wanted() ?? []
@@ -117,14 +117,14 @@ class Neighbourhood {
   }
 
   rest(): void {
-    for (let hasNews = true; hasNews; ) {
-      hasNews = this.#onTopic.length > 0
+    for (let hasChanged = true; hasChanged; ) {
+      hasChanged = this.#onTopic.length > 0
       while (this.#onTopic.length > 0) this.deliver(0)
       for (const [a, b] of this.#links) {
-        hasNews = this.tell(a, b) || hasNews
-        hasNews = this.tell(b, a) || hasNews
+        hasChanged = this.tell(a, b) || hasChanged
+        hasChanged = this.tell(b, a) || hasChanged
       }
-      for (const node of this.#nodes.keys()) hasNews = this.pull(node) || hasNews
+      for (const node of this.#nodes.keys()) hasChanged = this.pull(node) || hasChanged
     }
   }
 
@@ -137,7 +137,7 @@ class Neighbourhood {
   }
 }
 
-/** Links on the shortest way from ana. */
+/** Returns the shortest distance from ana to each node, in hops. */
 function distances(net: Neighbourhood): Map<number, number> {
   const found = new Map([[ANA, 0]])
   for (const [node, hops] of found) {
@@ -149,7 +149,7 @@ function distances(net: Neighbourhood): Map<number, number> {
 
 describe('the distance of a provider', () => {
   const NODES = 7
-  /** Every node is linked to an earlier one, and a few more links. */
+  /** Random connected graphs: each node links to an earlier node, plus a few extra links. */
   const topologies = fc
     .tuple(
       fc.tuple(...Array.from({ length: NODES - 1 }, (_, i) => fc.nat(i))),
@@ -170,7 +170,7 @@ describe('the distance of a provider', () => {
     { maxLength: 60 }
   )
 
-  it('is known to all in the end, in whatever order heads, distances and pages come @slow', async () => {
+  it('eventually reaches every node, in any order of heads, hop counts and pages @slow', async () => {
     await fc.assert(
       fc.asyncProperty(topologies, events, fc.boolean(), async (links, order, hasLibrary) => {
         const net = new Neighbourhood(links, hasLibrary)

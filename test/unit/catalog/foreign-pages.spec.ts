@@ -23,17 +23,17 @@ function foreign(limits: Partial<CacheLimits> = {}) {
 
 const hashesOf = (sets: Entry[][]): string[] => sets.map(set => pageHash(encodePage(set)))
 
-/** A head over pages with these entries. */
+/** Builds a head for pages with these entries. */
 function headOf(name: string, seq: number, sets: Entry[][], claims: Partial<Head> = {}): Head {
   return { ...headOver(name, hashesOf(sets), seq), files: sets.flat().length, ...claims }
 }
 
-/** A head, its list, and the pages that `come`. @returns the last verdict that is no rejection */
-function tell(pages: ForeignPages, head: Head, sets: Entry[][], come = sets) {
+/** Delivers a head, its page list and the pages in `arriving`. Returns the last verdict that is not a rejection. */
+function deliver(pages: ForeignPages, head: Head, sets: Entry[][], arriving = sets) {
   pages.onHead(head)
   return [
     pages.onPageList(head.provider, head.seq, hashesOf(sets)),
-    ...come.map(set => pages.onPage(head.provider, encodePage(set)))
+    ...arriving.map(set => pages.onPage(head.provider, encodePage(set)))
   ].findLast(({ kind }) => kind !== 'reject')
 }
 
@@ -41,7 +41,7 @@ describe('ForeignPages', () => {
   const MALFORMED = { kind: 'uncached', reason: 'malformed' }
   const NO_ROOM = { kind: 'uncached', reason: 'no-room' }
 
-  it('gives up a list that names a page twice, and keeps nothing of it', () => {
+  it('discards a page list that names a page twice', () => {
     const { pages } = foreign()
     const [hash = ''] = hashesOf([entries(1)])
     const hashes = Array.from({ length: MAX_PAGES }, () => hash)
@@ -51,30 +51,30 @@ describe('ForeignPages', () => {
     assert.deepEqual([pages.wanted(), pages.isComplete(ANA)], [[], false])
   })
 
-  it('keeps the last complete set until the next one is complete, and serves neither meanwhile', () => {
+  it('retains the last complete page set until the next is complete, and serves neither meanwhile', () => {
     const { store, pages } = foreign()
     const [old, first, second] = [entries(1, 'old'), entries(2, 'first'), entries(3, 'second')]
-    tell(pages, headOf('ana', 1, [old]), [old])
-    tell(pages, headOf('ana', 2, [first, second]), [first, second], [first])
+    deliver(pages, headOf('ana', 1, [old]), [old])
+    deliver(pages, headOf('ana', 2, [first, second]), [first, second], [first])
     assert.deepEqual([store.count(), pages.listOf(ANA), pages.wanted()], [3, undefined, [ANA]])
     pages.onPage(ANA, encodePage(second))
     assert.deepEqual([store.count(), pages.listOf(ANA)?.length, pages.wanted()], [5, 2, []])
   })
 
-  it('counts what a page takes beside its entries', () => {
+  it('counts the per-page overhead towards the byte limit', () => {
     const all = entries(20)
     const isCached = (sets: Entry[][]): boolean => {
       const { pages } = foreign({ maxBytes: bytesOf(all) + 10 * PAGE_BYTES })
-      tell(pages, headOf('ana', 1, sets), sets)
+      deliver(pages, headOf('ana', 1, sets), sets)
       return pages.isComplete(ANA)
     }
     assert.deepEqual([isCached([all]), isCached(all.map(one => [one]))], [true, false])
   })
 
-  it('drops a provider whose entries turn out to be too long, and does not want its next head', () => {
+  it('drops a provider whose entries exceed the byte limit, and does not pull its next head', () => {
     const { store, pages } = foreign({ maxBytes: 10_000 })
     const sets = [entries(10), entries(10, `${'a'.repeat(100)}/`.repeat(20))]
-    assert.deepEqual(tell(pages, headOf('ana', 1, sets), sets), NO_ROOM)
+    assert.deepEqual(deliver(pages, headOf('ana', 1, sets), sets), NO_ROOM)
     pages.onHead(headOf('ana', 2, sets))
     assert.deepEqual([store.count(), pages.wanted()], [0, []])
   })
@@ -82,39 +82,39 @@ describe('ForeignPages', () => {
   it('drops a provider that outgrows its limit, and pulls it again when it shrinks', () => {
     const { store, pages } = foreign({ maxProviderEntries: 10 })
     const [few, more] = [entries(10), entries(1, 'more')]
-    tell(pages, headOf('ana', 1, [few]), [few])
+    deliver(pages, headOf('ana', 1, [few]), [few])
     assert.deepEqual(pages.onHead(headOf('ana', 2, [few, more])), { changed: true })
     assert.deepEqual([store.count(), pages.wanted()], [0, []])
-    tell(pages, headOf('ana', 3, [few]), [few], [])
+    deliver(pages, headOf('ana', 3, [few]), [few], [])
     assert.deepEqual([pages.isComplete(ANA), pages.missingOf(ANA)], [false, hashesOf([few])])
   })
 
-  describe('with a head that lies', () => {
+  describe('with a head that misstates its file count', () => {
     const sets = [entries(5, 'first'), entries(5, 'second')]
 
     for (const files of [1, 9, 11]) {
-      it(`keeps nothing of ten entries that are called ${files}`, () => {
+      it(`discards ten entries if the head declares ${files}`, () => {
         const { store, pages } = foreign()
-        assert.deepEqual(tell(pages, headOf('ana', 1, sets, { files }), sets), MALFORMED)
+        assert.deepEqual(deliver(pages, headOf('ana', 1, sets, { files }), sets), MALFORMED)
         assert.deepEqual([store.count(), pages.wanted()], [0, []])
       })
     }
 
-    it('drops cached pages when a later head understates them', () => {
+    it('drops cached pages when a later head understates their file count', () => {
       const { store, pages } = foreign()
-      tell(pages, headOf('ana', 1, sets), sets)
+      deliver(pages, headOf('ana', 1, sets), sets)
       assert.deepEqual(pages.onHead(headOf('ana', 2, sets, { files: 2 })), { changed: true })
       assert.deepEqual([store.count(), pages.isComplete(ANA)], [0, false])
     })
 
-    it('counts old pages until the pages of a smaller head have replaced them', () => {
+    it('counts old pages against the limit until the pages of a smaller head replace them', () => {
       const { store, pages } = foreign({ maxEntries: 15 })
       const one = [entries(1)]
-      tell(pages, headOf('ana', 1, sets), sets)
-      for (const seq of [2, 3]) tell(pages, headOf('ana', seq, one), one, [])
-      assert.deepEqual(tell(pages, headOf('bob', 1, sets), sets), NO_ROOM)
+      deliver(pages, headOf('ana', 1, sets), sets)
+      for (const seq of [2, 3]) deliver(pages, headOf('ana', seq, one), one, [])
+      assert.deepEqual(deliver(pages, headOf('bob', 1, sets), sets), NO_ROOM)
       pages.onPage(ANA, encodePage(entries(1)))
-      tell(pages, headOf('bob', 2, sets), sets)
+      deliver(pages, headOf('bob', 2, sets), sets)
       assert.equal(store.count(), 11)
     })
   })

@@ -11,7 +11,7 @@ async function envelope(seq: number, provider = ANA): Promise<Uint8Array> {
 }
 
 describe('HeadOpener', () => {
-  it('checks the signature of a head once, however often it comes', async () => {
+  it('verifies the signature of a repeated head only once', async () => {
     let checks = 0
     const seal = fakeSeal(ANA)
     const open: typeof seal.open = async bytes => {
@@ -24,7 +24,7 @@ describe('HeadOpener', () => {
     assert.deepEqual([checks, opener.knows(head)], [1, true])
   })
 
-  it('remembers the last two heads of a provider, also when both came twice at once', async () => {
+  it('remembers the last two heads of a provider, even if each is opened twice concurrently', async () => {
     const opener = new HeadOpener(fakeSeal(ANA))
     const heads = await Promise.all([1, 2, 3].map(seq => envelope(seq)))
     const other = await envelope(1, peer('bob'))

@@ -43,12 +43,12 @@ function keeper(init: Partial<KeptCatalogInit> = {}) {
     get catalog() {
       return catalog
     },
-    /** @param most - pages that arrive */
-    offer({ signed, pages }: Omit<List, 'own'>, now = NOW, most = Infinity) {
+    /** @param maxPages - the maximum number of pages to deliver */
+    offer({ signed, pages }: Omit<List, 'own'>, now = NOW, maxPages = Infinity) {
       const { provider, seq } = signed.head
       catalog.onHead(signed, BEN, now)
       const verdict = catalog.onPageList(provider, seq, [...pages.keys()])
-      for (const hash of verdict.kind === 'pull' ? verdict.missing.slice(0, most) : [])
+      for (const hash of verdict.kind === 'pull' ? verdict.missing.slice(0, maxPages) : [])
         catalog.onPage(provider, pages.get(hash)!)
     },
     restart(now = NOW) {
@@ -62,7 +62,7 @@ function keeper(init: Partial<KeptCatalogInit> = {}) {
 }
 
 describe('The kept catalog', () => {
-  it('shows only pages of the newest list that it has heard of, in any order and across restarts @slow', async () => {
+  it('shows only pages of the newest list that it has received, in any order and across restarts @slow', async () => {
     const lists = await Promise.all(
       [300, 520, 290, 0].map((count, i) => listOf(ANA, entries(count), NOW + 10 * i))
     )
@@ -77,20 +77,20 @@ describe('The kept catalog', () => {
         const node = keeper()
         const later = NOW + 31 * DAY_MS
         let newest = offers[0]!.signed.head
-        for (const [offer, most, restarts] of steps) {
-          node.offer(offer, later, most)
+        for (const [offer, maxPages, restarts] of steps) {
+          node.offer(offer, later, maxPages)
           if (offer.signed.head.seq > newest.seq) newest = offer.signed.head
           const valid = lists.find(({ signed }) => signed.head.seq === (newest.keepsSeq ?? newest.seq))
           if (restarts) node.restart(later)
           for (const hash of node.shown()) assert.ok(valid?.pages.has(hash))
-          if (offer === valid && most === Infinity) assert.equal(node.shown().length, valid.pages.size)
+          if (offer === valid && maxPages === Infinity) assert.equal(node.shown().length, valid.pages.size)
         }
       }),
       { numRuns: 60 }
     )
   })
 
-  it('keeps no list of a released member, an expired list, or that of a former member', async () => {
+  it('does not retain the list of a legacy member, an expired list, or the list of a former member', async () => {
     const members = new Set([ANA])
     const node = keeper({ isMember: each => members.has(each) })
     node.offer(await listOf(ANA, entries(3), NOW, false))
@@ -109,11 +109,11 @@ describe('The kept catalog', () => {
     assert.deepEqual([node.store.count(), node.catalog.stateOf(ANA, NOW + KEPT_MS + 1)], [0, undefined])
   })
 
-  it('names the lists that are incomplete or do not fit', async () => {
+  it('reports which lists are incomplete or do not fit', async () => {
     let hasRoom = true
     const node = keeper({ limits: { memberEntries: 400, entries: 500 }, hasRoom: () => hasRoom })
-    const stateAfter = async (name: string, count: number, most?: number) => {
-      node.offer(await listOf(peer(name), entries(count), NOW), NOW, most)
+    const stateAfter = async (name: string, count: number, maxPages?: number) => {
+      node.offer(await listOf(peer(name), entries(count), NOW), NOW, maxPages)
       return node.catalog.stateOf(peer(name), NOW)
     }
     assert.equal(await stateAfter('large', 401), 'no-room')
@@ -124,7 +124,7 @@ describe('The kept catalog', () => {
     assert.equal(await stateAfter('full disk', 10), 'no-room')
   })
 
-  it('drops a list that has more entries than its head says', async () => {
+  it('drops a list that has more entries than its head declares', async () => {
     const node = keeper()
     const { signed, pages } = await listOf(ANA, entries(300), NOW)
     node.offer({ pages, signed: { ...signed, head: { ...signed.head, files: 200 } } })

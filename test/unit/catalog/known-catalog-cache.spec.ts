@@ -20,7 +20,7 @@ import {
 
 describe('KnownCatalog', () => {
   describe('with a full cache', () => {
-    it('wants nothing of a provider that is too large, and counts it as uncached', async () => {
+    it('does not pull a provider that is too large, and counts it as uncached', async () => {
       const { store, catalogue } = known({ maxProviderEntries: 50 })
       const [ana, eve] = [await offered('ana', 51), await offered('eve', 50)]
       for (const { current } of [ana, eve]) catalogue.onHead(current as SignedHead, 1, NEIGHBOUR, NOW)
@@ -30,17 +30,17 @@ describe('KnownCatalog', () => {
       assert.deepEqual([catalogue.isComplete(), catalogue.stats().partial], [false, 1])
     })
 
-    it('wants a provider only if it fits or is nearer than a cached one, and again when there is room', async () => {
+    it('pulls a provider only if it fits or is nearer than a cached one, and reconsiders when space is freed', async () => {
       const { catalogue } = known({ maxEntries: 100 })
-      const tell = async (name: string, count: number, hops: number) => {
+      const receiveHead = async (name: string, count: number, hops: number) => {
         const own = await offered(name, count)
         catalogue.onHead(own.current as SignedHead, hops, NEIGHBOUR, NOW)
         return own
       }
-      pull(catalogue, await tell('cached', 80, 2))
-      await tell('near', 30, 1)
-      await tell('equal', 30, 2)
-      await tell('small', 20, 3)
+      pull(catalogue, await receiveHead('cached', 80, 2))
+      await receiveHead('near', 30, 1)
+      await receiveHead('equal', 30, 2)
+      await receiveHead('small', 20, 3)
       assert.deepEqual(wantedOf(catalogue), ['near', 'small'].map(peer))
       catalogue.drop(peer('cached'), NOW)
       assert.deepEqual(wantedOf(catalogue), ['near', 'equal', 'small'].map(peer))
@@ -57,7 +57,7 @@ describe('KnownCatalog', () => {
       assert.equal(store.count(), 0)
     })
 
-    it('lets the farthest make room, and stops at a provider that is the farthest itself', async () => {
+    it('evicts the farthest provider, and does not cache a new provider that is itself the farthest', async () => {
       const { store, catalogue } = known({ maxEntries: 800 })
       const add = async (name: string, hops: number) => {
         const own = await offered(name, 190)
@@ -78,7 +78,7 @@ describe('KnownCatalog', () => {
       assert.deepEqual([store.count(peer('f')), store.count()], [0, 760])
     })
 
-    it('has no room for lists whose pages never come, and takes pages in their place @slow', async () => {
+    it('limits page lists whose pages never arrive, and evicts them for real pages @slow', async () => {
       const { store, catalogue } = known({ maxBytes: 4_100_000 })
       const list = (name: string) => {
         const hashes = Array.from({ length: MAX_PAGES }, (_, i) =>
@@ -97,7 +97,7 @@ describe('KnownCatalog', () => {
       assert.equal(store.count(peer('ana')), 900)
     })
 
-    it('counts what it holds whatever comes and goes @slow', async () => {
+    it('keeps its counts and limits consistent under any sequence of updates @slow', async () => {
       const step = fc.record({
         who: fc.constantFrom('a', 'b', 'c', 'd'),
         from: fc.nat(300),

@@ -5,7 +5,7 @@ import { announce, known, NEIGHBOUR, NOW, offered, provider, pull } from './know
 
 describe('KnownCatalog', () => {
   describe('census', () => {
-    it('lists a provider with its files, without its folders', async () => {
+    it('counts the files of a provider, excluding folders', async () => {
       const { catalogue } = known()
       const ana = await offered('ana', 3)
       ana.change([entry('ana', { mime: 'inode/directory' })], [])
@@ -25,7 +25,7 @@ describe('KnownCatalog', () => {
       ])
     })
 
-    it('takes a head without a count of folders for that of a released node', () => {
+    it('treats a head without a folder count as coming from a legacy node', () => {
       const { catalogue } = known()
       const head = headOver('ana', ['00'.repeat(32)], NOW)
       catalogue.onHead({ head, envelope: Uint8Array.of(1) }, 0, peer('ana'), NOW)
@@ -44,7 +44,7 @@ describe('KnownCatalog', () => {
       assert.deepEqual(catalogue.census(), [])
     })
 
-    it('stamps a provider only while it is fully cached, and again whenever its entries are replaced', async () => {
+    it('gives a provider a stamp only while it is fully cached, and a new stamp whenever its entries are replaced', async () => {
       const { catalogue } = known()
       const ana = await offered('ana', 3)
       const stamp = () => catalogue.census()[0]?.cacheStamp

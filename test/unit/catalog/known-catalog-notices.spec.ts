@@ -20,7 +20,7 @@ const WITH_LIBRARY = { hasLibrary: true }
 
 describe('KnownCatalog', () => {
   describe('notices', () => {
-    it('tells each head once, with its distance, and not to those who told it or made it', async () => {
+    it('sends each head once, with its distance, but not to its sender or its provider', async () => {
       const { catalogue } = known()
       const { signed } = await publishAll(provider('ana'), NOW)
       catalogue.onHead(signed, 1, NEIGHBOUR, NOW)
@@ -31,7 +31,7 @@ describe('KnownCatalog', () => {
       assert.deepEqual(catalogue.notices(peer('ana'), 0, NOW).heads, [])
     })
 
-    it('tells a neighbour that comes back the heads that it once told itself', async () => {
+    it('sends a reconnected neighbour the heads that were originally received from it', async () => {
       const { catalogue } = known()
       const { signed } = await publishAll(provider('ana'), NOW)
       catalogue.onHead(signed, 1, NEIGHBOUR, NOW)
@@ -39,7 +39,7 @@ describe('KnownCatalog', () => {
       assert.equal(catalogue.notices(NEIGHBOUR, 0, NOW).heads.length, 1)
     })
 
-    it('tells a head again when it turns out to be nearer', async () => {
+    it('resends a head when its distance decreases', async () => {
       const { catalogue } = known()
       const { signed } = await publishAll(provider('ana'), NOW)
       catalogue.onHead(signed, 3, NEIGHBOUR, NOW)
@@ -50,7 +50,7 @@ describe('KnownCatalog', () => {
       ])
     })
 
-    it('tells a released neighbour a head only when its pages can be had here, and asks nobody who merely passed it on', async () => {
+    it('sends a head to a legacy neighbour only once its pages are cached, and does not pull from a peer that only forwarded it', async () => {
       const { catalogue } = known()
       const ana = provider('ana')
       ana.change(entries(3, 'ana'), [])
@@ -67,7 +67,7 @@ describe('KnownCatalog', () => {
       assert.deepEqual(heads, [{ envelope: published.signed.envelope, hops: 2 }])
     })
 
-    it('asks who passed changes on when they do not fit what is here', async () => {
+    it('pulls from the forwarder of a delta that does not apply to the cached pages', async () => {
       const { catalogue } = known()
       const ana = await offered('ana', 3)
       ana.change([entry('late')], [])
@@ -75,7 +75,7 @@ describe('KnownCatalog', () => {
       assert.deepEqual([...catalogue.wanted()][0]?.tellers, [NEIGHBOUR])
     })
 
-    it('tells what the topic took on only those who are outside of it, until it changes again', async () => {
+    it('sends a head that the topic forwarded only to neighbours outside the mesh, until the head changes', async () => {
       const { catalogue } = known()
       const ana = provider('ana')
       catalogue.onHead((await publishAll(ana, NOW)).signed, 1, NEIGHBOUR, NOW)
@@ -88,24 +88,24 @@ describe('KnownCatalog', () => {
       assert.equal(catalogue.notices(peer('bob'), version, NOW, IN_MESH).heads.length, 1)
     })
 
-    it('tells once how far away a provider is, and again when it is nearer, also when the topic took it on', async () => {
+    it("sends a provider's distance once, and again when it decreases, even if the topic forwarded the head", async () => {
       const { catalogue } = known()
       const ana = provider('ana')
       let version = 0
-      const told = async (hops: number): Promise<number[]> => {
+      const sentHops = async (hops: number): Promise<number[]> => {
         catalogue.onHead((await publishAll(ana, NOW)).signed, hops, NEIGHBOUR, NOW)
         catalogue.onForwarded(peer('ana'))
         const notices = catalogue.notices(peer('bob'), version, NOW, IN_MESH)
         version = notices.version
         return notices.heads.map(head => head.hops)
       }
-      assert.deepEqual(await told(3), [4])
-      assert.deepEqual(await told(3), [])
-      assert.deepEqual(await told(1), [2])
-      assert.deepEqual(await told(1), [])
+      assert.deepEqual(await sentHops(3), [4])
+      assert.deepEqual(await sentHops(3), [])
+      assert.deepEqual(await sentHops(1), [2])
+      assert.deepEqual(await sentHops(1), [])
     })
 
-    it('tells where a provider is after its pages came, also when the topic took on a change before that was told', async () => {
+    it("sends a provider's distance once its pages are cached, even if the topic forwarded a newer head first", async () => {
       const { catalogue } = known()
       const ana = await offered('ana', 3)
       catalogue.onHead(ana.current as SignedHead, 0, peer('ana'), NOW)
@@ -121,7 +121,7 @@ describe('KnownCatalog', () => {
       ])
     })
 
-    it('hears where a provider is from those who have an older head than the topic brought', async () => {
+    it("learns a provider's distance from a head that is older than the one from the topic", async () => {
       const { catalogue } = known()
       const ana = await offered('ana', 3)
       const first = ana.current as SignedHead
@@ -134,7 +134,7 @@ describe('KnownCatalog', () => {
       assert.deepEqual(catalogue.onHead(first, 1, peer('bob'), NOW), { kind: 'refused', reason: 'old-seq' })
     })
 
-    it('tells where a provider is those who told a change by the topic, which does not say', async () => {
+    it("sends a provider's distance to a neighbour that forwarded its head on the topic, which carries no distance", async () => {
       const { catalogue } = known()
       const ana = await offered('ana', 3)
       catalogue.onHead(ana.current as SignedHead, 0, peer('ana'), NOW)
@@ -151,7 +151,7 @@ describe('KnownCatalog', () => {
       assert.deepEqual(catalogue.notices(NEIGHBOUR, version, NOW).heads, [])
     })
 
-    it('passes on the age of a head, so that newcomers do not extend its lifetime', async () => {
+    it('forwards the age of a head, so that new neighbours do not extend its lifetime', async () => {
       const { catalogue } = known()
       const { signed } = await publishAll(provider('ana'), NOW)
       catalogue.onHead(signed, 1, peer('cy'), NOW, true, TTL_S / 4)
@@ -160,7 +160,7 @@ describe('KnownCatalog', () => {
       assert.deepEqual([agesAfter(10), agesAfter(TTL_S / 4)], [[TTL_S / 4 + 10], []])
     })
 
-    it('does not tell what only the topic said, nor what is in the second half of its life', async () => {
+    it('does not send a head that is known only from the topic, or is past half of its lifetime', async () => {
       const { catalogue } = known()
       const published = await publishAll(provider('ana'), NOW)
       announce(catalogue, published)
@@ -172,13 +172,13 @@ describe('KnownCatalog', () => {
   })
 
   describe('heads without pages', () => {
-    /** Nicknames of the providers whose heads a new neighbour receives after `version`. */
-    const toldOf = (catalogue: KnownCatalog, version = 0): string[] =>
+    /** Returns the nicknames of the providers whose heads a new neighbour receives after `version`. */
+    const sentNicknames = (catalogue: KnownCatalog, version = 0): string[] =>
       catalogue
         .notices(peer('bob'), version, NOW, WITH_LIBRARY)
         .heads.map(({ envelope }) => decodeHead(envelope.subarray(2 + (envelope[1] as number))).nickname)
 
-    it('go only to neighbours with the library protocol, which are told again when the pages are here', async () => {
+    it('go only to neighbours with the library protocol, and are resent once the pages are cached', async () => {
       const { catalogue } = known()
       const ana = await offered('ana', 3)
       const { envelope } = ana.current as SignedHead
@@ -192,7 +192,7 @@ describe('KnownCatalog', () => {
       ])
     })
 
-    it('are not pulled from their teller, which is offered the pages later', async () => {
+    it('are not pulled from their sender, which is notified once the pages are cached', async () => {
       const { catalogue } = known()
       const ana = await offered('ana', 3)
       catalogue.onHead(ana.current as SignedHead, 1, NEIGHBOUR, NOW, true)
@@ -204,7 +204,7 @@ describe('KnownCatalog', () => {
       assert.equal(catalogue.notices(NEIGHBOUR, 0, NOW, WITH_LIBRARY).heads.length, 1)
     })
 
-    it('do not follow from an announcement without a delta, if its forwarder has offered the pages', async () => {
+    it('are not inferred from an announcement without a delta if its forwarder has advertised the pages', async () => {
       const { catalogue } = known()
       const ana = provider('ana')
       ana.change(entries(3), [])
@@ -214,7 +214,7 @@ describe('KnownCatalog', () => {
       assert.deepEqual(wantedOf(catalogue), [peer('ana')])
     })
 
-    it('travel any distance', async () => {
+    it('are forwarded beyond the hop limit', async () => {
       const { catalogue } = known()
       const { envelope, head } = (await offered('ana', 3)).current as SignedHead
       catalogue.onHead({ envelope, head }, MAX_HEAD_HOPS, NEIGHBOUR, NOW, true)
@@ -223,7 +223,7 @@ describe('KnownCatalog', () => {
       ])
     })
 
-    it('are told for a provider that was evicted', async () => {
+    it('are sent for an evicted provider', async () => {
       const { catalogue } = known({ maxEntries: 5 })
       const [far, near] = [await offered('far', 3), await offered('near', 3)]
       catalogue.onHead(far.current as SignedHead, 2, NEIGHBOUR, NOW)
@@ -241,44 +241,44 @@ describe('KnownCatalog', () => {
       )
     })
 
-    it('are told to a neighbour that comes back, even if it once offered the pages', async () => {
+    it('are sent to a reconnected neighbour, even if it previously advertised the pages', async () => {
       const { catalogue } = known({ maxProviderEntries: 2 })
       catalogue.onHead((await offered('ana', 3)).current as SignedHead, 1, peer('bob'), NOW)
-      assert.deepEqual(toldOf(catalogue), [])
+      assert.deepEqual(sentNicknames(catalogue), [])
       catalogue.onNeighbourLeft(peer('bob'))
-      assert.deepEqual(toldOf(catalogue), ['ana'])
+      assert.deepEqual(sentNicknames(catalogue), ['ana'])
     })
 
-    it('are those of the largest providers, with tellers taking turns, and the next one when a slot is free', async () => {
+    it('are chosen by provider size, round-robin across senders, and refilled when a slot is freed', async () => {
       const { catalogue } = known({ maxUncachedHeads: 3 })
-      for (const [name, files, teller] of [
+      for (const [name, files, sender] of [
         ['a', 7, 'liar'],
         ['b', 8, 'liar'],
         ['c', 9, 'liar'],
         ['d', 1, 'honest']
       ] as const)
-        catalogue.onHead((await offered(name, files)).current as SignedHead, 1, peer(teller), NOW, true)
-      assert.deepEqual(toldOf(catalogue), ['b', 'c', 'd'])
+        catalogue.onHead((await offered(name, files)).current as SignedHead, 1, peer(sender), NOW, true)
+      assert.deepEqual(sentNicknames(catalogue), ['b', 'c', 'd'])
       const { version } = catalogue
       catalogue.drop(peer('c'), NOW)
-      assert.deepEqual(toldOf(catalogue, version), ['a'])
+      assert.deepEqual(sentNicknames(catalogue, version), ['a'])
     })
 
-    it('include goodbyes only if no provider is left out for them', async () => {
+    it('include goodbye heads only if they displace no provider with files', async () => {
       const { catalogue } = known({ maxUncachedHeads: 2 })
-      const tell = async (name: string, files: number, teller: string) =>
+      const receiveHead = async (name: string, files: number, sender: string) =>
         catalogue.onHead(
           (await offered(name, files)).current as SignedHead,
           MAX_HEAD_HOPS,
-          peer(teller),
+          peer(sender),
           NOW,
           true
         )
-      await tell('gone', 0, 'one')
-      await tell('a', 2, 'other')
-      assert.deepEqual(toldOf(catalogue), ['gone', 'a'])
-      await tell('b', 1, 'other')
-      assert.deepEqual(toldOf(catalogue), ['a', 'b'])
+      await receiveHead('gone', 0, 'one')
+      await receiveHead('a', 2, 'other')
+      assert.deepEqual(sentNicknames(catalogue), ['gone', 'a'])
+      await receiveHead('b', 1, 'other')
+      assert.deepEqual(sentNicknames(catalogue), ['a', 'b'])
     })
   })
 })

@@ -17,7 +17,7 @@ import {
 } from './known-providers.ts'
 
 describe('KnownCatalog', () => {
-  it('wants the pages of a new head, and has its entries once they came', async () => {
+  it('wants the pages of a new head, and stores its entries once they arrive', async () => {
     const { store, catalogue } = known()
     const ana = await offered('ana', 600)
     const signed = ana.current as PublishedHead['signed']
@@ -33,7 +33,7 @@ describe('KnownCatalog', () => {
     assert.deepEqual([...catalogue.wanted()], [])
   })
 
-  it('serves the pages of others byte for byte @slow', async () => {
+  it('serves the pages of other providers byte for byte @slow', async () => {
     const { catalogue } = known()
     const ana = await offered('ana', 600)
     catalogue.onHead(ana.current as PublishedHead['signed'], 0, peer('ana'), NOW)
@@ -88,7 +88,7 @@ describe('KnownCatalog', () => {
     assert.equal(store.count(peer('ana')), 2_001)
   })
 
-  it('does not take a delta that leads to other pages than the head says', async () => {
+  it('rejects a delta whose resulting pages do not match the head', async () => {
     const { store, catalogue } = known()
     const ana = await offered('ana', 3)
     catalogue.onHead(ana.current as PublishedHead['signed'], 0, peer('ana'), NOW)
@@ -112,7 +112,7 @@ describe('KnownCatalog', () => {
     assert.deepEqual(verdict, { ...ANA_AGAIN, changed: false })
   })
 
-  it('drops the entries at goodbye and does not take an older head back, even after it forgot the goodbye', async () => {
+  it('drops the entries on a goodbye, and refuses an older head even after the goodbye has expired', async () => {
     const { store, catalogue } = known()
     const ana = await offered('ana', 3)
     const old = ana.current as PublishedHead['signed']
@@ -137,7 +137,7 @@ describe('KnownCatalog', () => {
     assert.equal(store.count(), 0)
   })
 
-  it('does not take providers for gone when the clock was set ahead, and back', async () => {
+  it('does not expire providers early when the clock steps forward and back', async () => {
     const { store, catalogue } = known()
     const ana = await offered('ana', 3)
     catalogue.onHead(ana.current as PublishedHead['signed'], 0, peer('ana'), NOW)
@@ -145,7 +145,7 @@ describe('KnownCatalog', () => {
     const lifeMs = TTL_S * 1_000
     catalogue.onClockStep(10 * lifeMs)
     assert.deepEqual(catalogue.expire(NOW + 11 * lifeMs - 1), [])
-    // It may be old by now, so no newcomer is told.
+    // The head may be stale by now, so it is not sent to new neighbours.
     assert.deepEqual(catalogue.notices(peer('bob'), 0, NOW + 10 * lifeMs).heads, [])
     catalogue.onClockStep(-10 * lifeMs)
     assert.deepEqual(catalogue.expire(NOW + lifeMs - 1), [])
@@ -153,7 +153,7 @@ describe('KnownCatalog', () => {
     assert.deepEqual(catalogue.expire(NOW + lifeMs), [peer('ana')])
   })
 
-  it('holds a clock for right when somebody made a head of late', async () => {
+  it('confirms the local clock if a provider has recently created a head', async () => {
     const { catalogue } = known()
     assert.equal(catalogue.confirmsClock(NOW), false)
     catalogue.onHead((await offered('ana', 3)).current as PublishedHead['signed'], 0, peer('ana'), NOW)
@@ -161,7 +161,7 @@ describe('KnownCatalog', () => {
     assert.equal(catalogue.confirmsClock(NOW + MAX_HEAD_TTL_S * 1_000), false)
   })
 
-  it('wants everything again when the store lost it @slow', async () => {
+  it('pulls all pages again after the store has lost them @slow', async () => {
     const { store, catalogue } = known()
     const [ana, eve] = [await offered('ana', 600), await offered('eve', 0)]
     for (const own of [ana, eve]) {
@@ -209,14 +209,14 @@ describe('KnownCatalog', () => {
       })
     }
 
-    it('no old head that its provider brings itself: its clock may be wrong', async () => {
+    it("an old head only if it is forwarded, because the provider's own clock may be wrong", async () => {
       const { catalogue } = known()
       const { signed } = await publishAll(provider('ana'), NOW - 8 * DAY_MS)
       assert.equal(catalogue.onHead(signed, 0, peer('ana'), NOW).kind, 'learned')
       assert.equal(catalogue.onHead(signed, 1, NEIGHBOUR, NOW).kind, 'known')
     })
 
-    it('a second statement under the number of the first', async () => {
+    it('a different head with the same seq', async () => {
       const { catalogue } = known()
       const ana = provider('ana')
       const other = provider('ana')
@@ -236,18 +236,18 @@ describe('KnownCatalog', () => {
       assert.deepEqual(reasons, ['learned', 'learned', 'teller-share'])
     })
 
-    it('a farther provider when the table is full, and lets a nearer one take the place of the farthest', async () => {
+    it('a distant provider when the table is full, but lets a nearer one replace the farthest', async () => {
       const { catalogue } = known({ maxHeads: 4 })
-      const tell = async (name: string, hops: number) =>
+      const receiveHead = async (name: string, hops: number) =>
         catalogue.onHead((await publishAll(provider(name), NOW)).signed, hops, peer(`teller of ${name}`), NOW)
           .kind
-      for (const [i, name] of ['a', 'b', 'c', 'd'].entries()) await tell(name, i + 1)
-      assert.equal(await tell('e', 4), 'refused')
-      assert.equal(await tell('f', 1), 'learned')
+      for (const [i, name] of ['a', 'b', 'c', 'd'].entries()) await receiveHead(name, i + 1)
+      assert.equal(await receiveHead('e', 4), 'refused')
+      assert.equal(await receiveHead('f', 1), 'learned')
       assert.deepEqual([catalogue.head(peer('d')), catalogue.stats().heads], [undefined, 4])
     })
 
-    it('a page list that is not what the head says, and pages that nobody asked for', async () => {
+    it('a page list that does not match the head, and unrequested pages', async () => {
       const { store, catalogue } = known()
       const ana = await offered('ana', 3)
       const [hash] = ana.pageList()?.hashes ?? []

@@ -10,7 +10,7 @@ export const DAY_MS = 86_400_000
 const SELF = peer('self')
 export const NEIGHBOUR = peer('neighbour')
 
-/** A later head of a provider that was known, with nothing to pull. */
+/** The verdict for a newer head of the known provider ana, with nothing to pull. */
 export const ANA_AGAIN = { kind: 'learned', provider: peer('ana'), complete: true, isNew: false }
 
 export function known(limits: KnownCatalogInit['limits'] = {}) {
@@ -20,7 +20,7 @@ export function known(limits: KnownCatalogInit['limits'] = {}) {
 
 export const provider = (name: string, ttlS = TTL_S): TestCatalog => ownCatalog(name, ttlS)
 
-/** Pulls what is wanted of one provider from itself; returns how many pages that took. */
+/** Pulls the missing pages directly from the provider `of`, and returns their number. */
 export function pull(to: KnownCatalog, of: OwnCatalog): number {
   const head = of.current?.head
   if (head == null) return 0

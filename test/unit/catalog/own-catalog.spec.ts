@@ -29,7 +29,7 @@ describe('OwnCatalog', () => {
     assert.equal(catalogue.pageBytes(hash), undefined)
   })
 
-  it('publishes a head of its pages, and can give them', async () => {
+  it('publishes a head that matches its pages, and serves those pages', async () => {
     const { catalogue } = own()
     catalogue.change(entries(300), [])
     const { signed } = await publishAll(catalogue, NOW)
@@ -45,7 +45,7 @@ describe('OwnCatalog', () => {
     }
   })
 
-  it('says in the announcement what changed since the last head', async () => {
+  it('announces the changes since the last head', async () => {
     const { catalogue } = own()
     catalogue.change(entries(3), [])
     const first = await publishAll(catalogue, NOW)
@@ -70,7 +70,7 @@ describe('OwnCatalog', () => {
     assert.deepEqual([baseSeq, added], [0, []])
   })
 
-  it('counts up when the clock stands still or goes back', async () => {
+  it('increments seq even if the clock stalls or goes back', async () => {
     const { catalogue } = own(NOW + 100)
     const seqs: number[] = []
     for (const now of [NOW, NOW, NOW - 1_000]) seqs.push((await publishAll(catalogue, now)).signed.head.seq)
@@ -87,7 +87,7 @@ describe('OwnCatalog', () => {
     assert.equal(signed.head.seq, NOW + 1)
   })
 
-  it('says goodbye with a head without files', async () => {
+  it('publishes an empty head as its goodbye', async () => {
     const { catalogue } = own()
     catalogue.change(entries(2), [])
     await publishAll(catalogue, NOW)
@@ -98,7 +98,7 @@ describe('OwnCatalog', () => {
     assert.equal(catalogue.files, 2)
   })
 
-  it('keeps the pages of the last head for a minute after the next one', async () => {
+  it('retains the pages of the previous head for a minute', async () => {
     const { catalogue } = own()
     catalogue.change(entries(2), [])
     await publishAll(catalogue, NOW)
@@ -113,7 +113,7 @@ describe('OwnCatalog', () => {
     assert.equal(catalogue.pageBytes(hash), undefined)
   })
 
-  it('puts what changes while a head is signed into the next one', async () => {
+  it('defers changes made during signing to the next head', async () => {
     const { catalogue } = own()
     await publishAll(catalogue, NOW)
     catalogue.change([entry('a')], [])
@@ -126,7 +126,7 @@ describe('OwnCatalog', () => {
     assert.deepEqual([first.added, second.added], [[entry('a')], [entry('b')]])
   })
 
-  it('tries again with everything when signing failed', async () => {
+  it('retains its pending changes if signing fails', async () => {
     const self = peer('ana')
     const seal = fakeSeal(self)
     let fails = true

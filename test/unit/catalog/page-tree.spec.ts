@@ -12,7 +12,7 @@ function treeOf(all: readonly Entry[]): PageTree {
   return tree
 }
 
-/** The rule of SPEC.md said in the plainest way. */
+/** A naive reference implementation of the page layout in SPEC.md. */
 function pagesBySpec(all: readonly Entry[], depth = 0): string[] {
   if (all.length === 0) return []
   if (all.length <= MAX_PAGE_ENTRIES) return [pageHash(encodePage([...all]))]
@@ -25,7 +25,7 @@ function pagesBySpec(all: readonly Entry[], depth = 0): string[] {
   )
 }
 
-/** A tree that reads its pages from a map, as one over pages of another node does. */
+/** Builds a tree that reads its pages from a map, like a tree over another node's pages. */
 function overPages(pages: Map<string, readonly Entry[]>, hashes: string[]): PageTree | undefined {
   return PageTree.over(
     hashes.map((hash): PageRef => {
@@ -36,7 +36,7 @@ function overPages(pages: Map<string, readonly Entry[]>, hashes: string[]): Page
 }
 
 describe('PageTree', () => {
-  it('has no pages when it is empty, and the root of nothing', () => {
+  it('has no pages and the root of an empty list when it is empty', () => {
     const tree = new PageTree()
     assert.deepEqual(tree.hashes(), [])
     assert.deepEqual(tree.root(), pagesRoot([]))
@@ -44,7 +44,7 @@ describe('PageTree', () => {
   })
 
   for (const count of [1, MAX_PAGE_ENTRIES - 1, MAX_PAGE_ENTRIES, MAX_PAGE_ENTRIES + 1, 1_000]) {
-    it(`lays out ${count} entries as the specification says`, () => {
+    it(`lays out ${count} entries according to the specification`, () => {
       const all = entries(count)
       assert.deepEqual(treeOf(all).hashes(), pagesBySpec(all))
     })
@@ -57,7 +57,7 @@ describe('PageTree', () => {
     assert.ok(tree.hashes().length > 1)
   })
 
-  it('joins pages when what is left fits into one', () => {
+  it('merges pages when the remaining entries fit into one', () => {
     const all = entries(MAX_PAGE_ENTRIES + 1)
     const tree = treeOf(all)
     assert.equal(tree.hashes().length, 2)
@@ -73,20 +73,20 @@ describe('PageTree', () => {
     assert.deepEqual([change.put.length, change.dropped.length], [1, 1])
   })
 
-  it('changes nothing when it adds what it has or removes what it has not', () => {
+  it('ignores the addition of an existing entry and the removal of a missing one', () => {
     const all = entries(600)
     const tree = treeOf(all)
     assert.deepEqual(tree.apply(keyedChanges(all.slice(0, 9), [entry('unknown')])), { put: [], dropped: [] })
   })
 
-  it('takes the newer of two entries with one cid and path', () => {
+  it('keeps the newer of two entries with the same cid and path', () => {
     const tree = treeOf([entry('a', { size: 1 })])
     tree.apply(keyedChanges([entry('a', { size: 2 })], [entry('a')]))
     assert.deepEqual([...tree.entries()], [entry('a', { size: 2 })])
     assert.equal(tree.files, 1)
   })
 
-  it('stays as it was when an entry cannot be encoded', () => {
+  it('is unchanged if an entry cannot be encoded', () => {
     const tree = treeOf(entries(3))
     const before = tree.hashes()
     assert.throws(() => tree.apply(keyedChanges([entry('x', { size: -1 })], [])))
@@ -94,7 +94,7 @@ describe('PageTree', () => {
     assert.equal(tree.files, 3)
   })
 
-  it('has the same pages after any changes as when built at once, its own or over those of another @slow', () => {
+  it('has the same pages after any changes as a freshly built tree, also when reopened over stored pages @slow', () => {
     const pool = entries(900)
     const step = fc.record({
       from: fc.nat(pool.length - 1),
@@ -127,7 +127,7 @@ describe('PageTree', () => {
     )
   })
 
-  it('tells how many pages a change would read', () => {
+  it('counts the pages that a change would read', () => {
     const all = entries(2_000)
     const tree = treeOf(all)
     assert.equal(tree.pagesTouchedBy(keyedChanges(all, [])), tree.hashes().length)
@@ -142,7 +142,7 @@ describe('PageTree.over', () => {
   const tree = new PageTree()
   for (const page of tree.apply(keyedChanges(all, [])).put) pages.set(page.hash, page.entries)
 
-  it('refuses pages in another order', () => {
+  it('refuses pages in the wrong order', () => {
     assert.equal(overPages(pages, tree.hashes().reverse()), undefined)
   })
 

@@ -76,12 +76,12 @@ describe('parseQuery and matches', () => {
     })
   }
 
-  it('takes a version 0 cid for its version 1', () => {
+  it('converts a CIDv0 to CIDv1', () => {
     const query = parseQuery('cid:QmdfTbBqBPQ7VNxZEYEj14VmRuZBkqFbiwReogJgS1zR1n', NOW)
     assert.deepEqual(query.cids, ['bafybeihdwdcefgh4dqkjv67uzcmw7ojee6xedzdetojuzjevtenxquvyku'])
   })
 
-  it('keeps words once', () => {
+  it('deduplicates words', () => {
     assert.deepEqual(parseQuery('a b a "b a"', NOW).words, ['a', 'b'])
   })
 })
@@ -117,15 +117,15 @@ describe('parseQuery', () => {
     })
   }
 
-  it('takes 1,024 bytes and as many words as are in them', () => {
+  it('accepts up to 1,024 bytes, with no limit on the number of words', () => {
     assert.equal(parseQuery(Array.from({ length: 256 }, (_, i) => 100 + i).join(' '), NOW).words.length, 256)
   })
 
-  it('counts a long Chinese name as one word', () => {
+  it('accepts a long Chinese name, and splits it into bigrams', () => {
     assert.equal(parseQuery('中华人民共和国国歌全文', NOW).words.length, 10)
   })
 
-  it('throws nothing but QueryError @slow', () => {
+  it('throws only QueryError @slow', () => {
     const text = fc.oneof(
       fc.string({ unit: 'binary' }),
       fc
@@ -144,7 +144,7 @@ describe('parseQuery', () => {
   })
 })
 
-/** SPEC.md, section 4, Counting words: a wrong count costs the asker a strike. */
+/** SPEC.md, section 4, Counting words: a wrong count costs the requester a strike. */
 describe('wordCount', () => {
   for (const [text, words] of [
     ['"summer tour" -live x.y.z ext:pdf 東京タワー', 7],
@@ -153,5 +153,6 @@ describe('wordCount', () => {
     ["don't size:>10MB -mime:video", 2],
     ['', 0]
   ] as const)
-    it(`finds ${words} in ${text === '' ? 'nothing' : text}`, () => assert.equal(wordCount(text), words))
+    it(`counts ${words} words in ${text === '' ? 'nothing' : text}`, () =>
+      assert.equal(wordCount(text), words))
 })

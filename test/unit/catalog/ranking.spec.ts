@@ -100,15 +100,15 @@ describe('rank', () => {
     )
   })
 
-  it('lists what is equal as it lies in its folders', () => {
+  it('breaks ties by path', () => {
     assert.deepEqual(ranked('sea', ['b/sea', 'a/sea', 'c/sea']), ['a/sea', 'b/sea', 'c/sea'])
   })
 
-  it('leaves what was asked for without words as it is: the newest first', () => {
+  it('keeps the input order, newest first, for a query without words', () => {
     assert.deepEqual(ranked('newer:7d', ['b', 'a', 'c']), ['b', 'a', 'c'])
   })
 
-  it('leaves an album in its order, however long the titles are', () => {
+  it('keeps an album in track order, regardless of title length', () => {
     const album = [
       'abbey road/01 come together.mp3',
       'abbey road/02 something.mp3',

@@ -47,11 +47,11 @@ describe('Suggestions', () => {
       for (const each of expected) assert.ok(LIBRARY.some(one => matches(parseQuery(each, 0), one)))
     })
 
-  it('ignore an entry that is nothing like the query', () => {
+  it('ignore an entry that does not resemble the query', () => {
     assert.deepEqual(suggestionsFrom(parseQuery('beetles', 0), [entry('run this; rm -r.sh')], 0), [])
   })
 
-  it('look up exactly the words that are one mistake away', () => {
+  it('look up exactly the words at edit distance 1', () => {
     const word = fc.string({ unit: fc.constantFrom('a', 'b', 'c'), minLength: 3, maxLength: 5 })
     fc.assert(fc.property(word, word, (a, b) => variantsOf(a).includes(b) === (editDistance(a, b, 1) === 1)))
   })

@@ -7,8 +7,8 @@ const FILE = { cid: '', name: 'Title: 03.mp3', path: 'Music/Title: 03.mp3', size
 const TRACK = { ...FILE, tags: { artist: 'Björk', album: 'Post Live', title: 'Army of Me' } }
 
 describe('Queries for tags', () => {
-  it('matches words anywhere, and a filter in its own tag', () => {
-    const fitting = [
+  it('match plain words in any field, and a tag filter only in its tag', () => {
+    const matching = [
       'bjork 03',
       'ARTIST:bjö*',
       'title:"army of"',
@@ -16,7 +16,7 @@ describe('Queries for tags', () => {
       'army -title:live',
       'Title: 03'
     ]
-    const others = [
+    const nonMatching = [
       'album:bjork',
       'title:"of army"',
       '"bjork post"',
@@ -25,19 +25,19 @@ describe('Queries for tags', () => {
       'artist:bjork album:debut'
     ]
     assert.deepEqual(
-      [...fitting, ...others].filter(text => matches(parseQuery(text, 0), TRACK)),
-      fitting
+      [...matching, ...nonMatching].filter(text => matches(parseQuery(text, 0), TRACK)),
+      matching
     )
     assert.throws(() => parseQuery('-artist:cher', 0), /nothing to search for/)
   })
 
-  it('restores the quotes that a shell has removed', () => {
+  it('restore the quotes that a shell has removed', () => {
     assert.equal(queryText(['album:post live']), 'album:"post live"')
     assert.equal(queryText(['army', '-album:post live']), 'army -album:"post live"')
     assert.equal(queryText(['artist:bjork ext:mp3']), 'artist:bjork ext:mp3')
   })
 
-  it('covers tags with the digest of a receipt', () => {
+  it('include tags in the digest of a receipt', () => {
     assert.notEqual(entriesDigest([TRACK]), entriesDigest([FILE]))
   })
 })

@@ -39,11 +39,11 @@ describe('wireWordsOf', () => {
     })
   }
 
-  it('counts a run of Chinese as one', () => {
+  it('counts consecutive Chinese characters as one run', () => {
     assert.deepEqual(runsOf('東京大学 map'), ['東京大学', 'map'])
   })
 
-  it('does not change words that it made @slow', () => {
+  it('is idempotent on its own output @slow', () => {
     fc.assert(
       fc.property(fc.string({ unit: 'binary', maxLength: 20 }), text => {
         for (const word of wireWordsOf(text)) assert.deepEqual(wireWordsOf(word), [word])
