@@ -8,9 +8,9 @@ import { findsAndFetches, isReachable } from '../network/home-nodes.ts'
 
 const SOON = { within: 60_000 }
 const NGINX_TIMEOUT_MS = 60_000
-const why = await whyNoCampus()
+const skipReason = await whyNoCampus()
 
-describe(`A network that allows only a proxy${why ? ` (skipped: ${why})` : ''}`, () => {
+describe(`A network that allows only a proxy${skipReason ? ` (skipped: ${skipReason})` : ''}`, () => {
   let resources: AsyncDisposableStack
   let campus: Awaited<ReturnType<typeof startCampus>>
   const connectionOf = (node: ProcessNode, to = campus.server) =>
@@ -22,7 +22,7 @@ describe(`A network that allows only a proxy${why ? ` (skipped: ${why})` : ''}`,
 
   beforeEach(async function () {
     resources = new AsyncDisposableStack()
-    if (why !== undefined) return this.skip()
+    if (skipReason !== undefined) return this.skip()
     campus = await startCampus(resources)
   })
   afterEach(() => resources.disposeAsync())
@@ -50,7 +50,7 @@ describe(`A network that allows only a proxy${why ? ` (skipped: ${why})` : ''}`,
     assert.match((await connectionOf(await campus.atHome('ben'))).address, /tls\/ws/)
   })
 
-  it('fetches by a link in both directions, without a bootstrap address', async () => {
+  it('downloads by link in both directions without a bootstrap address', async () => {
     const authors = [
       await campus.onCampus('ana', { bootstrap: [ADDRESS] }),
       await campus.atHome('ben', { bootstrap: ['nas'] })
@@ -91,7 +91,7 @@ describe(`A network that allows only a proxy${why ? ` (skipped: ${why})` : ''}`,
     await campus.runOnCampus(process.execPath, `${campus.folder}/class.mjs`)
   })
 
-  it('is explained by doctor, without the password', async () => {
+  it('is diagnosed by doctor, which never prints the proxy password', async () => {
     const cases: Array<[string, Record<string, string>, RegExp]> = [
       [ADDRESS, { HTTPS_PROXY: PROXY }, /requires a password/],
       [ADDRESS, { HTTPS_PROXY: `http://ben:${PASSWORD}@${PROXY}` }, /rejected the user name or password/],

@@ -1,5 +1,5 @@
 /**
- * What one node shares, the others know; what it withdraws, they forget.
+ * Catalog propagation: peers learn of the files that a node shares, and drop the files that it withdraws.
  */
 import assert from 'node:assert/strict'
 import { mkdir, rename, rm, writeFile } from 'node:fs/promises'
@@ -25,8 +25,8 @@ async function finds(node: TestNode, text: string, names: string[]): Promise<voi
   )
 }
 
-describe('the catalogue of a network', () => {
-  it('has a file once it is written, and drops it once it is removed', async () => {
+describe('catalog propagation', () => {
+  it('lists a file once it is written, and drops it once it is deleted', async () => {
     await using net = await Testnet.start({ nodes: 2, isolation: 'process' })
     const folder = await sharedFolder(net.node(0), { 'first.txt': 'one' })
     await finds(net.node(1), 'first', ['first.txt'])
@@ -37,17 +37,17 @@ describe('the catalogue of a network', () => {
     await finds(net.node(1), 'first', ['first.txt'])
   })
 
-  it('tells a node that joins late what was there', async () => {
+  it('sends the existing entries to a node that joins late', async () => {
     await using net = await Testnet.start({ nodes: 4, topology: ring })
     for (const node of net.nodes)
       await sharedFolder(node, { [`early ${node.index}.txt`]: `early ${node.index}` })
-    // Each share is an entry, too.
+    // Each shared folder is a catalog entry too.
     await net.caughtUp(8)
     const late = await net.add([2])
     await finds(late, 'early', ['early 0.txt', 'early 1.txt', 'early 2.txt', 'early 3.txt'])
   })
 
-  it('follows a file that changes its name and its content', async () => {
+  it('tracks changes to the content and the name of a file', async () => {
     await using net = await Testnet.start({ nodes: 3, topology: line })
     const folder = await sharedFolder(net.node(0), { 'draft.txt': 'one' })
     await finds(net.node(2), 'draft', ['draft.txt'])
@@ -63,7 +63,7 @@ describe('the catalogue of a network', () => {
     await finds(net.node(2), 'draft', [])
   })
 
-  it('forgets a node that says goodbye, and what is not shared any more', async () => {
+  it('drops the entries of a removed share and of a node that shuts down', async () => {
     await using net = await Testnet.start({ nodes: 3, topology: line })
     for (const node of net.nodes)
       await sharedFolder(node, { [`mine ${node.index}.txt`]: `mine ${node.index}` })
@@ -74,7 +74,7 @@ describe('the catalogue of a network', () => {
     await finds(net.node(0), 'mine', ['mine 0.txt'])
   })
 
-  it('keeps a share for named peers from everybody else', async () => {
+  it('hides a restricted share from peers outside its audience', async () => {
     await using net = await Testnet.start({ nodes: 3 })
     const path = join(net.node(0).folder, 'secret.txt')
     await writeFile(path, 'for one only')
@@ -87,7 +87,7 @@ describe('the catalogue of a network', () => {
     assert.deepEqual((await net.node(2).search('secret')).hits, [])
   })
 
-  it('can be browsed peer by peer', async () => {
+  it("lets a node browse a peer's entries by the peer's name", async () => {
     await using net = await Testnet.start({ nodes: 2 })
     await sharedFolder(net.node(0), { 'a.txt': 'a', 'b.txt': 'b' })
     await net.caughtUp(3)

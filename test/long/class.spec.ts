@@ -1,5 +1,5 @@
 /**
- * A whole class behind routers, with one public node.
+ * A class of pupils' nodes behind NAT routers, with one public node.
  */
 
 import assert from 'node:assert/strict'
@@ -29,14 +29,14 @@ function nft(namespace: string, rules: string): void {
   execFileSync('ip', ['netns', 'exec', namespace, 'nft', '-f', '-'], { input: rules })
 }
 
-/** Nodes in home 1, which cannot dial one another. */
+/** Starts `nodes` nodes in home 1, firewalled so that they cannot dial each other. */
 async function startClass(net: HomeNodes, server: ProcessNode, nodes: number, shares: boolean) {
   const { namespace } = net.internet.homes[1]!
   nft(
     namespace,
     'add table inet apart; add chain inet apart in { type filter hook input priority 0; }; add rule inet apart in iifname lo meta l4proto tcp reject with tcp reset'
   )
-  const room: Classroom = {
+  const classroom: Classroom = {
     folder: join(server.folder, 'class'),
     bootstrap: server.address,
     nodes: nodes / PROCESSES,
@@ -49,7 +49,7 @@ async function startClass(net: HomeNodes, server: ProcessNode, nodes: number, sh
     process.execPath,
     ...process.execArgv,
     SCRIPT,
-    JSON.stringify(room)
+    JSON.stringify(classroom)
   ]
   const children = Array.from({ length: PROCESSES }, () =>
     spawn('ip', command, { stdio: ['ignore', 'inherit', 'inherit', 'ipc'] })
@@ -79,7 +79,7 @@ describe(`a class behind routers${ifRouters}`, () => {
   skipWithoutRouters()
 
   for (const layout of ['one address', 'an address each'])
-    it(`finds and gets a file from another home, and is counted, with ${layout} @alone`, async () => {
+    it(`finds and downloads a file from another home, and is counted in an aggregate, with ${layout} @alone`, async () => {
       await using net = await HomeNodes.create({ homes: ['plain', 'plain'], servers: 1 })
       if (layout === 'an address each') {
         const router = net.internet.homes[1]!.namespace.replace(/0$/, 'hub')
@@ -122,7 +122,7 @@ describe(`a class behind routers${ifRouters}`, () => {
       assert.ok(peak < 300e6)
     })
 
-  it('takes a reservation when the address that it announces leads nowhere', async () => {
+  it("makes a relay reservation if a node's announced address is unreachable", async () => {
     await using net = await HomeNodes.create({ homes: ['plain', 'random-ports'], servers: 1 })
     const server = await net.start({ server: 0 }, 'server')
     const ana = await net.start({ home: 0 }, 'ana', server, { announce: ['/ip4/11.2.0.1/tcp/4801'] })
@@ -131,15 +131,15 @@ describe(`a class behind routers${ifRouters}`, () => {
   })
 
   if (IS_SOAK)
-    it('leaves room for other addresses, and sends the rest of a crowd to another public node @alone', async () => {
+    it('leaves neighbour slots for other addresses, and moves refused nodes to a second public node @alone', async () => {
       await using net = await HomeNodes.create({ homes: ['plain', 'plain', 'random-ports'], servers: 2 })
       const server = await net.start({ server: 0 }, 'server')
       await using crowd = await startClass(net, server, MAX_PUBLIC_NEIGHBOURS + 8, false)
-      const alone = async () =>
+      const withoutNeighbours = async () =>
         (await crowd.run<PupilStatus>('status')).filter(({ neighbours }) => neighbours === 0)
       const areRefused = async () =>
         assert.deepEqual(
-          (await alone()).map(({ warnings }) => /at their neighbour limit/.test(warnings.join())),
+          (await withoutNeighbours()).map(({ warnings }) => /at their neighbour limit/.test(warnings.join())),
           Array(8).fill(true)
         )
       await eventually(areRefused, { within: 120_000 })
@@ -150,6 +150,6 @@ describe(`a class behind routers${ifRouters}`, () => {
       await findsAndFetches(ben, ana, SIZE)
 
       await net.start({ server: 1 }, 'second', server)
-      await eventually(async () => assert.equal((await alone()).length, 0), { within: 120_000 })
+      await eventually(async () => assert.equal((await withoutNeighbours()).length, 0), { within: 120_000 })
     })
 })

@@ -1,5 +1,5 @@
 /**
- * `p2pnode console` as somebody at a keyboard has it: through a pseudo-terminal, which `script` (util-linux) makes.
+ * Tests `p2pnode console` interactively, through a pseudo-terminal created by `script` (util-linux).
  */
 import assert from 'node:assert/strict'
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
@@ -8,18 +8,18 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { BIN, eventually, runCli, Testnet } from '../../src/testnet/index.ts'
 
-/** For anything that a machine in use may be slow at. */
+/** The timeout for every wait, long enough for a busy machine. */
 const WITHIN_MS = 30_000
-/** What moves a cursor or colours something (ECMA-48), and other control characters but line ends. */
+/** Matches control characters other than line endings, including the ESC of cursor and colour sequences (ECMA-48). */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what is looked for
 const CONTROL = /[\x00-\x09\x0b\x0c\x0e-\x1f\x7f]/
 
-/** A console at a terminal: keys go in, and what it shows is waited for. */
+/** A console running in a pseudo-terminal. Tests type keys into it and wait for its output. */
 class Terminal implements AsyncDisposable {
   readonly #child: ChildProcess
   readonly #closed: Promise<unknown>
   #shown = ''
-  #seen = 0
+  #matchedUpTo = 0
 
   constructor(args: readonly string[], env: Record<string, string>) {
     const command = [process.execPath, BIN, 'console', ...args].map(quoted).join(' ')
@@ -31,7 +31,7 @@ class Terminal implements AsyncDisposable {
     this.#closed = once(this.#child, 'close')
   }
 
-  /** All that was on the screen. */
+  /** All output so far. */
   get shown(): string {
     return this.#shown
   }
@@ -40,31 +40,31 @@ class Terminal implements AsyncDisposable {
     this.#child.stdin?.write(keys)
   }
 
-  /** Waits until `pattern` is there, behind what was waited for before; gives its first group. */
+  /** Waits for `pattern` in the output after the previous match, and returns its first capture group. */
   async shows(pattern: RegExp): Promise<string> {
     const match = await eventually(
       () => {
-        const found = pattern.exec(this.#shown.slice(this.#seen))
-        assert.ok(found !== null, JSON.stringify(this.#shown.slice(this.#seen)))
+        const found = pattern.exec(this.#shown.slice(this.#matchedUpTo))
+        assert.ok(found !== null, JSON.stringify(this.#shown.slice(this.#matchedUpTo)))
         return found
       },
       { within: WITHIN_MS, what: `${pattern}` }
     )
-    this.#seen += match.index + match[0].length
+    this.#matchedUpTo += match.index + match[0].length
     return match[1] ?? ''
   }
 
-  /** Waits for the end of the console; gives its exit code. */
+  /** Waits for the console to exit, and returns its exit code. */
   async ends(): Promise<number | null> {
     const hasEnded = () => assert.notEqual(this.#child.exitCode, null, JSON.stringify(this.#shown))
     await eventually(hasEnded, { within: WITHIN_MS, what: 'the end' })
-    // The rest of what it showed may come after its end.
+    // The remaining output may arrive after the process has exited.
     await this.#closed
     return this.#child.exitCode
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    // `script` ends with the console, and the console with its terminal.
+    // `script` exits when the console does, and the console exits when its terminal closes.
     this.#child.kill('SIGTERM')
     await this.#closed
   }
@@ -76,7 +76,7 @@ function quoted(word: string): string {
 
 interface Words {
   env: Record<string, string>
-  /** Names of files, one for each kind of terminal. */
+  /** File names, one for each terminal type. */
   rivers: [string, string]
   greeting: RegExp
   add: string
@@ -88,7 +88,7 @@ interface Words {
   search: string
   hit: RegExp
   found: RegExp
-  /** Its beginning, Tab, and what stands in the line then. */
+  /** A command prefix to type before Tab; `completed` matches the resulting line. */
   begun: string
   completed: RegExp
   neighbour: RegExp
@@ -134,16 +134,16 @@ const LANGUAGES: Record<string, Words> = {
   }
 }
 
-/** Keys of a terminal. */
+/** Control keys. */
 const CTRL_C = '\x03'
 const CTRL_D = '\x04'
 const PROMPT = /p2pnode> /
 
-/** `script` of BSD takes other arguments. */
+/** BSD's `script` takes different arguments. */
 const hasScript = /util-linux/.test(spawnSync('script', ['--version'], { encoding: 'utf8' }).stdout ?? '')
-const why = hasScript ? '' : ' (skipped: there is no `script` of util-linux to make a terminal)'
+const skipNote = hasScript ? '' : ' (skipped: there is no `script` of util-linux to make a terminal)'
 
-describe(`p2pnode console at a terminal${why}`, function () {
+describe(`p2pnode console at a terminal${skipNote}`, function () {
   this.timeout(120_000)
   let net: Testnet
   let data: string
@@ -167,9 +167,9 @@ describe(`p2pnode console at a terminal${why}`, function () {
       .catch(() => undefined)
   )
 
-  /** Adds up, shares the file `${river}.txt`, finds it and fetches it. */
-  async function sit(words: Words, terminal: Terminal, river: string): Promise<void> {
-    const file = await shareable(river)
+  /** Adds and sums values, then shares the file `${river}.txt`, searches for it and downloads it. */
+  async function runSession(words: Words, terminal: Terminal, river: string): Promise<void> {
+    const file = await createFile(river)
     await terminal.shows(words.greeting)
     await terminal.shows(PROMPT)
     terminal.type(`${words.add}\r`)
@@ -192,8 +192,8 @@ describe(`p2pnode console at a terminal${why}`, function () {
     await terminal.shows(PROMPT)
   }
 
-  /** A file with this name, in a folder whose name has a space. */
-  async function shareable(river: string): Promise<string> {
+  /** Creates `${river}.txt` in a folder whose name contains a space, and returns its path. */
+  async function createFile(river: string): Promise<string> {
     const folder = join(net.folder, 'my files')
     await mkdir(folder, { recursive: true })
     const path = join(folder, `${river}.txt`)
@@ -202,9 +202,9 @@ describe(`p2pnode console at a terminal${why}`, function () {
   }
 
   for (const [language, words] of Object.entries(LANGUAGES)) {
-    it(`adds up, shares, finds, fetches and quits with 0 in ${language}`, async () => {
+    it(`sums, shares, searches, downloads and exits with 0 in ${language}`, async () => {
       await using terminal = open(words.env)
-      await sit(words, terminal, words.rivers[0])
+      await runSession(words, terminal, words.rivers[0])
       terminal.type(`${words.begun}\t`)
       await terminal.shows(words.completed)
       terminal.type('\r')
@@ -214,20 +214,20 @@ describe(`p2pnode console at a terminal${why}`, function () {
       assert.equal(await terminal.ends(), 0)
     })
 
-    it(`does all of it over a dumb terminal, without a control character, in ${language}`, async () => {
+    it(`runs the same session on a dumb terminal without printing control characters, in ${language}`, async () => {
       await using terminal = open({ ...words.env, TERM: 'dumb' })
-      await sit(words, terminal, words.rivers[1])
+      await runSession(words, terminal, words.rivers[1])
       terminal.type('0\n')
       assert.equal(await terminal.ends(), 0)
       assert.doesNotMatch(terminal.shown, CONTROL)
     })
   }
 
-  it('completes words, paths and rows with Tab', async () => {
-    const file = await shareable('elbe')
+  it('completes commands, paths and row numbers with Tab', async () => {
+    const file = await createFile('elbe')
     await using terminal = open({})
     await terminal.shows(PROMPT)
-    // A Tab in the middle of what comes at once was pasted, and is no wish to complete.
+    // A Tab in the middle of an input chunk counts as pasted text and does not trigger completion.
     terminal.type('sh\t')
     await terminal.shows(/share /)
     terminal.type(`${file.slice(0, -'be.txt'.length)}\t`)
@@ -246,14 +246,14 @@ describe(`p2pnode console at a terminal${why}`, function () {
   })
 
   for (const term of ['xterm', 'dumb']) {
-    it(`lets Backspace take back what was typed (${term})`, async () => {
+    it(`deletes the last typed character on Backspace (${term})`, async () => {
       await using terminal = open({ TERM: term })
       await terminal.shows(PROMPT)
       terminal.type('qux\x7fit\r')
       assert.equal(await terminal.ends(), 0)
     })
 
-    it(`ends with 130 on Ctrl-C, and with 0 on Ctrl-D (${term})`, async () => {
+    it(`exits with 130 on Ctrl-C, and with 0 on Ctrl-D (${term})`, async () => {
       for (const [key, code] of [
         [CTRL_C, 130],
         [CTRL_D, 0]
@@ -266,7 +266,7 @@ describe(`p2pnode console at a terminal${why}`, function () {
     })
   }
 
-  it('takes --lang before the locale', async () => {
+  it('prefers --lang to the locale', async () => {
     await using terminal = open(LANGUAGES.English!.env, '--lang', 'es')
     await terminal.shows(LANGUAGES.Spanish!.greeting)
     await terminal.shows(PROMPT)
@@ -274,14 +274,14 @@ describe(`p2pnode console at a terminal${why}`, function () {
     assert.equal(await terminal.ends(), 0)
   })
 
-  it('takes what is typed before it asks', async () => {
+  it('accepts input typed before the prompt appears', async () => {
     await using terminal = open({})
     terminal.type('add 1\nsum\nquit\n')
     assert.equal(await terminal.ends(), 0)
     assert.match(terminal.shown, /\n101\.25\r/)
   })
 
-  it('takes lines from a pipe, with the answers alone on stdout', async () => {
+  it('reads commands from a pipe, and prints only their results to stdout', async () => {
     const child = spawn(process.execPath, [BIN, 'console', '--data', data, '--lang', 'en'], {
       stdio: ['pipe', 'pipe', 'pipe']
     })
@@ -293,7 +293,7 @@ describe(`p2pnode console at a terminal${why}`, function () {
     assert.equal(out, 'NAME   VALUE\nvalue      1\nvalue      2\n103.25\n34.4166666666666666666667\n')
   })
 
-  it('starts a node where none runs, which keeps its values and ends with it', async () => {
+  it('starts a node if none is running, which stores its values and stops with the console', async () => {
     const flags = ['--data', join(net.folder, 'own'), '--no-lan', '--listen=127.0.0.1:0', '--api=127.0.0.1:0']
     const type = (input: string) =>
       spawnSync(process.execPath, [BIN, 'console', '--lang=en', ...flags], { input, encoding: 'utf8' })

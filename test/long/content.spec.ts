@@ -13,7 +13,7 @@ import { ManualClock } from '../support/manual-clock.ts'
 const MIB = 1024 * 1024
 const IDLE_READER_MS = 10_000
 
-/** Opens what `target` names at the getter, which shares `own`. */
+/** Opens the content of `target` on `getter`. `own` is a file that the getter shares itself. */
 async function open(
   getter: Getter,
   target: string,
@@ -39,7 +39,7 @@ async function bytesOf(reading: Content, start: number, end: number): Promise<Bu
   return Buffer.concat(await Array.fromAsync(reading.read({ start, end })))
 }
 
-async function fault(promise: Promise<unknown>): Promise<string> {
+async function faultCodeOf(promise: Promise<unknown>): Promise<string> {
   try {
     await promise
   } catch (error) {
@@ -49,14 +49,14 @@ async function fault(promise: Promise<unknown>): Promise<string> {
   return 'none'
 }
 
-function only({ downloads }: Getter) {
+function onlyDownload({ downloads }: Getter) {
   const list = downloads.list()
   assert.equal(list.length, 1)
   return list[0]!
 }
 
 describe('reading content', () => {
-  it('gives the bytes of any range while the file is still on its way', async () => {
+  it('returns any byte range while the file is still downloading', async () => {
     const file = content(20 * MIB + 5)
     await using seed = await startSeed([served(file, { has: block => block !== 10 })])
     await using getter = await startGetter([seed])
@@ -69,14 +69,14 @@ describe('reading content', () => {
       [7 * MIB, 7 * MIB]
     ] as const)
       assert.ok((await bytesOf(reading, start, end)).equals(file.bytes.subarray(start, end)), `${start}`)
-    assert.ok(only(getter).bytesDone < file.bytes.length, 'it has not come whole yet')
+    assert.ok(onlyDownload(getter).bytesDone < file.bytes.length, 'it has not come whole yet')
     await using complete = await startSeed([served(file)])
     getter.sources.push(complete)
     assert.ok((await bytesOf(reading, 0, reading.size)).equals(file.bytes))
     reading.close()
   })
 
-  it('gives the empty file and files of one block', async () => {
+  it('reads an empty file and single-block files', async () => {
     for (const size of [0, 1, MIB]) {
       const file = content(size)
       await using seed = await startSeed([served(file)])
@@ -88,7 +88,7 @@ describe('reading content', () => {
     }
   })
 
-  it('fetches first what lies before a reader that jumps', async () => {
+  it("fetches the blocks at the reader's new position first after a seek", async () => {
     const file = content(64 * MIB)
     const gate = new BlockGate(2)
     await using seed = await startSeed([gate.guard(served(file))])
@@ -106,7 +106,7 @@ describe('reading content', () => {
     reading.close()
   })
 
-  it('stops fetching when the reader has gone, and goes on for the next one', async () => {
+  it('pauses the download after the reader leaves, and resumes it for the next reader', async () => {
     const file = content(24 * MIB)
     const gate = new BlockGate(4)
     await using seed = await startSeed([gate.guard(served(file))])
@@ -115,34 +115,34 @@ describe('reading content', () => {
     await bytesOf(reading, 0, 2 * MIB)
     reading.leave()
     await getter.clock.expire(IDLE_READER_MS)
-    await eventually(() => assert.equal(only(getter).state, 'paused'))
-    const { bytesDone } = only(getter)
+    await eventually(() => assert.equal(onlyDownload(getter).state, 'paused'))
+    const { bytesDone } = onlyDownload(getter)
     assert.ok(bytesDone < 24 * MIB, `${bytesDone}`)
     gate.open()
     const again = await open(getter, file.manifest.root)
     assert.ok((await bytesOf(again, 0, 24 * MIB)).equals(file.bytes))
     again.close()
-    await eventually(() => assert.equal(only(getter).state, 'done'))
+    await eventually(() => assert.equal(onlyDownload(getter).state, 'done'))
     const sent = seed.uploads.list()[0]?.bytes ?? 0
     assert.ok(sent <= 28 * MIB, `${sent} bytes were sent: what had come was kept`)
   })
 
-  it('leaves nothing behind when nothing came', async () => {
+  it('removes the download and its files if the reader leaves before any block arrives', async () => {
     const file = content(4 * MIB)
     await using seed = await startSeed([served(file, { read: () => new Promise(() => undefined) })])
     await using getter = await startGetter([seed])
     const reading = await open(getter, file.manifest.root)
     reading.leave()
     await getter.clock.expire(IDLE_READER_MS)
-    const left = async (): Promise<void> => {
+    const assertCleanedUp = async (): Promise<void> => {
       assert.deepEqual(getter.downloads.list(), [])
       assert.deepEqual(await readdir(join(getter.folder, 'files')), [])
       assert.deepEqual(await readdir(join(getter.folder, 'downloads')), [])
     }
-    await eventually(left)
+    await eventually(assertCleanedUp)
   })
 
-  it('does not end a download that was asked for when its reader leaves', async () => {
+  it('continues an explicitly requested download after its reader leaves', async () => {
     const file = content(12 * MIB)
     await using seed = await startSeed([served(file, { has: block => block !== 11 })])
     await using getter = await startGetter([seed])
@@ -150,7 +150,7 @@ describe('reading content', () => {
     const got = Array.fromAsync(
       getter.downloads.get({ target: readPasted(target) }, { signal: AbortSignal.timeout(30_000) })
     )
-    await eventually(() => only(getter).bytesDone > 0)
+    await eventually(() => onlyDownload(getter).bytesDone > 0)
     const reading = await open(getter, target)
     assert.ok((await bytesOf(reading, 5 * MIB, 6 * MIB)).equals(file.bytes.subarray(5 * MIB, 6 * MIB)))
     reading.leave()
@@ -160,7 +160,7 @@ describe('reading content', () => {
     assert.equal((await got).at(-1)?.type, 'done')
   })
 
-  it('leaves a download that was paused on the list, and pauses it again', async () => {
+  it('resumes a paused download for a reader, and pauses it again afterwards', async () => {
     const file = content(2 * MIB)
     await using seed = await startSeed([served(file, { read: () => new Promise(() => undefined) })])
     await using getter = await startGetter([seed])
@@ -169,16 +169,16 @@ describe('reading content', () => {
       getter.downloads.get({ target: readPasted(target) }, { signal: AbortSignal.timeout(30_000) })
     )
     got.catch(() => undefined)
-    await eventually(() => only(getter).state === 'downloading')
-    await getter.downloads.pause(only(getter).id)
+    await eventually(() => onlyDownload(getter).state === 'downloading')
+    await getter.downloads.pause(onlyDownload(getter).id)
     const reading = await open(getter, target)
-    assert.notEqual(only(getter).state, 'paused')
+    assert.notEqual(onlyDownload(getter).state, 'paused')
     reading.leave()
     await getter.clock.expire(IDLE_READER_MS)
-    await eventually(() => only(getter).state === 'paused')
+    await eventually(() => onlyDownload(getter).state === 'paused')
   })
 
-  it('gives what is there of a file of which nobody has the rest, and says so when that is reached', async () => {
+  it('returns the available blocks, and fails with no-source at a block that no peer has', async () => {
     const file = content(6 * MIB)
     await using seed = await startSeed([served(file, { has: block => block !== 3 })])
     const clock = new ManualClock()
@@ -187,7 +187,7 @@ describe('reading content', () => {
     assert.ok((await bytesOf(reading, 0, 3 * MIB)).equals(file.bytes.subarray(0, 3 * MIB)))
     assert.ok((await bytesOf(reading, 4 * MIB, 6 * MIB)).equals(file.bytes.subarray(4 * MIB)))
     let code: string | undefined
-    void fault(bytesOf(reading, 3 * MIB, 4 * MIB)).then(found => {
+    void faultCodeOf(bytesOf(reading, 3 * MIB, 4 * MIB)).then(found => {
       code = found
     })
     await eventually(async () => {
@@ -198,13 +198,13 @@ describe('reading content', () => {
     reading.close()
   })
 
-  it('fails when nobody has it', async () => {
+  it('fails with no-source if no peer has the file', async () => {
     await using getter = await startGetter([])
-    assert.equal(await fault(open(getter, content(MIB).manifest.root, { timeoutMs: 300 })), 'no-source')
+    assert.equal(await faultCodeOf(open(getter, content(MIB).manifest.root, { timeoutMs: 300 })), 'no-source')
   })
 
-  it('says so when too many others read from its source, and takes its turn when they have finished', async () => {
-    // Eight readers need no turn, and four more get those of files.
+  it('fails with busy if the source has too many readers, and proceeds once they have finished', async () => {
+    // Eight readers need no slot (`MAX_URGENT`), and four more take the slots of ordinary files.
     const [last, others] = [content(100, 99), Array.from({ length: 12 }, (_, i) => content(100, i + 1))]
     const gate = new BlockGate(0)
     await using seed = await startSeed([served(last), ...others.map(file => gate.guard(served(file)))])
@@ -214,14 +214,14 @@ describe('reading content', () => {
       () => getter.downloads.list().filter(({ state }) => state === 'downloading').length === 12
     )
     const { root } = last.manifest
-    assert.equal(await fault(open(getter, root, { timeoutMs: 300 })), 'busy')
+    assert.equal(await faultCodeOf(open(getter, root, { timeoutMs: 300 })), 'busy')
     const waiting = open(getter, root)
     gate.open()
     await Promise.all(readings)
     assert.ok((await bytesOf(await waiting, 0, 100)).equals(last.bytes))
   })
 
-  it('ends at once when the reader goes while it waits', async () => {
+  it('aborts a pending read immediately when the reader leaves', async () => {
     const file = content(4 * MIB)
     await using seed = await startSeed([served(file, { has: () => false })])
     await using getter = await startGetter([seed])
@@ -231,14 +231,14 @@ describe('reading content', () => {
     await waiting
   })
 
-  it('reads a finished download from where it lies, and no longer when it was changed', async () => {
+  it('reads a finished download from disk without fetching it again', async () => {
     const file = content(3 * MIB)
     await using seed = await startSeed([served(file)])
     await using getter = await startGetter([seed])
     const first = await open(getter, file.manifest.root)
     await bytesOf(first, 0, 3 * MIB)
     first.close()
-    await eventually(() => assert.equal(only(getter).state, 'done'))
+    await eventually(() => assert.equal(onlyDownload(getter).state, 'done'))
     const sent = seed.uploads.list()[0]?.bytes
     const again = await open(getter, file.manifest.root)
     assert.ok((await bytesOf(again, MIB, 2 * MIB)).equals(file.bytes.subarray(MIB, 2 * MIB)))
@@ -246,12 +246,12 @@ describe('reading content', () => {
     assert.equal(seed.uploads.list()[0]?.bytes, sent)
   })
 
-  it('gives nothing of a file of our own that is not what it was', async () => {
+  it('serves a locally shared file, and fails with conflict if it has been modified', async () => {
     const file = content(3 * MIB)
     await using getter = await startGetter([])
-    const spoilt = served(file, { read: async () => new Uint8Array(MIB) })
-    const reading = await open(getter, file.manifest.root, { own: spoilt })
-    assert.equal(await fault(bytesOf(reading, 0, MIB)), 'conflict')
+    const corrupt = served(file, { read: async () => new Uint8Array(MIB) })
+    const reading = await open(getter, file.manifest.root, { own: corrupt })
+    assert.equal(await faultCodeOf(bytesOf(reading, 0, MIB)), 'conflict')
     const right = await open(getter, file.manifest.root, { own: served(file) })
     assert.ok((await bytesOf(right, 1, 3 * MIB)).equals(file.bytes.subarray(1)))
     assert.deepEqual(getter.downloads.list(), [])

@@ -1,5 +1,5 @@
 /**
- * Runs docs/teaching/course.md as printed. Its ports are fixed, so it gets a network namespace.
+ * Runs the shell commands of docs/teaching/course.md verbatim. They use fixed ports, so they run in a network namespace.
  */
 import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'
@@ -9,11 +9,11 @@ import { dirname, join } from 'node:path'
 import { promisify } from 'node:util'
 import { BIN, Lan, runCli, whyNoNamespaces } from '../../src/testnet/index.ts'
 
-const whyNot = await whyNoNamespaces()
+const skipReason = await whyNoNamespaces()
 
-describe(`the course workflows${whyNot === undefined ? '' : ` (skipped: ${whyNot})`}`, () => {
-  it('run as the manual prints them', async function () {
-    if (whyNot !== undefined) this.skip()
+describe(`the course workflows${skipReason === undefined ? '' : ` (skipped: ${skipReason})`}`, () => {
+  it('run exactly as written in the manual', async function () {
+    if (skipReason !== undefined) this.skip()
     const page = await readFile(join(import.meta.dirname, '../../docs/teaching/course.md'), 'utf8')
     const script = [...page.matchAll(/^```sh\n([\s\S]*?)^```$/gm)].map(match => match[1]).join('')
     await using lan = await Lan.create({ hosts: 1, number: 32 })

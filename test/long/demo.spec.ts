@@ -9,7 +9,7 @@ import { perTest } from '../support/per-test.ts'
 import { requires } from '../support/platform.ts'
 
 describe('p2pnode demo', () => {
-  // First, so that the run has ended when its folder goes.
+  // Registered first, so that the process has exited before its folder is removed.
   const test = perTest()
   let folder: string
 
@@ -19,7 +19,7 @@ describe('p2pnode demo', () => {
 
   afterEach(() => rm(folder, { recursive: true, force: true, maxRetries: 5 }))
 
-  it('shows nodes that find, fetch and die, ends with 0, and leaves nothing behind', async () => {
+  it('runs each step once, exits with 0, and leaves no files behind', async () => {
     const run = test.use(new ProgramRun(['demo', '3', '--json'], { env: { TMPDIR: folder } }))
     const steps: unknown[] = []
     for await (const line of run.printed()) steps.push(line.type === 'step' ? line.step : line.type)
@@ -31,7 +31,7 @@ describe('p2pnode demo', () => {
     assert.deepEqual(await readdir(folder), [])
   })
 
-  it('has two sources for the last node to dial, whatever its size, so that one may die', () => {
+  it('gives the last node two directly connected sources at any network size, so that one can be killed', () => {
     for (let nodes = 2; nodes <= 64; nodes++) {
       const getter = nodes - 1
       const edges = DEMO_SHAPE.topology(nodes, seededRandom(DEMO_SHAPE.seed))
@@ -47,7 +47,7 @@ describe('p2pnode demo', () => {
     }
   })
 
-  it('leaves nothing behind when it is interrupted either', async function () {
+  it('exits with 130 and leaves no files behind when interrupted', async function () {
     requires(this, 'POSIX signals')
     const run = test.use(new ProgramRun(['demo', '2', '--json'], { env: { TMPDIR: folder } }))
     await run.line(({ step }) => step === 'link', 120_000)
@@ -55,7 +55,7 @@ describe('p2pnode demo', () => {
     assert.deepEqual(await readdir(folder), [])
   })
 
-  it('starts no more nodes when it is interrupted while it starts some', async function () {
+  it('stops starting nodes when interrupted during startup', async function () {
     requires(this, 'POSIX signals')
     const run = test.use(new ProgramRun(['demo', '4', '--json'], { env: { TMPDIR: folder } }))
     await run.line(({ step }) => step === 'start', 120_000)

@@ -1,5 +1,6 @@
 /**
- * A family fills one album from the page alone. The three nodes listen nowhere, so they meet only through a private DHT on loopback.
+ * A family fills a shared album using only the web UI. The three nodes have no listen addresses, so they discover each other only
+ * through a private DHT on loopback.
  */
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
@@ -41,7 +42,7 @@ describe(`a family album${chromium === undefined ? ' [skipped: no chromium in PA
     const browser = resources.use(await launchChromium(chromium))
     const faults: string[] = []
 
-    /** Does what the launcher does: it starts a node that has no name yet, and opens its page. */
+    /** Imitates the launcher: starts a node that has no name yet, and opens its web UI. */
     const install = async (name: string, w: Words): Promise<Person> => {
       const home = join(root, name)
       await mkdir(home)
@@ -64,12 +65,12 @@ describe(`a family album${chromium === undefined ? ' [skipped: no chromium in PA
     }
     const people = await Promise.all([install('Ana', en), install('Ben', es), install('Cy', en)])
     const [ana, ben, cy] = people
-    const look = async ({ page, w }: Person, view: string): Promise<void> => {
+    const checkView = async ({ page, w }: Person, view: string): Promise<void> => {
       assert.doesNotMatch(await page.locator('body').innerText(), /p2pnode (group|share|follows)| --[a-z]/)
       await inspect(page, `${view}-${w === es ? 'es' : 'en'}`)
     }
     const inAlbum = ({ home }: Person, ...parts: string[]): string => join(home, 'downloads', ALBUM, ...parts)
-    const has = (person: Person, path: string, content: Uint8Array | string) =>
+    const waitForFile = (person: Person, path: string, content: Uint8Array | string) =>
       eventually(
         async () =>
           (await readFile(inAlbum(person, path)).catch(() => undefined))?.equals(Buffer.from(content)) ===
@@ -81,10 +82,10 @@ describe(`a family album${chromium === undefined ? ' [skipped: no chromium in PA
     for (const person of people) {
       const { name, page, w } = person
       await page.getByLabel(w.welcome.name).waitFor()
-      if (person !== cy) await look(person, 'name')
+      if (person !== cy) await checkView(person, 'name')
       await page.keyboard.type(`${name}\n`)
       await see(page, w.welcome.hello(name))
-      if (person !== cy) await look(person, 'offers')
+      if (person !== cy) await checkView(person, 'offers')
     }
 
     // The group, and its backup
@@ -112,22 +113,22 @@ describe(`a family album${chromium === undefined ? ' [skipped: no chromium in PA
       assert.notEqual(link, lost)
       await enter(page.getByRole('searchbox'), link)
       await press(page, w.group.joinNow)
-      // A node whose first attempt reaches nobody keeps trying.
+      // A node keeps retrying if its first attempt reaches no peer.
       await page
         .getByText(w.group.joined(GROUP))
         .or(page.getByText(w.group.notReached(GROUP)))
         .waitFor()
       await page.locator('.members li', { hasText: w.group.founder }).getByText('Ana').waitFor()
     }
-    await look(ana, 'group')
-    await look(ben, 'group')
+    await checkView(ana, 'group')
+    await checkView(ben, 'group')
 
     // The album. Cy's subfolder already has a file.
     await visit(ana.page, en.group.toFolders)
     await see(ana.page, en.folders.none)
-    await look(ana, 'empty')
+    await checkView(ana, 'empty')
     await press(ana.page, en.folders.create)
-    await look(ana, 'create')
+    await checkView(ana, 'create')
     await enter(ana.page.getByLabel(en.folders.name), ALBUM)
     await see(ana.page, en.folders.nobody)
     for (const person of [ben, cy]) {
@@ -135,7 +136,7 @@ describe(`a family album${chromium === undefined ? ' [skipped: no chromium in PA
       await visit(page, w.home.title)
       await press(page, `${w.folders.join}: ${ALBUM}`)
       await page.getByRole('dialog').getByText(w.folders.forGroup(GROUP)).waitFor()
-      await look(person, 'join')
+      await checkView(person, 'join')
       await press(page, w.folders.joinNow)
       await see(page, w.folders.states.empty)
     }
@@ -146,9 +147,9 @@ describe(`a family album${chromium === undefined ? ' [skipped: no chromium in PA
     await press(cy.page, `${en.folders.join}: ${ALBUM}`)
     await press(cy.page, en.folders.joinNow)
     await cy.page.getByLabel(en.folders.shareExisting).press('Space')
-    await look(cy, 'existing')
+    await checkView(cy, 'existing')
     await press(cy.page, en.folders.joinNow)
-    await has(ana, 'Cy/list.txt', 'towels')
+    await waitForFile(ana, 'Cy/list.txt', 'towels')
 
     // Ben adds photos from his phone, and one from his computer.
     const photos = ['beach.png', 'pier.png', 'dunes.png', 'boat.png'].map((name, i) => ({
@@ -171,16 +172,16 @@ describe(`a family album${chromium === undefined ? ' [skipped: no chromium in PA
     await tab.locator('input[type=file]').first().setInputFiles(photos.slice(3))
     await see(ben.page, es.receive.received(4))
     await tab.close()
-    await look(ben, 'add')
+    await checkView(ben, 'add')
     await press(ben.page, es.receive.stop)
     await ben.page.locator('.arrivals').getByText(es.home.uploaded(4)).waitFor()
     for (const person of people)
-      for (const { name, buffer } of photos) await has(person, `Ben/${name}`, buffer)
+      for (const { name, buffer } of photos) await waitForFile(person, `Ben/${name}`, buffer)
     for (const { page } of [ana, cy]) await page.locator('.arrivals').getByText('from Ben').first().waitFor()
 
     // Ana and Ben edit Cy's list while Cy changes it, and save files outside their own subfolders.
     for (const person of [ana, ben]) {
-      await has(person, 'Cy/list.txt', 'towels')
+      await waitForFile(person, 'Cy/list.txt', 'towels')
       await writeFiles(inAlbum(person), { 'Cy/list.txt': 'towels, hats', 'map.txt': person.name })
     }
     await writeFiles(inAlbum(cy, 'Cy'), { 'list.txt': 'towels, sun cream' })
@@ -192,12 +193,12 @@ describe(`a family album${chromium === undefined ? ' [skipped: no chromium in PA
       const choice = button(page, `${w.follow.keep[keep]}: list.txt`)
       await choice.waitFor()
       await see(page, w.folders.strays(1))
-      await look(person, 'problems')
+      await checkView(person, 'problems')
       await choice.press('Enter')
       await choice.waitFor({ state: 'detached' })
-      await has(person, 'Cy/list.txt', keep === 'mine' ? 'towels, hats' : 'towels, sun cream')
+      await waitForFile(person, 'Cy/list.txt', keep === 'mine' ? 'towels, hats' : 'towels, sun cream')
       await press(page, `${w.folders.move}: ${ALBUM}`)
-      await has(cy, `${person.name}/map.txt`, person.name)
+      await waitForFile(cy, `${person.name}/map.txt`, person.name)
     }
     assert.equal(await ana.page.getByText(en.follow.title).count(), 0)
 
@@ -211,18 +212,18 @@ describe(`a family album${chromium === undefined ? ' [skipped: no chromium in PA
     await visit(ana.page, 'p2pnode')
     for (const person of [ana, ben]) {
       await see(person.page, person.w.folders.states.removed)
-      await look(person, 'home')
+      await checkView(person, 'home')
     }
-    await has(ben, 'Cy/list.txt', 'towels, sun cream')
+    await waitForFile(ben, 'Cy/list.txt', 'towels, sun cream')
     await cy.page.getByRole('link', { name: en.remedies.group }).waitFor()
-    await look(cy, 'removed')
+    await checkView(cy, 'removed')
 
     await visit(ben.page, `${es.open}: ${ALBUM}`)
     for (const { name } of photos) await ben.page.getByRole('button', { name }).first().waitFor()
     assert.deepEqual(faults, [])
   })
 
-  it('has an inbox, remedies for an unshared subfolder and an expired address, and a graph of what arrived', async function () {
+  it('has an inbox, remedies for an unshared subfolder and an expired address, and a graph of incoming traffic', async function () {
     if (chromium === undefined) return this.skip()
     await using resources = new AsyncDisposableStack()
     const pages = await GroupPages.start(chromium, resources)
@@ -247,7 +248,7 @@ describe(`a family album${chromium === undefined ? ' [skipped: no chromium in PA
     await press(ben, en.folders.joinNow)
     await button(ben, `${en.folders.addFiles}: Essays`).waitFor()
 
-    // The address expires at once.
+    // Make the upload address expire immediately.
     await ben.route(
       '**/receives',
       route => route.continue({ postData: { ...route.request().postDataJSON(), expiresInMs: 1 } }),
@@ -261,7 +262,7 @@ describe(`a family album${chromium === undefined ? ' [skipped: no chromium in PA
 
     await writeFiles(path, { 'essay.bin': randomBytes(300_000) })
     await see(ana, 'de node1')
-    // The line of no traffic is at a height of 136.
+    // Zero traffic is drawn at y = 136, so a y below 100 shows traffic.
     await eventually(
       async () => /[ L]\d+\.\d \d\d?\.\d/.test((await ana.locator('.graph .in').getAttribute('d')) ?? ''),
       SOON

@@ -13,8 +13,8 @@ const SETTLE_MS = 30_000
 
 type Options = { bootstrap?: string[]; shares?: string[]; rates?: Partial<TransferRates> }
 
-describe('a folder whose getter is killed', () => {
-  it('goes on by itself after kill -9, and leaves nothing but its files', async () => {
+describe('a folder download whose node is killed', () => {
+  it("resumes automatically after kill -9, and leaves only the folder's files", async () => {
     await using stack = new AsyncDisposableStack()
     const folder = await mkdtemp(join(tmpdir(), 'p2pnode-folder-crash-'))
     stack.defer(() => rm(folder, { recursive: true, maxRetries: 5 }))
@@ -39,14 +39,14 @@ describe('a folder whose getter is killed', () => {
     let getter = await start('getter', { bootstrap })
     await eventually(async () => (await getter.status()).catalogue.providers > 0, { within: SETTLE_MS })
     const broken = assert.rejects(getter.get({ target }))
-    const reached = async (): Promise<boolean> => (await download(getter)).bytesDone >= 0.4 * total
+    const reached = async (): Promise<boolean> => (await onlyDownload(getter)).bytesDone >= 0.4 * total
     await eventually(reached, { within: SETTLE_MS, what: 'a part of the folder' })
     await getter.kill()
     getter = await start('getter', { bootstrap })
-    assert.equal((await download(getter)).size, total)
+    assert.equal((await onlyDownload(getter)).size, total)
     await broken
-    await eventually(async () => (await download(getter)).state === 'done', { within: SETTLE_MS })
-    const { path } = await download(getter)
+    await eventually(async () => (await onlyDownload(getter)).state === 'done', { within: SETTLE_MS })
+    const { path } = await onlyDownload(getter)
     const found = (await readdir(path, { recursive: true, withFileTypes: true }))
       .filter(entry => entry.isFile())
       .map(entry =>
@@ -59,8 +59,8 @@ describe('a folder whose getter is killed', () => {
   })
 })
 
-/** The only one. */
-async function download(getter: ProcessNode): Promise<Download> {
+/** Returns the getter's only download. */
+async function onlyDownload(getter: ProcessNode): Promise<Download> {
   const list = await getter.downloads()
   assert.equal(list.length, 1)
   return list[0] as Download

@@ -1,5 +1,5 @@
 /**
- * Folders as large as they get. Minutes; see `npm run test:long`.
+ * Tests of very large folders. They take minutes; see `npm run test:long`.
  */
 
 import assert from 'node:assert/strict'
@@ -23,7 +23,7 @@ async function fill(folder: string, count: number): Promise<void> {
 }
 
 describe(`A folder of ${FILES} files`, () => {
-  it('is shared as one, leaves others their turn, and is not hashed again after a restart', async () => {
+  it('becomes one share, and is not rehashed after a restart', async () => {
     const before = await ShareFixture.start()
     await fill(before.folder.join('s'), FILES)
     const delay = monitorEventLoopDelay({ resolution: 5 })

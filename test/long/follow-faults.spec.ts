@@ -1,5 +1,5 @@
 /**
- * A followed folder when a disk is full or unmounted, and when a node is killed.
+ * Tests a followed folder when a disk is full or unmounted, and when a node is killed.
  */
 import assert from 'node:assert/strict'
 import { execFileSync, spawnSync } from 'node:child_process'
@@ -14,7 +14,7 @@ import { writeTree } from '../support/file-tree.ts'
 const SOON = { within: 90_000 }
 const mayMount = process.platform === 'linux' && spawnSync('unshare', ['-m', 'true']).status === 0
 
-describe(`a followed folder in trouble${mayMount ? '' : ' (skipped: needs Linux and the right to mount)'}`, () => {
+describe(`a followed folder under faults${mayMount ? '' : ' (skipped: needs Linux and the right to mount)'}`, () => {
   let stack: AsyncDisposableStack
   let net: Testnet
   const reaches = (expected: Partial<Follow>) =>
@@ -31,7 +31,7 @@ describe(`a followed folder in trouble${mayMount ? '' : ' (skipped: needs Linux 
     await converges(original, path)
     return path
   }
-  /** A file system that keeps its content while it is unplugged. */
+  /** Creates a file system that retains its content while it is unmounted. */
   async function disk(name: string, size: string) {
     const [store, path] = [join(net.folder, `${name}-store`), join(net.folder, name)]
     for (const folder of [store, path]) await mkdir(folder)

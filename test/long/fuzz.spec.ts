@@ -10,7 +10,7 @@ const MOCHA = 'node_modules/mocha/bin/mocha.js'
 const RUNS = IS_SOAK ? 10 : 1
 
 describe('the property tests', () => {
-  it('hold for values that were never drawn before', async () => {
+  it('pass with new random seeds', async () => {
     const specs: string[] = []
     for await (const path of glob('test/{unit,contract}/**/*.spec.ts'))
       if ((await readFile(path, 'utf8')).includes('fc.assert')) specs.push(path)

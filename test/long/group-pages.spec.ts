@@ -1,6 +1,6 @@
 /**
- * Groups and followed folders on the page: refusals, conflicts, roles, hostile names and axe. `P2PNODE_SCREENSHOTS` names a folder for
- * a picture of each view.
+ * Tests groups and followed folders in the web UI: refusals, conflicts, roles, hostile names and accessibility (axe). Set
+ * `P2PNODE_SCREENSHOTS` to a folder to save a screenshot of each view.
  */
 import assert from 'node:assert/strict'
 import { mkdir, readFile, rename, rm, symlink } from 'node:fs/promises'
@@ -19,8 +19,8 @@ const LABEL = '<i>Ben/..'
 const FOLDER = 'Photos &amp; more'
 const chromium = await findChromium()
 
-describe(`groups and follows on the page${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}`, () => {
-  it('closes the question who may see a file when the node changes its network', async function () {
+describe(`the web UI for groups and follows${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}`, () => {
+  it('closes the audience dialog for a dropped file when the node leaves its group', async function () {
     if (chromium === undefined) return this.skip()
     await using resources = new AsyncDisposableStack()
     const pages = await GroupPages.start(chromium, resources)
@@ -40,7 +40,7 @@ describe(`groups and follows on the page${chromium === undefined ? ' [skipped: n
     assert.deepEqual(await pages.net.node(0).shares(), [])
   })
 
-  it('asks before a removal strands a last copy, and shows that no member has confirmed it', async function () {
+  it('asks for confirmation before removing the holder of a last replica, and shows the removal as unconfirmed', async function () {
     if (chromium === undefined) return this.skip()
     await using resources = new AsyncDisposableStack()
     const pages = await GroupPages.start(chromium, resources)
@@ -63,7 +63,7 @@ describe(`groups and follows on the page${chromium === undefined ? ' [skipped: n
     pages.assertClean()
   })
 
-  it('gets a last copy back before its holder is removed', async function () {
+  it('restores a last replica before its holder is removed', async function () {
     if (chromium === undefined) return this.skip()
     await using resources = new AsyncDisposableStack()
     const pages = await GroupPages.start(chromium, resources)
@@ -91,12 +91,12 @@ describe(`groups and follows on the page${chromium === undefined ? ' [skipped: n
     ['en-GB', en],
     ['es-ES', es]
   ] as const)
-    it(`work by keyboard in ${locale}, from a refused join to a removal`, async function () {
+    it(`works by keyboard in ${locale}, from a refused join to a member's removal`, async function () {
       if (chromium === undefined) return this.skip()
       await using resources = new AsyncDisposableStack()
       const pages = await GroupPages.start(chromium, resources)
       const [founder, member] = [pages.net.node(0), pages.net.node(1)]
-      const look = (page: Page, view: string) => inspect(page, `${view}-${locale}`)
+      const checkView = (page: Page, view: string) => inspect(page, `${view}-${locale}`)
       const press = (page: Page, name: string) => button(page, name).last().press('Enter')
       const visit = (page: Page, name: string) => page.getByRole('link', { name }).first().press('Enter')
       const photos = pages.path(0, FOLDER)
@@ -106,18 +106,18 @@ describe(`groups and follows on the page${chromium === undefined ? ' [skipped: n
       await writeFiles(pages.path(0, 'Notes'), { 'thesis.txt': 'three years' })
       await member.connect(founder.address)
       await founder.put({ path: pages.path(0, 'Notes'), replicas: 1 })
-      // The policy of the page keeps out scripts that are not its own, such as axe.
+      // The page's content security policy would block injected scripts such as axe.
       const options = { locale, bypassCSP: true }
       const [ana, ben] = await Promise.all([pages.open(0, options), pages.open(1, options)])
 
       await visit(ana, w.group.open)
       await ana.getByLabel(w.group.name).waitFor()
-      await look(ana, 'open')
+      await checkView(ana, 'open')
       await enter(ana.getByLabel(w.group.name), GROUP)
       await press(ana, w.group.createNow)
       await enter(ana.getByLabel(w.group.label), LABEL)
       const link = await ana.getByRole('dialog').getByLabel(w.group.link).inputValue()
-      await look(ana, 'invitation')
+      await checkView(ana, 'invitation')
       await ana.keyboard.press('Escape')
 
       await press(ben, w.invite)
@@ -127,12 +127,12 @@ describe(`groups and follows on the page${chromium === undefined ? ' [skipped: n
       await ben.getByText(w.group.strandedHeld('Notes')).waitFor()
       await press(ben, w.group.joinNow)
       assert.equal(await ben.locator('dialog :invalid[type=checkbox]:focus').count(), 1)
-      await look(ben, 'join')
+      await checkView(ben, 'join')
       await ben.getByLabel(w.group.force).press('Space')
       await press(ben, w.group.joinNow)
       await ben.getByText(w.group.joined(GROUP)).waitFor()
       await ana.getByText(w.group.online, { exact: true }).waitFor()
-      await look(ana, 'members')
+      await checkView(ana, 'members')
 
       await eventually(async () => (await member.search('lake')).hits.length > 0, SOON)
       await visit(ben, w.home.title)
@@ -142,7 +142,7 @@ describe(`groups and follows on the page${chromium === undefined ? ' [skipped: n
       await visit(ben, w.home.title)
       await enter(ben.getByRole('searchbox'), 'photos')
       await ben.getByLabel(w.browse.select(FOLDER)).press('Space')
-      await look(ben, 'hits')
+      await checkView(ben, 'hits')
       await button(ben, `${w.follow.follow}: ${FOLDER}`).press('Enter')
       await visit(ben, w.transfers)
       await ben.getByRole('link', { name: `${w.open}: ${FOLDER}` }).waitFor()
@@ -156,7 +156,7 @@ describe(`groups and follows on the page${chromium === undefined ? ' [skipped: n
       await rename(join(photos, 'old'), pages.path(0, 'old'))
       await button(ben, `${w.follow.confirm}: ${FOLDER}`).waitFor()
       assert.equal(await ben.getByText('--yes').count(), 0)
-      await look(ben, 'follows')
+      await checkView(ben, 'follows')
       await press(ben, `${w.follow.confirm}: ${FOLDER}`)
       await press(ben, w.follow.confirmNow)
       await eventually(
@@ -191,11 +191,11 @@ describe(`groups and follows on the page${chromium === undefined ? ' [skipped: n
       await button(ben, `${w.removeShort}: ${FOLDER}`).waitFor()
       await visit(ben, w.group.removedFrom(GROUP))
       await ben.getByText(w.group.removedHelp).waitFor()
-      await look(ben, 'removed')
+      await checkView(ben, 'removed')
       await press(ben, w.group.leave)
       await press(ben, w.group.leaveNow)
       await ben.getByLabel(w.group.force).press('Space')
-      await look(ben, 'leave')
+      await checkView(ben, 'leave')
       await press(ben, w.group.leaveNow)
       await ben.getByText(w.group.left).waitFor()
 

@@ -30,10 +30,10 @@ async function afterHandshake(scenario: 'webrtc-member' | 'webrtc-removed'): Pro
   }
 }
 
-describe(`a non-member that reaches a member${ifRouters}`, () => {
+describe(`a non-member that connects to a group member${ifRouters}`, () => {
   skipWithoutRouters()
 
-  it('gets no stream over a relay', async () => {
+  it('cannot open a stream over a relay', async () => {
     assert.deepEqual(await outcomeOf('relay'), {
       noTicket: REFUSED,
       foreignTicket: REFUSED,
@@ -41,7 +41,7 @@ describe(`a non-member that reaches a member${ifRouters}`, () => {
     })
   })
 
-  it('gets no stream after a complete WebRTC handshake', async () => {
+  it('cannot open a stream after a complete WebRTC handshake', async () => {
     assert.deepEqual(
       [await afterHandshake('webrtc-member'), await afterHandshake('webrtc-removed')],
       [SERVED, REFUSED]

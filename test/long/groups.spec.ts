@@ -23,7 +23,7 @@ async function pathTo(node: ProcessNode, other: ProcessNode): Promise<string | u
 describe(`a group across homes${ifRouters}`, () => {
   skipWithoutRouters()
 
-  it('admits a newcomer while the founder is offline, and neither a stranger nor a removed member', async () => {
+  it('admits an invited node while the founder is offline, rejects non-members and disconnects a removed member', async () => {
     await using net = await HomeNodes.create({
       homes: ['plain', 'plain', 'random-ports', 'plain'],
       servers: 1
@@ -52,7 +52,7 @@ describe(`a group across homes${ifRouters}`, () => {
     assert.ok((await dee.group.join(link)).isReached)
     console.log(`      300 MB in ${(await findsAndFetches(dee, ben, 300 * MB)).toFixed(1)} s`)
     assert.equal(await pathTo(dee, ben), 'direct')
-    // More than one address gets from this relay in the open network.
+    // This exceeds the relay's quota per address in the open network.
     await findsAndFetches(dee, cy, 75 * MB)
     assert.equal(await pathTo(dee, cy), 'relayed')
 
@@ -68,7 +68,7 @@ describe(`a group across homes${ifRouters}`, () => {
     console.log(`      cut off after ${Math.round(performance.now() - start)} ms`)
   })
 
-  it('sends to a device through a relay', async () => {
+  it("sends a file to a member's device through a relay", async () => {
     await using net = await HomeNodes.create({ homes: ['random-ports', 'random-ports'], servers: 1 })
     const server = await net.start({ server: 0 }, 'server', undefined, { relay: 100 * MB })
     const [ana, ben] = [await net.start({ home: 0 }, 'ana'), await net.start({ home: 1 }, 'ben')]
@@ -107,7 +107,7 @@ describe(`a group across homes${ifRouters}`, () => {
 })
 
 describe('a group on the command line', () => {
-  it('joins from standard input, and sends with a code inside and outside', async () => {
+  it('joins with a link from stdin, and sends files by code inside and outside the group', async () => {
     await using net = await Testnet.start({ nodes: 3, topology: () => [], isolation: 'process' })
     const [founder, member, outsider] = net.nodes as [ProcessNode, ProcessNode, ProcessNode]
     assert.equal((await founder.cli('group', 'create', 'family')).code, 0)
@@ -156,7 +156,7 @@ describe('a group on the command line', () => {
     assert.deepEqual(await (await net.restart(1)).shares(), [])
   })
 
-  it('is wholly on one side after kill -9 during a switch', async () => {
+  it('leaves the node fully in or fully out of the group after kill -9 during create or leave', async () => {
     await using net = await Testnet.start({ nodes: 1, isolation: 'process' })
     const path = join(net.node(0).folder, 'private.txt')
     await writeFile(path, 'private')

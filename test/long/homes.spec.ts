@@ -8,7 +8,7 @@ import {
   skipWithoutRouters
 } from '../network/home-nodes.ts'
 
-const whyUnmapped = await whyNoMapping()
+const mappingSkipReason = await whyNoMapping()
 const ADDRESS = '/ip4/11.2.0.1/tcp/4801'
 const HOUR_MS = 60 * 60_000
 const WITHIN = { within: 30_000 }
@@ -17,8 +17,8 @@ describe(`three homes without a server${ifRouters}`, () => {
   skipWithoutRouters()
 
   for (const kind of ['mapping', 'forwarding'] as const) {
-    it(`a home with a ${kind} router gives two others a direct connection`, async function () {
-      if (kind === 'mapping' && whyUnmapped !== undefined) this.skip()
+    it(`a home with a ${kind} router lets two other homes connect directly by hole punching`, async function () {
+      if (kind === 'mapping' && mappingSkipReason !== undefined) this.skip()
       await using net = await HomeNodes.create({ homes: [kind, 'plain', 'plain'], servers: 0 })
       const ana = await net.start(
         { home: 0 },
@@ -40,11 +40,11 @@ describe(`three homes without a server${ifRouters}`, () => {
   }
 })
 
-describe(`clocks that differ${ifRouters}`, () => {
+describe(`clock skew${ifRouters}`, () => {
   skipWithoutRouters()
 
   for (const hours of [2, 3, -2, 24, -24]) {
-    it(`a home whose clock differs by ${hours} hours exchanges files over a relay, and doctor names the clock`, async () => {
+    it(`a home whose clock is off by ${hours} hours exchanges files over a relay, and doctor reports the skew`, async () => {
       await using net = await HomeNodes.create({ homes: ['plain', 'random-ports'], servers: 1 })
       const server = await net.start({ server: 0 }, 'server')
       const [ana, ben] = await Promise.all([
@@ -56,9 +56,9 @@ describe(`clocks that differ${ifRouters}`, () => {
       await findsAndFetches(ana, ben, 300_000)
       await findsAndFetches(server, ana, 300_000)
       await findsAndFetches(ana, server, 300_000)
-      const namesClock = async (): Promise<void> =>
+      const reportsSkew = async (): Promise<void> =>
         assert.match(JSON.stringify((await ana.cli('doctor')).objects), /this machine's clock is \d+ minutes/)
-      await eventually(namesClock, WITHIN)
+      await eventually(reportsSkew, WITHIN)
     })
   }
 })

@@ -1,5 +1,5 @@
 /**
- * Heads, pages and announcements of peers that lie, and the catalogue exchange under attack.
+ * Tests the catalog exchange under attack, with forged or invalid heads, pages and announcements.
  */
 import assert from 'node:assert/strict'
 import { writeFile } from 'node:fs/promises'
@@ -15,14 +15,14 @@ import { BAD_PAGES, BAD_REQUESTS, multihash, PAGE, REFUSED } from '../network/ho
 import { CATALOG, type Counts, Siege } from '../network/siege.ts'
 import { type Bytes, HostileProvider, pageOf, rawEntry, utf8 } from '../support/hostile-catalogue.ts'
 
-describe('the catalogue and hostile providers', () => {
+describe('the catalog with hostile providers', () => {
   let siege: Siege
   before(async () => {
     siege = await Siege.start()
   })
   after(async () => await siege[Symbol.asyncDispose]())
   afterEach(async () => {
-    await eventually(knowsNothingElse)
+    await eventually(assertOnlyRealEntries)
     await siege.lift()
   })
 
@@ -30,40 +30,41 @@ describe('the catalogue and hostile providers', () => {
     return await HostileProvider.on(await siege.attacker())
   }
 
-  /** Only what the two real nodes share is known. */
-  async function knowsNothingElse(): Promise<void> {
+  /** Asserts that both real nodes' catalogs contain only the two real entries. */
+  async function assertOnlyRealEntries(): Promise<void> {
     assert.equal((await siege.node.status()).catalogue.entries, 2)
     assert.equal((await siege.honest.status()).catalogue.entries, 2)
   }
 
   for (const { name, counts, say } of REFUSED) {
-    it(`refuses an announcement with ${name}, and tells nobody`, async () => {
+    it(`rejects an announcement with ${name}, and does not forward it`, async () => {
       const hostile = await provider()
       const heads = (await siege.counts('catalogue')).heads
       await siege.counted('catalogue', counts, () => say(hostile, siege))
       assert.equal((await siege.counts('catalogue')).heads, heads)
-      await knowsNothingElse()
-      // What is refused is not passed on: the only way to the honest neighbour is through the node.
-      const heard = Object.keys(await siege.counts('catalogue', siege.honest))
+      await assertOnlyRealEntries()
+      // The announcement was not forwarded: the honest neighbour can be reached only through the node.
+      const counterNames = Object.keys(await siege.counts('catalogue', siege.honest))
       assert.deepEqual(
-        heard.filter(key => key.startsWith('announcement-')),
+        counterNames.filter(key => key.startsWith('announcement-')),
         []
       )
     })
   }
 
   for (const { name, counts, strikes = 0, pages = [PAGE], spoiled, ...answers } of BAD_PAGES) {
-    it(`takes nothing from a provider with ${name}`, async () => {
+    it(`accepts no entries from a provider with ${name}`, async () => {
       const hostile = await provider()
       const { envelope } = await hostile.state(pages, spoiled)
       Object.assign(hostile, answers)
-      const struck = await siege.counts('links')
+      const linkCountsBefore = await siege.counts('links')
       await siege.counted('catalogue', counts, () => hostile.push([envelope]))
       assert.equal(
-        ((await siege.counts('links'))['strike-malformed'] ?? 0) - (struck['strike-malformed'] ?? 0),
+        ((await siege.counts('links'))['strike-malformed'] ?? 0) -
+          (linkCountsBefore['strike-malformed'] ?? 0),
         strikes
       )
-      await knowsNothingElse()
+      await assertOnlyRealEntries()
       await hostile.withdraw()
     })
   }
@@ -82,7 +83,7 @@ describe('the catalogue and hostile providers', () => {
     })
   }
 
-  it('does not bring back what a provider has replaced', async () => {
+  it('does not restore entries from a head that its provider has superseded', async () => {
     const hostile = await provider()
     const old = await hostile.state([PAGE])
     await hostile.announce(old)
@@ -97,10 +98,10 @@ describe('the catalogue and hostile providers', () => {
       await hostile.announce(again)
       await hostile.push([again.envelope])
     })
-    await knowsNothingElse()
+    await assertOnlyRealEntries()
   })
 
-  it('takes the first of two statements under one number', async () => {
+  it('keeps the first of two heads with the same sequence number', async () => {
     const hostile = await provider()
     const first = await hostile.state([PAGE])
     await hostile.push([first.envelope])
@@ -112,7 +113,7 @@ describe('the catalogue and hostile providers', () => {
     await hostile.withdraw()
   })
 
-  it('pulls the truth when the changes that are told do not lead to it', async () => {
+  it('pulls the pages if an announced delta does not match the head', async () => {
     const hostile = await provider()
     const base = await hostile.state([PAGE])
     await hostile.push([base.envelope])
@@ -127,27 +128,27 @@ describe('the catalogue and hostile providers', () => {
     await hostile.withdraw()
   })
 
-  it('lets nobody change what the node says itself', async () => {
+  it("ignores replays of the node's own heads", async () => {
     const hostile = await provider()
-    const old = await ownHead(hostile, siege.node.peerId)
+    const old = await fetchHead(hostile, siege.node.peerId)
     const more = join(siege.node.folder, 'more.txt')
     await writeFile(more, 'more')
     await siege.node.share(more)
     await eventually(async () => (await siege.honest.status()).catalogue.entries === 3)
-    const current = await ownHead(hostile, siege.node.peerId)
+    const current = await fetchHead(hostile, siege.node.peerId)
     assert.ok(current.seq > old.seq)
     await siege.counted('catalogue', { 'head-own': 2 }, async () => {
       await hostile.push([old.envelope, current.envelope])
     })
-    assert.deepEqual(await ownHead(hostile, siege.node.peerId), current)
+    assert.deepEqual(await fetchHead(hostile, siege.node.peerId), current)
     assert.equal((await siege.node.status()).catalogue.entries, 3)
     await siege.node.unshare(more)
     await eventually(async () => (await siege.honest.status()).catalogue.entries === 2)
   })
 
-  it('keeps what the honest neighbour says when others replay its old heads', async () => {
+  it("keeps the honest neighbour's entries when an attacker replays its old head", async () => {
     const hostile = await provider()
-    const old = await ownHead(hostile, siege.honest.peerId)
+    const old = await fetchHead(hostile, siege.honest.peerId)
     const more = join(siege.honest.folder, 'more.txt')
     await writeFile(more, 'more')
     await siege.honest.share(more)
@@ -158,11 +159,11 @@ describe('the catalogue and hostile providers', () => {
     await eventually(async () => (await siege.node.status()).catalogue.entries === 2)
   })
 
-  it('keeps one head and one set of entries of a provider that announces for ever', async () => {
+  it('stores one head and one set of entries for a provider that announces continuously', async () => {
     const hostile = await provider()
     const before = await siege.counts('catalogue')
     await siege.counted('catalogue', { heads: 1 }, async () => {
-      // 500 at once and 50/s are heard: so many are too many also when this machine is slow to say them.
+      // The rate limit is a burst of 500, then 50/s. 1,500 exceed it even if this machine sends them slowly.
       for (let i = 0; i < 1_500; i++) {
         const added = [rawEntry(`bait/${'x'.repeat(200)}${i}`)]
         await hostile.announce(await hostile.state([pageOf(added)]), { baseSeq: 1, added })
@@ -174,7 +175,7 @@ describe('the catalogue and hostile providers', () => {
     const now = await siege.counts('catalogue')
     assert.equal(grown('heads', now), 1)
     assert.ok(grown('entries', now) <= 1)
-    // Only so much goes on to others.
+    // Forwarding to other peers is limited too.
     assert.ok(
       grown('announcement-over-budget', now) + grown('announcement-over-neighbour-share', now) > 0,
       JSON.stringify(now)
@@ -182,7 +183,7 @@ describe('the catalogue and hostile providers', () => {
     await hostile.withdraw()
   })
 
-  it('pulls from others while many providers keep it waiting', async () => {
+  it('pulls from an honest provider while many other providers stall', async () => {
     const host = await siege.attacker()
     const stalling = await HostileProvider.on(host)
     stalling.onList = () => new Promise(() => {})
@@ -197,16 +198,16 @@ describe('the catalogue and hostile providers', () => {
     await eventually(() => stalling.asked > 0)
     const honest = await provider()
     const { envelope } = await honest.state([pageOf([rawEntry('fine/one.txt')])])
-    // A stalled pull is given up only after a minute, which is longer than this waits.
+    // A stalled pull times out only after a minute, which is longer than this test waits.
     await honest.push([envelope])
     await eventually(async () => (await siege.node.search({ text: 'fine', ttl: 1 })).hits.length === 1)
     await honest.withdraw()
   })
 
-  it('holds no more than one page for a peer that pulls and never reads', async () => {
+  it('resets excess streams from a peer that requests pages and never reads, and recovers afterwards', async () => {
     const host = await siege.attacker()
     const streams = []
-    const { hashes } = await ownHead(await HostileProvider.on(host), siege.node.peerId)
+    const { hashes } = await fetchHead(await HostileProvider.on(host), siege.node.peerId)
     for (let i = 0; i < 32; i++) {
       const stream = await host.open(CATALOG)
       stream.stopReading()
@@ -232,13 +233,13 @@ describe('the catalogue and hostile providers', () => {
   })
 })
 
-/** An envelope of this host around anything. */
+/** Seals an arbitrary payload in a head envelope signed by the hostile host. */
 async function sealed({ host }: HostileProvider, payload: Uint8Array): Promise<Bytes> {
   return Uint8Array.from(await host.seal(payload, { domain: 'p2pnode-head', type: '/p2pnode/head/1' }))
 }
 
-/** What the node says when it is asked for the pages of a provider. */
-async function ownHead(
+/** Requests a provider's page list from the node, and returns the head's sequence number and envelope, and the page hashes. */
+async function fetchHead(
   { host }: HostileProvider,
   provider: string
 ): Promise<{ seq: number; envelope: Bytes; hashes: Bytes }> {

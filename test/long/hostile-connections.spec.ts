@@ -1,5 +1,5 @@
 /**
- * What strangers can do with connections alone, and with the protocols of the library itself.
+ * Attacks by untrusted peers on the connection layer and on libp2p's built-in protocols.
  */
 import assert from 'node:assert/strict'
 import { connect, type Socket } from 'node:net'
@@ -21,11 +21,11 @@ import { frameOf, garbage, HostileHost } from '../support/hostile-host.ts'
 const IDENTIFY = '/ipfs/id/1.0.0'
 const IDENTIFY_PUSH = '/ipfs/id/push/1.0.0'
 const PING = '/ipfs/ping/1.0.0'
-/** Connections per second from one IP that the node takes, and those that may be without a handshake. */
+/** The node's limits on inbound connections: per second from one IP address, and pending a handshake. */
 const PER_SECOND = 50
 const PENDING = 100
 
-/** What a peer says about itself, before or after it has connected. */
+/** Hostile identify responses. Each attack is set up before the peer connects. */
 const IDENTITIES: Array<{ name: string; agent?: string; attack: (host: HostileHost) => Promise<unknown> }> = [
   {
     name: 'an agent of 6,000 control characters',
@@ -38,16 +38,19 @@ const IDENTITIES: Array<{ name: string; agent?: string; attack: (host: HostileHo
       for (let i = 0; i < 200; i++) await host.handle(`/${'../'.repeat(i % 7)}\u0000\u202e/${i}`, () => {})
     }
   },
-  { name: 'garbage', attack: host => speaking(host, IDENTIFY, frameOf(garbage(2_000))) },
-  { name: 'a frame of 4 GiB', attack: host => speaking(host, IDENTIFY, frameOf(garbage(10), 2 ** 32 - 1)) },
+  { name: 'garbage', attack: host => respondWith(host, IDENTIFY, frameOf(garbage(2_000))) },
+  {
+    name: 'a frame of 4 GiB',
+    attack: host => respondWith(host, IDENTIFY, frameOf(garbage(10), 2 ** 32 - 1))
+  },
   {
     name: 'a length that never ends',
-    attack: host => speaking(host, IDENTIFY, new Uint8Array(2_000).fill(0xff))
+    attack: host => respondWith(host, IDENTIFY, new Uint8Array(2_000).fill(0xff))
   },
-  { name: 'nothing', attack: host => speaking(host, IDENTIFY, new Uint8Array()) }
+  { name: 'nothing', attack: host => respondWith(host, IDENTIFY, new Uint8Array()) }
 ]
 
-describe('a node and hostile connections', () => {
+describe('a node under connection attacks', () => {
   let siege: Siege
   before(async () => {
     siege = await Siege.start()
@@ -56,7 +59,7 @@ describe('a node and hostile connections', () => {
   afterEach(async () => await siege.lift())
 
   for (const { name, agent, attack } of IDENTITIES) {
-    it(`survives a peer that says ${name} about itself`, async () => {
+    it(`survives a peer whose identify response contains ${name}`, async () => {
       const host = await siege.stranger(agent === undefined ? {} : { agent })
       await attack(host)
       await host.connect(siege.node.address)
@@ -67,7 +70,7 @@ describe('a node and hostile connections', () => {
     })
   }
 
-  it('survives floods of pings, of identify pushes and of topics', async () => {
+  it('survives floods of pings, identify pushes and topic subscriptions', async () => {
     const host = await siege.attacker()
     const streams = []
     for (const protocol of [PING, IDENTIFY_PUSH]) {
@@ -84,18 +87,18 @@ describe('a node and hostile connections', () => {
     for (const stream of streams) stream.reset()
   })
 
-  it('survives messages on the topic that are longer than what it reads', async () => {
+  it('survives an oversized message on the announcement topic', async () => {
     const host = await siege.attacker()
     await host.publish(TOPIC, new Uint8Array(2 * 1024 * 1024))
     await siege.unharmed()
-    // Whoever sends that is not heard on the topic any more; others are.
+    // The sender is now ignored on the topic, but other peers are not.
     const honest = await HostileProvider.on(await siege.attacker())
     await honest.announce(await honest.state([pageOf([rawEntry('fine/one.txt')])]))
     await eventually(async () => (await siege.node.status()).catalogue.entries === 3)
     await honest.withdraw()
   })
 
-  it('keeps four connections of one peer', async () => {
+  it('keeps at most four connections per peer', async () => {
     const host = await siege.attacker()
     await siege.counted('connections', { 'too-many-of-peer': 16 }, async () => {
       for (let i = 0; i < 19; i++) await host.connectAgain().catch(() => undefined)
@@ -103,13 +106,13 @@ describe('a node and hostile connections', () => {
     await eventually(() => host.host.getConnections().length === 4)
   })
 
-  it('lets newcomers in, and keeps its neighbours, when a crowd opens 320 connections', async () => {
+  it('accepts a new peer, and keeps its neighbours, when 80 hosts open 320 connections', async () => {
     const crowd: Libp2p[] = []
     try {
       for (let i = 0; i < 80; i++) {
-        const host = await mute()
+        const host = await createBareHost()
         crowd.push(host)
-        // The node takes 50 a second of one IP, so some must be tried again.
+        // The node accepts 50 connections per second from one IP address, so some dials need a retry.
         const dial = () => host.dial(multiaddr(siege.node.address), { force: true })
         for (let j = 0; j < 4; j++) await eventually(dial)
       }
@@ -123,7 +126,7 @@ describe('a node and hostile connections', () => {
     }
   })
 
-  it('goes on while a peer comes, says hello and goes, fifty times', async () => {
+  it('survives a peer that connects, sends a hello and disconnects fifty times', async () => {
     const host = await siege.stranger()
     for (let i = 0; i < 50; i++) {
       await eventually(() => host.connect(siege.node.address))
@@ -133,10 +136,10 @@ describe('a node and hostile connections', () => {
     await eventually(async () => !(await siege.isNeighbour(host)))
   })
 
-  it('lets newcomers in while a hundred sockets say nothing, and some talk nonsense', async () => {
+  it('accepts a new peer while over a hundred sockets stay silent or send garbage', async () => {
     const sockets: Socket[] = []
     try {
-      // The pauses keep below the library's limit for each second, which runs in real time. Longer ones do no harm.
+      // The delays keep the rate below libp2p's per-second limit, which uses the real clock. Longer delays are harmless.
       while (sockets.length < PENDING + PER_SECOND / 2) {
         for (let i = 0; i < PER_SECOND / 2; i++) sockets.push(await silentSocket(siege.node.address))
         for (const socket of sockets.slice(-5)) socket.write(garbage(500))
@@ -151,7 +154,7 @@ describe('a node and hostile connections', () => {
     }
   })
 
-  it('stops, whatever is held open', async () => {
+  it('shuts down even if a peer holds streams open and stalls requests', async () => {
     await using other = await Siege.start()
     const root = (await other.node.shares())[0]?.cid as string
     const { host, link } = await other.neighbour()
@@ -182,7 +185,7 @@ describe('a node and hostile connections', () => {
 })
 
 describe('the connection guard', () => {
-  it('makes room for newcomers by closing idle connections, the oldest first, and none that is in use', async () => {
+  it('closes idle connections at its limit, oldest first, and never a connection in use', async () => {
     await using owner = await HostileHost.start()
     const crowd = await Promise.all(Array.from({ length: 8 }, () => HostileHost.start()))
     const [neighbour, busy] = crowd as [HostileHost, HostileHost]
@@ -213,8 +216,8 @@ describe('the connection guard', () => {
   })
 })
 
-/** A host that can connect, and nothing else. */
-async function mute(): Promise<Libp2p> {
+/** Creates a libp2p host that can dial but runs no protocols. */
+async function createBareHost(): Promise<Libp2p> {
   return await createLibp2p({
     transports: [tcp()],
     connectionEncrypters: [noise()],
@@ -223,8 +226,8 @@ async function mute(): Promise<Libp2p> {
   })
 }
 
-/** Answers a protocol of the library with `bytes`, and then with silence. */
-async function speaking(host: HostileHost, protocol: string, bytes: Uint8Array): Promise<void> {
+/** Makes `host` respond to a built-in libp2p protocol with `bytes` and then stay silent. */
+async function respondWith(host: HostileHost, protocol: string, bytes: Uint8Array): Promise<void> {
   await host.host.unhandle(protocol)
   await host.serve(protocol, async stream => {
     if (bytes.length > 0) stream.send(bytes)

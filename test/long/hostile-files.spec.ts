@@ -1,5 +1,5 @@
 /**
- * The transfer of files with peers that break every rule of it, on either side.
+ * Tests file transfer with hostile clients and hostile servers that violate the protocol.
  */
 import assert from 'node:assert/strict'
 import { readdir, readFile, writeFile } from 'node:fs/promises'
@@ -58,22 +58,22 @@ describe('a node that serves files to hostile clients', () => {
     })
   }
 
-  it('refuses blocks that the file does not have, and goes on', async () => {
+  it('refuses out-of-range block requests, and keeps serving the stream', async () => {
     const stream = await (await siege.attacker()).open(FILE)
     for (const index of [2, 63, 16 * MIB - 1]) {
       stream.send(blocks(1, root, index))
-      assert.deepEqual(await answer(stream), { type: 'refused', id: 1, reason: 'bad-request' })
+      assert.deepEqual(await readResponse(stream), { type: 'refused', id: 1, reason: 'bad-request' })
     }
     stream.send(request({ type: 'get-have', id: 2, root, first: 262_144 }))
-    assert.deepEqual(await answer(stream), { type: 'refused', id: 2, reason: 'bad-request' })
+    assert.deepEqual(await readResponse(stream), { type: 'refused', id: 2, reason: 'bad-request' })
     stream.send(request({ type: 'get-blocks', id: 2, root, blocks: [1], skip: MIB }))
-    assert.deepEqual(await answer(stream), { type: 'refused', id: 2, reason: 'bad-request' })
+    assert.deepEqual(await readResponse(stream), { type: 'refused', id: 2, reason: 'bad-request' })
     stream.send(blocks(3, root, 1))
-    const found = await answer(stream)
+    const found = await readResponse(stream)
     assert.deepEqual([found?.type, found?.type === 'block' && found.length], ['block', 1_200_000 - MIB])
   })
 
-  it('says of a file for others just what it says of one that it does not have', async () => {
+  it('responds to requests for a restricted file exactly as for an unknown file', async () => {
     const secret = join(siege.node.folder, 'secret.txt')
     await writeFile(secret, 'for honest eyes only')
     const { id } = await siege.node.share(secret, { to: [siege.honest.peerId] })
@@ -82,21 +82,21 @@ describe('a node that serves files to hostile clients', () => {
     )
     const hidden = (await siege.node.shares()).find(share => share.id === id)!.cid!
     const stream = await (await siege.attacker()).open(FILE)
-    for (const ask of [
+    for (const makeRequest of [
       (of: string): FileMessage => ({ type: 'get-manifest', id: 1, root: of }),
       (of: string): FileMessage => ({ type: 'get-have', id: 1, root: of, first: 0 }),
       (of: string): FileMessage => ({ type: 'get-blocks', id: 1, root: of, blocks: [0] }),
       (of: string): FileMessage => ({ type: 'get-sources', id: 1, root: of })
     ]) {
-      stream.send(request(ask(UNKNOWN)))
+      stream.send(request(makeRequest(UNKNOWN)))
       const unknown = await stream.frame()
-      stream.send(request(ask(hidden)))
+      stream.send(request(makeRequest(hidden)))
       assert.deepEqual(await stream.frame(), unknown)
     }
     const watched = async (of: string) => {
       const watch = await (await siege.attacker()).open(HAVE_PROTOCOL)
       watch.send(request({ type: 'watch', id: 1, root: of }))
-      return await answer(watch)
+      return await readResponse(watch)
     }
     assert.deepEqual(await watched(root), { type: 'end', id: 1 })
     assert.deepEqual(await watched(hidden), await watched(UNKNOWN))
@@ -109,7 +109,7 @@ describe('a node that serves files to hostile clients', () => {
     await siege.node.unshare(id)
   })
 
-  it('keeps its memory flat for peers that ask, cancel and ask again, and never read', async () => {
+  it('bounds its memory use when peers repeatedly request and cancel blocks without reading', async () => {
     const streams: RawStream[] = []
     for (let peer = 0; peer < 7; peer++) {
       const host = await siege.attacker()
@@ -126,11 +126,11 @@ describe('a node that serves files to hostile clients', () => {
     }
     for (const stream of streams) stream.send(blocks(1_000, root, 0, 1))
     await siege.unharmed()
-    // The promise for all transfers together; asked for were 1,400 MiB.
+    // 96 MiB is the memory bound for all transfers together; the peers requested 1,400 MiB.
     await eventually(() => assert.ok(heldMiB() - before < 96, `${Math.round(heldMiB() - before)} MiB`))
   })
 
-  it('gives the slots of those who take nothing to those who wait', async () => {
+  it('reassigns upload slots from peers that do not read to waiting peers', async () => {
     for (let peer = 0; peer < 9; peer++) {
       const stream = await (await siege.attacker()).open(FILE)
       stream.stopReading()
@@ -139,7 +139,7 @@ describe('a node that serves files to hostile clients', () => {
     const late = await (await siege.attacker()).open(FILE)
     const busy = async (id: number): Promise<FileResponse> => {
       late.send(blocks(id, root, 1))
-      return await answer(late)
+      return await readResponse(late)
     }
     await eventually(async () =>
       assert.deepEqual(await busy(1), { type: 'refused', id: 1, reason: 'busy', position: 2 })
@@ -148,7 +148,7 @@ describe('a node that serves files to hostile clients', () => {
     assert.equal((await busy(2)).type, 'block')
   })
 
-  it('serves others while one reads a few bytes now and then', async () => {
+  it('serves other peers while one peer reads very slowly', async () => {
     const stream = await (await siege.attacker()).open(FILE)
     stream.stopReading()
     stream.send(blocks(1, root, 0, 1))
@@ -165,10 +165,10 @@ describe('a node that serves files to hostile clients', () => {
     await drip
   })
 
-  it('keeps four streams of 1,000 that one connection opens, and serves them', async () => {
+  it('keeps at most four of 1,000 streams opened on one connection, and still serves the first', async () => {
     const host = await siege.attacker()
     const connection = host.host.getConnections()[0]
-    // With the first one the other side is ready; before that the library ends a connection for ten streams.
+    // Once the first stream is open, the remote side is ready. Until then, libp2p closes a connection at ten early streams.
     const first = await host.open(FILE, connection)
     const others = Array.from({ length: 999 }, () => host.open(FILE, connection))
     const opened = await Promise.allSettled(others)
@@ -176,7 +176,7 @@ describe('a node that serves files to hostile clients', () => {
     const streams = opened.flatMap(result => (result.status === 'fulfilled' ? [result.value] : []))
     await eventually(() => streams.filter(({ stream }) => stream.status === 'open').length <= 3)
     first.send(blocks(1, root, 1))
-    assert.equal((await answer(first)).type, 'block')
+    assert.equal((await readResponse(first)).type, 'block')
   })
 })
 
@@ -188,7 +188,7 @@ describe('a node that fetches files from hostile servers', () => {
   after(async () => await siege[Symbol.asyncDispose]())
   afterEach(async () => await siege.lift())
 
-  /** A hostile host that offers `offer`, and does as `lie` says. */
+  /** Starts a hostile host that serves `offer`. It responds honestly to any request that `lie` does not handle. */
   async function server(offer: Offer, lie: Lie = () => false): Promise<HostileHost> {
     const host = await siege.attacker()
     await host.serve(FILE, async stream => {
@@ -212,8 +212,10 @@ describe('a node that fetches files from hostile servers', () => {
       const target = linkTo(root, host)
       const download = async () => (await siege.node.downloads()).find(({ cid }) => cid === root)
       await siege.counted('links', { 'strike-malformed': strikes }, async () => {
-        const enough = new AbortController()
-        const got = assert.rejects(siege.node.get({ target, timeoutMs: HOUR_MS }, { signal: enough.signal }))
+        const controller = new AbortController()
+        const got = assert.rejects(
+          siege.node.get({ target, timeoutMs: HOUR_MS }, { signal: controller.signal })
+        )
         await eventually(
           async () => {
             const sources = (await download())?.sources ?? []
@@ -221,9 +223,9 @@ describe('a node that fetches files from hostile servers', () => {
           },
           { what: `${state}` }
         )
-        enough.abort()
+        controller.abort()
         await got
-        // Who asks again without patience hears why it does not come.
+        // A second request with a minimal timeout reports why the download is stalled.
         await assert.rejects(siege.node.get({ target, timeoutMs: 1 }), (error: NodeError) =>
           ['bad-content', 'no-source'].includes(error.fault.code)
         )
@@ -231,11 +233,11 @@ describe('a node that fetches files from hostile servers', () => {
         assert.equal(left.state, 'finding')
         await siege.node.cancel(left.id)
       })
-      assert.ok(!(await files(siege)).includes('loot.bin'))
+      assert.ok(!(await downloadedNames(siege)).includes('loot.bin'))
     })
   }
 
-  it('takes the file from the honest one when a liar offers it, too', async () => {
+  it('downloads a file from the honest source when a lying source also serves it', async () => {
     const offer = offered(5 * MIB, 7)
     const path = join(siege.honest.folder, 'wanted.bin')
     await writeFile(path, offer.bytes)
@@ -248,7 +250,7 @@ describe('a node that fetches files from hostile servers', () => {
     await siege.honest.unshare(path)
   })
 
-  it('gives up at the first node of a file that no disk holds', async () => {
+  it('fails early with a disk error if the manifest describes a file too large for any disk', async () => {
     const { root, nodes } = endless()
     let sent = 0
     const host = await server(
@@ -270,7 +272,7 @@ describe('a node that fetches files from hostile servers', () => {
     assert.ok(sent < 1_000, `${sent} nodes`)
   })
 
-  it('asks somebody else when a source says nothing', async () => {
+  it('requests blocks from another source when one does not respond', async () => {
     const offer = offered(2 * MIB, 8)
     const silent = await server(offer, message => message.type === 'get-blocks')
     const helpful = await server(offer)
@@ -280,7 +282,7 @@ describe('a node that fetches files from hostile servers', () => {
   })
 
   for (const name of BAD_NAMES) {
-    it(`puts a file called ${printable(name)} into the folder for downloads, under a safe name`, async () => {
+    it(`saves a file named ${printable(name)} in the downloads folder under a safe name`, async () => {
       const offer = offered(100, name.length + name.charCodeAt(0))
       const host = await server(offer)
       const provider = await HostileProvider.on(host)
@@ -300,7 +302,7 @@ describe('a node that fetches files from hostile servers', () => {
     })
   }
 
-  it('puts the file of a link into the folder for downloads, whatever the link says', async () => {
+  it("saves a file in the downloads folder even if the link's name is a path traversal", async () => {
     const offer = offered(100, 9)
     const host = await server(offer)
     const { path } = await siege.node.get({ target: linkTo(offer.manifest.root, host, '../../etc/passwd') })
@@ -309,22 +311,22 @@ describe('a node that fetches files from hostile servers', () => {
   })
 })
 
-/** Names of all files that the node has written where a user would look. */
-async function files(siege: Siege): Promise<string[]> {
+/** Returns the names in the node's downloads folder. */
+async function downloadedNames(siege: Siege): Promise<string[]> {
   return await readdir(join(siege.node.folder, 'downloads')).catch(() => [])
 }
 
 setFlagsFromString('--expose_gc')
 const collectGarbage = runInNewContext('gc') as () => void
 
-/** Bytes in buffers that somebody still holds. */
+/** Returns the size of the array buffers that survive garbage collection, in MiB. */
 function heldMiB(): number {
   collectGarbage()
   return process.memoryUsage().arrayBuffers / MIB
 }
 
-/** The next answer of a server, with the bytes behind it read. */
-async function answer(stream: RawStream): Promise<FileResponse> {
+/** Reads the server's next response, and consumes the payload that follows it. */
+async function readResponse(stream: RawStream): Promise<FileResponse> {
   const frame = await stream.frame()
   assert.ok(frame !== undefined, 'the stream has ended')
   const message = decodeFileMessage(frame) as FileResponse
@@ -332,7 +334,7 @@ async function answer(stream: RawStream): Promise<FileResponse> {
   return message
 }
 
-/** A name as it may stand in a report. */
+/** Escapes and shortens a name for use in a test title. */
 function printable(name: string): string {
   const escaped = name.replace(/[^ -~]/g, char => `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`)
   return escaped.length > 40 ? `${escaped.slice(0, 40)}…` : `"${escaped}"`

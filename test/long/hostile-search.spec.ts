@@ -1,5 +1,5 @@
 /**
- * Search links with peers that break every rule of them.
+ * Tests search links with hostile peers that violate the protocol.
  */
 import assert from 'node:assert/strict'
 import { mkdir, writeFile } from 'node:fs/promises'
@@ -26,7 +26,7 @@ import { CATALOG, FILE, SEARCH, Siege } from '../network/siege.ts'
 import { HostileProvider, pageOf, rawEntry } from '../support/hostile-catalogue.ts'
 import { garbage, type HostileHost, type RawStream } from '../support/hostile-host.ts'
 
-/** What a search tells that it dropped of its flood. */
+/** Returns the counts of dropped hits that a search reports for its flood stage. */
 const droppedBy = ({ done }: SearchOutcome) => done.stages.find(({ stage }) => stage === 'flood')?.droppedHits
 
 describe('a search link with a hostile peer', () => {
@@ -38,7 +38,7 @@ describe('a search link with a hostile peer', () => {
   afterEach(async () => await siege.lift())
 
   for (const { name, bytes } of NO_HELLO) {
-    it(`does not begin with ${name}, which is a strike`, async () => {
+    it(`is reset with a strike if it opens with ${name}`, async () => {
       const host = await siege.attacker()
       const stream = await host.open(SEARCH)
       await siege.counted('links', { 'strike-malformed': 1 }, async () => stream.send(bytes()))
@@ -48,7 +48,7 @@ describe('a search link with a hostile peer', () => {
   }
 
   for (const { name, bytes } of MALFORMED) {
-    it(`ends with a strike after ${name}`, async () => {
+    it(`is reset with a strike after ${name}`, async () => {
       const { host, link } = await siege.neighbour()
       await siege.counted('links', { 'strike-malformed': 1, 'link-malformed': 1 }, async () =>
         link.send(bytes())
@@ -58,7 +58,7 @@ describe('a search link with a hostile peer', () => {
     })
   }
 
-  it('drops a query of nine words, passes it to nobody, and counts a strike', async () => {
+  it('drops a query of nine words without forwarding it, and counts a strike', async () => {
     const { link } = await siege.neighbour()
     const before = await siege.counts('search', siege.honest)
     await siege.counted('links', { 'strike-malformed': 1 }, async () =>
@@ -69,7 +69,7 @@ describe('a search link with a hostile peer', () => {
     assert.deepEqual(await siege.counts('search', siege.honest), before)
   })
 
-  it('answers what cannot be read with nothing, which is no strike', async () => {
+  it('counts an unparsable query as unreadable, and keeps the neighbour', async () => {
     const { host, link } = await siege.neighbour()
     await siege.counted('search', { 'query-unreadable': 1 }, async () =>
       link.sendFrame(query({ text: text('size:huge') }))
@@ -77,16 +77,16 @@ describe('a search link with a hostile peer', () => {
     assert.ok(await siege.isNeighbour(host))
   })
 
-  it('drops hits, reports and cancels that nobody asked for', async () => {
+  it('drops unsolicited hits, reports and cancels', async () => {
     const { host, link } = await siege.neighbour()
     const id = 'ab'.repeat(16)
-    const nothing = { nodes: 1, queries: 0, answers: 1, bytes: 1, duplicates: 0, truncated: false }
+    const emptyReport = { nodes: 1, queries: 0, answers: 1, bytes: 1, duplicates: 0, truncated: false }
     await siege.counted(
       'search',
       { 'unknown-query': 1, 'unasked-report': 1, 'unasked-cancel': 1 },
       async () => {
         link.sendFrame(hitsFrame([hit('made/up')]))
-        link.sendFrame(encodeSearchMessage({ type: 'report', id, ...nothing }))
+        link.sendFrame(encodeSearchMessage({ type: 'report', id, ...emptyReport }))
         link.sendFrame(encodeSearchMessage({ type: 'cancel', id }))
       }
     )
@@ -94,10 +94,10 @@ describe('a search link with a hostile peer', () => {
     assert.deepEqual((await siege.node.search({ text: 'made', ttl: 1, timeoutMs: 2_000 })).hits, [])
   })
 
-  it('drops hits for a query that was asked of somebody else', async () => {
+  it('drops hits for a query that was not sent to that peer', async () => {
     const { link } = await siege.neighbour()
     const other = await siege.neighbour()
-    // With ttl 1 it goes to nobody else.
+    // With ttl 1, the query is not forwarded.
     const asked = nonce()
     other.link.sendFrame(query({ nonce: asked }))
     await siege.counted('search', { 'unasked-hits': 1 }, async () => {
@@ -106,7 +106,7 @@ describe('a search link with a hostile peer', () => {
     })
   })
 
-  it('takes 200 hits of a neighbour, and no more', async () => {
+  it('accepts at most 200 hits from one neighbour', async () => {
     const { link } = await siege.neighbour()
     const outcome = siege.node.search({ text: 'flood', limit: 1_000 })
     const { id } = await nextOf(link, 'query')
@@ -124,7 +124,7 @@ describe('a search link with a hostile peer', () => {
     assert.deepEqual(droppedBy(await outcome), { 'hit-limit': 50 })
   })
 
-  it('takes 64 KiB of hits of a neighbour, and no more', async () => {
+  it('accepts at most 64 KiB of hits from one neighbour', async () => {
     const { link } = await siege.neighbour()
     const outcome = siege.node.search({ text: 'flood', limit: 1_000 })
     const { id } = await nextOf(link, 'query')
@@ -142,7 +142,7 @@ describe('a search link with a hostile peer', () => {
     assert.deepEqual(droppedBy(await outcome), { 'hit-limit': 15 })
   })
 
-  it('shows no hit that does not fit the query, and none that names this node', async () => {
+  it('drops hits that do not match the query or that name this node as provider', async () => {
     const { link } = await siege.neighbour()
     const outcome = siege.node.search({ text: 'rare', ttl: 1 })
     const { id } = await nextOf(link, 'query')
@@ -165,23 +165,30 @@ describe('a search link with a hostile peer', () => {
     assert.deepEqual(droppedBy(await outcome), { 'not-matching': 1, own: 1 })
   })
 
-  it('believes one report of a neighbour, and no more nodes than its budget can reach', async () => {
+  it("accepts one report per neighbour, and caps its counts at the query's budget", async () => {
     const { link } = await siege.neighbour()
     const outcome = siege.node.search({ text: 'nowhere', wide: true })
     let asked = await nextOf(link, 'query')
     while (!asked.report) asked = await nextOf(link, 'query')
     const most = 2 ** 32 - 1
-    const lie = { nodes: most, queries: most, answers: 1, bytes: 1, duplicates: most, truncated: false }
+    const inflatedReport = {
+      nodes: most,
+      queries: most,
+      answers: 1,
+      bytes: 1,
+      duplicates: most,
+      truncated: false
+    }
     await siege.counted('search', { 'unasked-report': 1 }, async () => {
-      link.sendFrame(encodeSearchMessage({ type: 'report', id: asked.id, ...lie }))
-      link.sendFrame(encodeSearchMessage({ type: 'report', id: asked.id, ...lie }))
+      link.sendFrame(encodeSearchMessage({ type: 'report', id: asked.id, ...inflatedReport }))
+      link.sendFrame(encodeSearchMessage({ type: 'report', id: asked.id, ...inflatedReport }))
     })
     const flood = (await outcome).done.stages.find(({ stage }) => stage === 'flood')
     assert.ok(flood !== undefined && (flood.nodes ?? 0) <= 512, JSON.stringify(flood))
     assert.ok(flood.messages <= 1_024, JSON.stringify(flood))
   })
 
-  it('answers a query once, however often it is replayed', async () => {
+  it('responds to a query only once, however often it is replayed', async () => {
     const { host, link } = await siege.neighbour()
     const again = query()
     await siege.counted('search', { duplicate: 499, 'query-answered': 1 }, async () => {
@@ -190,14 +197,14 @@ describe('a search link with a hostile peer', () => {
     assert.ok(await siege.isNeighbour(host))
   })
 
-  it('drops queries over the rate, answers the honest neighbour meanwhile, and strikes only far above it', async () => {
+  it('drops queries over the rate limit, keeps serving the honest neighbour, and counts a strike only far above the limit', async () => {
     const { host, link } = await siege.neighbour()
     const before = await siege.counts('links')
-    const wasDropped = (await siege.counts('search'))['over-rate'] ?? 0
-    // So many that a busy machine, too, takes them faster than 512/s make up for.
+    const droppedBefore = (await siege.counts('search'))['over-rate'] ?? 0
+    // Enough queries that even a busy machine reads them faster than the limit refills (512/s).
     for (let i = 0; i < 10_000; i++) link.sendFrame(query({ text: text('nothing') }))
     await siege.unharmed()
-    await eventually(async () => ((await siege.counts('search'))['over-rate'] ?? 0) > wasDropped)
+    await eventually(async () => ((await siege.counts('search'))['over-rate'] ?? 0) > droppedBefore)
     assert.deepEqual((await siege.counts('links'))['strike-flooding'] ?? 0, before['strike-flooding'] ?? 0)
     assert.ok(await siege.isNeighbour(host))
     // 41 x 513 is just above four times 512/s for 10 s.
@@ -207,7 +214,7 @@ describe('a search link with a hostile peer', () => {
     assert.ok(await siege.isNeighbour(host))
   })
 
-  it('leaves queries unanswered that would take all its time, and none of the honest neighbour', async () => {
+  it('drops expensive queries that exceed the time budget, and keeps serving the honest neighbour', async () => {
     const { host, link } = await siege.neighbour()
     const provider = await HostileProvider.on(host)
     const pages = Array.from({ length: 24 }, (_, page) =>
@@ -216,7 +223,7 @@ describe('a search link with a hostile peer', () => {
     await provider.push([(await provider.state(pages)).envelope])
     await eventually(async () => (await siege.node.status()).catalogue.entries > 6_000)
     const before = (await siege.counts('search'))['no-time'] ?? 0
-    // Each looks at 5,000 entries and finds nothing.
+    // Each query scans 5,000 entries and matches none.
     for (let i = 0; i < 500; i++) link.sendFrame(query({ text: text('"beta alpha"') }))
     await siege.unharmed()
     await eventually(async () => ((await siege.counts('search'))['no-time'] ?? 0) > before + 100)
@@ -224,7 +231,7 @@ describe('a search link with a hostile peer', () => {
     await provider.withdraw()
   })
 
-  it('answers a few pings of many', async () => {
+  it('responds to at most 15 of 2,000 pings', async () => {
     const { host, link } = await siege.neighbour()
     for (let i = 0; i < 2_000; i++) link.sendFrame(encodeSearchMessage({ type: 'ping', nonce: i }))
     link.sendFrame(query())
@@ -235,19 +242,19 @@ describe('a search link with a hostile peer', () => {
     assert.ok(await siege.isNeighbour(host))
   })
 
-  it('keeps four streams of a connection that say no hello, and resets the next', async () => {
+  it('keeps four streams per connection that send no hello, and resets any more', async () => {
     const host = await siege.attacker()
     const connection = host.host.getConnections()[0]
     const streams = []
     for (let i = 0; i < 8; i++) streams.push(await host.open(SEARCH, connection))
     const ends = await Promise.all(streams.slice(4).map(({ ended }) => ended))
     assert.deepEqual(ends, ['reset', 'reset', 'reset', 'reset'])
-    // The timeout for a hello would have ended the older ones first.
+    // The hello timeout would have reset the older streams first.
     assert.ok(streams.slice(0, 4).every(({ stream }) => stream.status === 'open'))
   })
 
-  it('ends when the neighbour asks and asks and never reads', async () => {
-    // Long paths: few hits fill an answer of 64 KiB, and take little time to find.
+  it('is closed if the neighbour keeps sending queries and never reads', async () => {
+    // With long paths, a few hits fill a 64 KiB response, and they are quick to find.
     const folder = join(siege.node.folder, 'deep', ...Array(3).fill('x'.repeat(240)))
     await mkdir(folder, { recursive: true })
     for (let i = 0; i < 80; i++) await writeFile(join(folder, `${'y'.repeat(120)} ${i}.txt`), `${i}`)
@@ -263,7 +270,7 @@ describe('a search link with a hostile peer', () => {
   })
 })
 
-describe('a node and peers that it has no use for', () => {
+describe("a node's peer bans and neighbour limit", () => {
   let siege: Siege
   let laterMs = 0
   before(async () => {
@@ -272,7 +279,7 @@ describe('a node and peers that it has no use for', () => {
   after(async () => await siege[Symbol.asyncDispose]())
   afterEach(async () => await siege.lift())
 
-  it('closes the door for ten minutes at the third strike, whatever the protocol', async () => {
+  it('bans a peer from all protocols for ten minutes at its third strike', async () => {
     const host = await siege.attacker()
     await siege.counted('links', { 'strike-malformed': 3 }, async () => {
       for (let i = 0; i < 3; i++) {
@@ -292,7 +299,7 @@ describe('a node and peers that it has no use for', () => {
     assert.ok(await siege.isNeighbour(host))
   })
 
-  it('cuts off a neighbour at its third flood, and goes on with the honest one', async () => {
+  it('disconnects a neighbour at its third flooding strike, and keeps serving the honest neighbour', async () => {
     const { host, link } = await siege.neighbour()
     await siege.counted('links', { 'strike-flooding': 3 }, async () => {
       // 40 x 513 is just above four times 512/s for 10 s.
@@ -312,7 +319,7 @@ describe('a node and peers that it has no use for', () => {
     await eventually(() => !host.isConnected(), { what: 'the end of the connection' })
   })
 
-  it('refuses the 33rd neighbour, names others to it, and takes it when somebody left', async () => {
+  it('refuses a 33rd neighbour, suggests other peers to it, and accepts it once a slot is free', async () => {
     const crowd = []
     for (let i = 0; i < 31; i++) crowd.push(await siege.neighbour())
     assert.equal((await siege.node.status()).neighbours, 32)
@@ -329,7 +336,7 @@ describe('a node and peers that it has no use for', () => {
   })
 })
 
-/** The next message on a link. */
+/** Reads the next message on a link. */
 async function next(link: RawStream): Promise<SearchMessage> {
   const bytes = await link.frame()
   assert.ok(bytes !== undefined, 'the link has ended')
@@ -338,7 +345,7 @@ async function next(link: RawStream): Promise<SearchMessage> {
 
 type MessageOf<Type> = Extract<SearchMessage, { type: Type }>
 
-/** The next message of one kind; others are skipped. */
+/** Reads the next message of the given type, skipping other types. */
 async function nextOf<Type extends SearchMessage['type']>(
   link: RawStream,
   type: Type
@@ -349,7 +356,7 @@ async function nextOf<Type extends SearchMessage['type']>(
   }
 }
 
-/** Connects again as soon as that is allowed. */
+/** Reconnects `host` as soon as the node accepts it again. */
 async function reconnected(host: HostileHost, siege: Siege): Promise<HostileHost> {
   await eventually(
     async () => {

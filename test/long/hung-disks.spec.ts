@@ -4,11 +4,11 @@ import { promisify } from 'node:util'
 import { temporaryFolder } from '../disk/files/temporary.ts'
 
 const SCRIPT = fileURLToPath(new URL('hung-disks.ts', import.meta.url))
-/** The mounts and all processes end with the script. */
+/** `unshare` flags that make all mounts and processes end with the script. */
 const NAMESPACES = ['--map-root-user', '--mount-proc', '--pid', '--kill-child']
 
 describe('Network disks that stop responding', () => {
-  it('hold up nothing else, also across a restart, and their work resumes', async function () {
+  it('block no other work, even across a restart, and their transfers resume once they recover', async function () {
     await using empty = await temporaryFolder()
     if (
       spawnSync('unshare', [...NAMESPACES, 'bindfs', '--no-allow-other', empty.path, empty.path]).status !== 0
@@ -18,7 +18,7 @@ describe('Network disks that stop responding', () => {
     }
     this.timeout(300_000)
     const args = [...NAMESPACES, process.execPath, '--conditions=p2pnode-source', SCRIPT]
-    // In its PID namespace, the scratch folders of other tests would look abandoned.
+    // Inside the script's PID namespace, the scratch folders of other tests would appear abandoned.
     const env = { ...process.env, TMPDIR: empty.path }
     await promisify(execFile)('unshare', args, { env, timeout: 290_000, killSignal: 'SIGKILL' })
   })

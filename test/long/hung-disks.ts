@@ -1,5 +1,5 @@
 /**
- * Run by hung-disks.spec.ts in its own mount namespace. A suspended FUSE server stands for a NAS that is switched off.
+ * Run by hung-disks.spec.ts in its own mount namespace. A suspended FUSE server simulates a NAS that is switched off.
  */
 import assert from 'node:assert/strict'
 import { spawn, spawnSync } from 'node:child_process'
@@ -56,7 +56,7 @@ for (const name of followed) await arrives(`nas behind/${name}/first`)
 await ana.follow({ target: await publish(ben(), 'media/Music'), output: at('copy/') })
 await arrives('copy/Music/first')
 const { pid } = JSON.parse(readFileSync(join(ben().folder, 'data/api.json'), 'utf8'))
-// Some kernels keep a process that has a file open on a hung disk.
+// On some kernels, a process cannot exit while it has a file open on a hung disk.
 const openFiles = () => readdirSync(`/proc/${pid}/fd`).map(fd => readlinkSync(`/proc/${pid}/fd/${fd}`))
 await eventually(() => !openFiles().some(file => disks.some(({ path }) => file.startsWith(path))), SOON)
 

@@ -12,7 +12,7 @@ import { dagOf, dagOfLeaves, folderOf, IndependentPeer } from '../support/indepe
 
 const MIB = 1024 * 1024
 const SIZES = [0, 1, MIB, MIB + 1, 5 * MIB + 7]
-/** Zeroes: 1,024 blocks in the first node below the root, two in the second. */
+/** A file of zeroes, with 1,024 blocks in the first DAG node below the root and two in the second. */
 const LARGE = (() => {
   const block = Buffer.alloc(MIB)
   const leaves = [...Array<Buffer>(1_025).fill(block), block.subarray(0, 5)]
@@ -21,14 +21,14 @@ const LARGE = (() => {
 const oneNode = () => Testnet.start({ nodes: 1, node: { listen: ['/ip4/127.0.0.1/tcp/0'], dial: true } })
 
 describe('a client that was written from the specification alone', () => {
-  it('uses none of our code', async () => {
+  it("imports none of the project's code", async () => {
     for (const name of ['peer', 'client', 'wire']) {
       const source = await readFile(new URL(`../support/independent-${name}.ts`, import.meta.url), 'utf8')
       assert.doesNotMatch(source, /from '\.(?!\/independent-)|src\//)
     }
   })
 
-  it('searches and browses a node, and fetches what it finds (SPEC.md, 3, 4)', async () => {
+  it('searches and browses a node, and downloads a hit (SPEC.md, 3, 4)', async () => {
     await using net = await oneNode()
     await using client = await IndependentClient.start(tls(), await generateKeyPair('Ed25519'))
     const node = net.node(0)
@@ -48,7 +48,7 @@ describe('a client that was written from the specification alone', () => {
       const entries = await client.browse(node.address)
       assert.deepEqual(entries.map(({ path, size, mime }) => [path, size, mime]).sort(), expected)
     }
-    // The head comes up to 500 ms after what it is about.
+    // The head is published up to 500 ms after the change that it describes.
     await eventually(listed)
     const { hits, nodes } = await client.search(node.address, '"summer tour" beach ext:txt')
     assert.equal(nodes, 1)
@@ -59,12 +59,12 @@ describe('a client that was written from the specification alone', () => {
     assert.equal(String(await client.files.fetch(node.address, hits[0]?.entry.cid as string)), 'sand')
   })
 
-  it('lists a folder that takes shards (SPEC.md, 2)', async () => {
+  it('lists a sharded folder (SPEC.md, 2)', async () => {
     await using net = await oneNode()
     await using client = await IndependentClient.start(tls(), await generateKeyPair('Ed25519'))
     const node = net.node(0)
     const folder = join(node.folder, 'many')
-    // Links of 294 bytes: the node would be longer than 262,144.
+    // At 294 bytes per link, a single directory node would exceed 262,144 bytes.
     const names = Array.from({ length: 900 }, (_, i) => `${i}`.padStart(250, 'x'))
     await mkdir(folder)
     await Promise.all(names.map((name, i) => writeFile(join(folder, name), `${i}`)))
@@ -76,7 +76,7 @@ describe('a client that was written from the specification alone', () => {
     assert.equal(found.get(names[7] as string), dagOf(Buffer.from('7')).cid)
   })
 
-  it('asks all nodes for their numbers (SPEC.md, 6)', async () => {
+  it('queries all nodes for their value summaries (SPEC.md, 6)', async () => {
     await using net = await Testnet.start({
       nodes: 2,
       topology: line,
@@ -109,11 +109,11 @@ describe('a client that was written from the specification alone', () => {
     )
     const { path } = await node.get({ target: beach.cid, timeoutMs: 10_000 })
     assert.equal(await readFile(path, 'utf8'), 'sand')
-    // More than one page, and by the topic.
+    // A catalog of several pages, announced on the pubsub topic.
     const many = Array.from({ length: 700 }, (_, i) => [`many/${i}.txt`, dagOf(Buffer.from(`file ${i}`))])
     await client.offer(Object.fromEntries(many), Date.UTC(2026, 5, 1))
     await client.publish()
-    // And the file that the node has fetched.
+    // 700 entries, plus the file that the node has downloaded.
     await net.caughtUp(701)
   })
 
@@ -135,11 +135,11 @@ describe('a client that was written from the specification alone', () => {
         assert.ok(cids.has(cid))
         assert.ok(bytes.equals(await peer.fetch(node.address, cid)), `${bytes.length} bytes`)
       }
-      // The third is unknown, the fifth no file of one block, and the last comes again.
-      const asked = [files[1], files[0], Buffer.from('unknown'), files[2], files[3], files[1]] as Buffer[]
+      // The third file is unknown, the fifth is larger than one block, and the last is a duplicate.
+      const requested = [files[1], files[0], Buffer.from('unknown'), files[2], files[3], files[1]] as Buffer[]
       const got = await peer.fetchSmall(
         node.address,
-        asked.map(bytes => dagOf(bytes).cid)
+        requested.map(bytes => dagOf(bytes).cid)
       )
       assert.deepEqual(
         got.map(bytes => bytes?.length),
@@ -147,7 +147,7 @@ describe('a client that was written from the specification alone', () => {
       )
     })
 
-    it(`fetches a file whose list of blocks takes more than one node, over ${name}`, async () => {
+    it(`fetches a file whose block list spans several DAG nodes, over ${name}`, async () => {
       await using net = await oneNode()
       await using peer = await IndependentPeer.start(encrypter)
       const node = net.node(0)
@@ -166,17 +166,17 @@ describe('a client that was written from the specification alone', () => {
       )
     })
 
-    it(`serves a file whose list of blocks takes more than one node, over ${name}`, async () => {
+    it(`serves a file whose block list spans several DAG nodes, over ${name}`, async () => {
       await using net = await oneNode()
       await using peer = await IndependentPeer.start(encrypter)
       peer.offer(LARGE.file)
       const target = `p2p:${LARGE.file.cid}?p=${encodeURIComponent(peer.address)}`
-      const enough = new AbortController()
+      const controller = new AbortController()
       const onProgress = ({ bytesDone, size }: Download): void => {
         assert.ok(size === null || size === LARGE.size, `${size}`)
-        if (bytesDone >= 8 * MIB) enough.abort(new Error('enough'))
+        if (bytesDone >= 8 * MIB) controller.abort(new Error('enough'))
       }
-      const options = { signal: enough.signal, onProgress }
+      const options = { signal: controller.signal, onProgress }
       await assert.rejects(net.node(0).get({ target, timeoutMs: 10_000 }, options), /enough/)
       const [{ id, sources }] = (await net.node(0).downloads()) as [Download]
       await net.node(0).cancel(id)

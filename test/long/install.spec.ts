@@ -7,17 +7,17 @@ import { InstalledPackage } from '../support/installed-package.ts'
 const ROOT = resolve(import.meta.dirname, '../..')
 
 describe('the package', () => {
-  it('from git, installed by npm into an empty folder, works under Node 20', async () => {
+  it('works under Node 20 when npm installs it from git into an empty folder', async () => {
     await using installed = await InstalledPackage.create()
     const npm = (...args: string[]) =>
       promisify(execFile)('npm', [...args, '--prefer-offline'], { cwd: installed.folder })
     const { stdout } = await npm('pack', `git+file://${ROOT}`)
-    // What the scripts of the package print comes first.
+    // The tarball's name is the last line, after the output of the package's scripts.
     await npm('install', '--omit=dev', `./${stdout.trimEnd().split('\n').at(-1)}`)
     await installed.works()
   })
 
-  it('from git, installed globally and then again, works', async () => {
+  it('works when installed globally from git and then reinstalled', async () => {
     await using installed = await InstalledPackage.create()
     const prefix = join(installed.folder, 'global')
     const args = ['install', '-g', '--prefer-offline', `--prefix=${prefix}`, `git+file://${ROOT}`]

@@ -8,20 +8,23 @@ import { codeOf, internetHomes, whyNoHomes } from '../network/internet-homes.ts'
 import { moveMachine, restartRouter } from '../network/network-changes.ts'
 import { sha256Of, writeNoise } from '../support/noise-file.ts'
 
-const PATIENCE = { within: 180_000 }
-/** Long enough for every connection to be given up. */
-const ABSENCE_MS = 45_000
-/** Until then, a new sender would notice a change by repeating its announcement. */
+const LONG_WAIT = { within: 180_000 }
+/** Long enough for every connection to time out. */
+const OUTAGE_MS = 45_000
+/** The delay before a network change. Any earlier, a new sender would notice the change just by repeating its announcement. */
 const SETTLE_MS = 20_000
 
 async function invite(founder: ProcessNode, label: string): Promise<string> {
   return (await founder.group.invite(label)).link
 }
 
-async function publishes(author: ProcessNode, text: string, ...copies: string[]): Promise<void> {
+async function publishes(author: ProcessNode, text: string, ...localCopies: string[]): Promise<void> {
   await writeFile(join(author.folder, 'plans/plan.txt'), text)
-  for (const copy of copies)
-    await eventually(async () => assert.equal(await readFile(join(copy, 'plan.txt'), 'utf8'), text), PATIENCE)
+  for (const copy of localCopies)
+    await eventually(
+      async () => assert.equal(await readFile(join(copy, 'plan.txt'), 'utf8'), text),
+      LONG_WAIT
+    )
 }
 
 describe(`homes without a public node${whyNoHomes ? ` (skipped: ${whyNoHomes})` : ''}`, () => {
@@ -55,15 +58,15 @@ describe(`homes without a public node${whyNoHomes ? ` (skipped: ${whyNoHomes})` 
     const sending = homes.run(0, 'send', '--internet', '--json', film)
     const getting = homes.run(1, 'get', await codeOf(sending), '--json')
     for (const home of [0, 1]) {
-      await getting.line(({ bytesDone }) => Number(bytesDone) > (home + 1) * 3_000_000, PATIENCE.within)
+      await getting.line(({ bytesDone }) => Number(bytesDone) > (home + 1) * 3_000_000, LONG_WAIT.within)
       await homes.net.internet.renumber(home)
     }
-    const done = await getting.line<{ path: string }>(({ type }) => type === 'done', PATIENCE.within)
+    const done = await getting.line<{ path: string }>(({ type }) => type === 'done', LONG_WAIT.within)
     assert.equal(await sha256Of(done.path), sum)
     assert.equal((await sending.ended).code, 0)
   })
 
-  it('keep a waiting code and a group through every change of network', async () => {
+  it('keep a pending send code and a group working through each kind of network change', async () => {
     await using homes = await internetHomes(...Array(8).fill('plain'))
     const { internet } = homes.net
     const [bensHome, vacantHome] = [6, 7]
@@ -75,12 +78,12 @@ describe(`homes without a public node${whyNoHomes ? ` (skipped: ${whyNoHomes})` 
       'new-port': home => restartRouter(internet, home),
       outage: async home => {
         await internet.line(home, 'down')
-        await wait(ABSENCE_MS)
+        await wait(OUTAGE_MS)
         await internet.line(home, 'up')
       },
       suspend: async (home, { pid }) => {
         process.kill(pid, 'SIGSTOP')
-        await wait(ABSENCE_MS)
+        await wait(OUTAGE_MS)
         restartRouter(internet, home)
         process.kill(pid, 'SIGCONT')
       }
@@ -88,7 +91,7 @@ describe(`homes without a public node${whyNoHomes ? ` (skipped: ${whyNoHomes})` 
     const ben = await homes.start(bensHome, 'ben')
     await ben.group.create('family', { internet: true })
     const isBrowsable = (name: string) =>
-      eventually(async () => (await ben.browse(name)).length > 0, { ...PATIENCE, what: name })
+      eventually(async () => (await ben.browse(name)).length > 0, { ...LONG_WAIT, what: name })
     const prepared = await Promise.all(
       Object.entries(changes).map(async ([name, change], home) => {
         const node = await homes.start(home, name, { join: await invite(ben, name) })
@@ -105,14 +108,14 @@ describe(`homes without a public node${whyNoHomes ? ` (skipped: ${whyNoHomes})` 
       prepared.map(async ({ name, target, change }) => {
         if (name !== 'outage' && name !== 'suspend') await wait(SETTLE_MS)
         await change()
-        const getting = eventually(() => ben.get({ target }), { ...PATIENCE, what: `the code of ${name}` })
+        const getting = eventually(() => ben.get({ target }), { ...LONG_WAIT, what: `the code of ${name}` })
         const [{ path }] = await Promise.all([getting, isBrowsable(name)])
         assert.equal(await readFile(path, 'utf8'), name)
       })
     )
   })
 
-  it('are told when both routers use random ports', async () => {
+  it('report the obstacle when both routers use random ports', async () => {
     await using homes = await internetHomes('random-ports', 'random-ports')
     const file = join(homes.folder, 'a.txt')
     await writeFile(file, 'a')
@@ -122,7 +125,7 @@ describe(`homes without a public node${whyNoHomes ? ` (skipped: ${whyNoHomes})` 
     assert.match(getting.stderr, /both sides are behind routers that use random ports/)
     const blocked = await sending.line(
       ({ obstacle }) => /use random ports/.test(JSON.stringify(obstacle)),
-      PATIENCE.within
+      LONG_WAIT.within
     )
     assert.partialDeepStrictEqual(blocked, { obstacle: { reason: 'random-ports' } })
     const ana = await homes.start(0, 'ana')
@@ -130,7 +133,7 @@ describe(`homes without a public node${whyNoHomes ? ` (skipped: ${whyNoHomes})` 
     const ben = await homes.start(1, 'ben', { join: await invite(ana, 'ben') })
     await eventually(
       async () => assert.match(JSON.stringify(await ben.cli('doctor')), /routers that use random ports/),
-      PATIENCE
+      LONG_WAIT
     )
   })
 
@@ -148,21 +151,21 @@ describe(`homes without a public node${whyNoHomes ? ` (skipped: ${whyNoHomes})` 
     await ana.group.setInternet(true)
     assert.ok(toDht() > 0)
 
-    const copies: string[] = []
+    const localCopies: string[] = []
     for (const node of others) {
       await node.group.join(await invite(ana, `member ${node.index}`))
-      copies.push((await eventually(() => node.follow({ target: 'ana/plans' }), PATIENCE)).path)
+      localCopies.push((await eventually(() => node.follow({ target: 'ana/plans' }), LONG_WAIT)).path)
     }
-    await publishes(ana, 'second', ...copies)
+    await publishes(ana, 'second', ...localCopies)
     await findsAndFetches(others[0]!, others[1]!, 2_000_000)
 
     await ana.kill()
     ana = await homes.start(0, 'ana')
-    await publishes(ana, 'after a restart', ...copies)
+    await publishes(ana, 'after a restart', ...localCopies)
     await homes.net.internet.renumber(0)
-    await publishes(ana, 'at a new address', ...copies)
+    await publishes(ana, 'at a new address', ...localCopies)
     for (const home of [0, 1, 2]) await homes.net.internet.renumber(home)
-    await publishes(ana, 'all at new addresses', ...copies)
+    await publishes(ana, 'all at new addresses', ...localCopies)
   })
 })
 

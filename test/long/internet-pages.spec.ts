@@ -1,5 +1,5 @@
 /**
- * Internet codes and groups on the page, against a private DHT on loopback.
+ * Tests Internet send codes and groups in the web UI, against a private DHT on loopback.
  */
 import assert from 'node:assert/strict'
 import { readFile } from 'node:fs/promises'
@@ -17,10 +17,10 @@ const visit = (page: Page, name: string) => page.getByRole('link', { name }).fir
 const see = (page: Page, text: string) => page.getByText(text).first().waitFor()
 const link = (page: Page) => page.getByRole('dialog').getByLabel(en.group.link).inputValue()
 
-describe(`the Internet on the page${chromium === undefined ? ' [skipped: no chromium in PATH]' : ifDht}`, () => {
+describe(`Internet features in the web UI${chromium === undefined ? ' [skipped: no chromium in PATH]' : ifDht}`, () => {
   const dht = useDht()
 
-  it('creates a group with the option, joins it, and sends to an outsider', async function () {
+  it('creates a group with the Internet option, sends files to a non-member, and joins by invitation', async function () {
     if (chromium === undefined) return this.skip()
     await using resources = new AsyncDisposableStack()
     const rendezvous = [dht.address]
@@ -72,7 +72,7 @@ describe(`the Internet on the page${chromium === undefined ? ' [skipped: no chro
     await inspect(ana, 'code-anywhere')
     await receive('first.txt', 'in first.txt')
 
-    // The choice has lapsed, and the uploaded file outlives two replacements of its code.
+    // The recipient selection has been reset. The uploaded file survives two replacements of its code.
     await button(ana, en.chooseFile).click()
     await ana
       .locator('dialog input[type=file]')
@@ -96,7 +96,7 @@ describe(`the Internet on the page${chromium === undefined ? ' [skipped: no chro
     pages.assertClean()
   })
 
-  it('replaces a local invitation, asks members, and lists those that are not connected', async function () {
+  it('replaces a local-only invitation, asks members for consent, and lists members that are not connected', async function () {
     if (chromium === undefined) return this.skip()
     await using resources = new AsyncDisposableStack()
     const rendezvous = [dht.address]
@@ -107,7 +107,7 @@ describe(`the Internet on the page${chromium === undefined ? ' [skipped: no chro
     ])
     const [founder, member, third] = [pages.net.node(0), pages.net.node(1), pages.net.node(2)]
     await founder.group.create('family')
-    // Made before anyone joins, they name only the founder's address.
+    // The invitations are created before any member joins, so they contain only the founder's address.
     const [forBen, forCy] = [await founder.group.invite('Ben'), await founder.group.invite('Cy')]
     await Promise.all([member.group.join(forBen.link), third.group.join(forCy.link)])
     await pages.net.shareFile(2, 'recipe.txt')
@@ -121,7 +121,7 @@ describe(`the Internet on the page${chromium === undefined ? ' [skipped: no chro
     assert.ok((await member.peers()).every(({ peerId }) => peerId !== third.peerId))
     await ben.locator('.islands').getByRole('link', { name: 'cy' }).click()
     await ben.getByRole('heading', { name: 'cy' }).waitFor()
-    // These nodes do not dial by themselves, or they would have been connected from the start.
+    // These nodes do not dial automatically; otherwise they would have been connected from the start.
     await member.connect(third.address)
     await ben.reload()
     await see(ben, 'recipe.txt')

@@ -37,24 +37,24 @@ describe(`two nodes on a LAN whose cable is pulled${ifLan}`, () => {
   })
 })
 
-describe(`two nodes on a LAN, told of nobody${ifLan}`, () => {
+describe(`two nodes on a LAN without bootstrap addresses${ifLan}`, () => {
   const test = perTest()
 
   skipWithoutLan()
 
-  it('find one another on a cable without DHCP, where machines give themselves 169.254 addresses', async () => {
+  it('discover each other without DHCP, using link-local 169.254 addresses', async () => {
     const own = ['169.254.3.1/16', '169.254.9.2/16']
     const net = test.use(await LanNodes.create({ addresses: host => own.slice(host, host + 1) }))
     await meet(net, /^\/ip4\/169\.254\.3\.1\/tcp\//)
   })
 
-  it('find one another on a LAN with IPv6 only', async () => {
+  it('discover each other on an IPv6-only LAN', async () => {
     const net = test.use(await LanNodes.create({ addresses: host => [`fd77::${host + 1}/64`] }))
-    // The zone is there when the second one called.
+    // The address includes a zone if the second node dialled.
     await meet(net, /^\/ip6(zone\/eth0\/ip6)?\/(fe80:|fd77::1\/)/)
   })
 
-  it('find one another when each starts while the other is down, also with what they remember', async () => {
+  it('rediscover each other after both are killed and restarted in turn with their saved state', async () => {
     const net = test.use(await LanNodes.create())
     const first = await net.start(0)
     const second = await net.start(1)

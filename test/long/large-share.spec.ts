@@ -6,31 +6,31 @@ import { eventually, startProcessNode, type TestNode, Testnet } from '../../src/
 
 const FILES = 100_000
 
-/** The asker caches none of the files, and finds each by asking. */
-async function findsAll(asker: TestNode): Promise<void> {
+/** Checks that `requester` caches none of the entries, yet finds the files by querying their provider. */
+async function findsAll(requester: TestNode): Promise<void> {
   await eventually(
     async () => {
-      const { gaps, coverage } = (await asker.search('number0')).done
+      const { gaps, coverage } = (await requester.search('number0')).done
       assert.deepEqual([gaps, coverage.filesCovered], [[], FILES])
-      assert.partialDeepStrictEqual((await asker.status()).catalogue, { entries: 0, partial: 1 })
+      assert.partialDeepStrictEqual((await requester.status()).catalogue, { entries: 0, partial: 1 })
     },
     { within: 300_000 }
   )
   for (let n = 0; n < FILES; n += 997) {
-    const { hits, done } = await asker.search(`number${n}`)
+    const { hits, done } = await requester.search(`number${n}`)
     assert.deepEqual(
       [hits.map(({ name }) => name), done.coverage.filesCovered],
       [[`letter number${n}.txt`], FILES]
     )
   }
-  const { hits, done } = await asker.search({ text: 'letter', all: true })
+  const { hits, done } = await requester.search({ text: 'letter', all: true })
   assert.deepEqual([hits.length, done.hits, done.gaps], [FILES, FILES, []])
 }
 
 describe('a node whose heap is limited to 256 MB', () => {
-  it('shares 100,000 files, answers searches and serves a download, also after a restart', async () => {
+  it('shares 100,000 files, responds to searches and serves a download, before and after a restart', async () => {
     await using net = await Testnet.start({ nodes: 1, isolation: 'process', node: { reshare: false } })
-    const [asker, folder] = [net.node(0), join(net.node(0).folder, 'small computer')]
+    const [requester, folder] = [net.node(0), join(net.node(0).folder, 'small computer')]
     const share = join(folder, 'archive')
     for (let i = 0; i < FILES; i++) {
       const inside = join(share, `box ${Math.floor(i / 1_000)}`)
@@ -45,14 +45,14 @@ describe('a node whose heap is limited to 256 MB', () => {
         node: { shares: [share], lan: false, listen: ['/ip4/127.0.0.1/tcp/0'] }
       })
       await eventually(async () => (await small.shares())[0]?.state === 'ready', { within: 600_000 })
-      await asker.connect(small.address)
+      await requester.connect(small.address)
       const hit = await eventually(
-        async () => (await asker.search(`number${number}`)).hits[0] ?? assert.fail(),
+        async () => (await requester.search(`number${number}`)).hits[0] ?? assert.fail(),
         { within: 300_000 }
       )
-      const { path } = await asker.get({ target: hit.cid })
+      const { path } = await requester.get({ target: hit.cid })
       assert.equal(await readFile(path, 'utf8'), String(number).padEnd(1_000))
-      if (number === 54_321) await findsAll(asker)
+      if (number === 54_321) await findsAll(requester)
       await small.stop()
     }
   })

@@ -1,5 +1,5 @@
 /**
- * Catalogues of many nodes in one process: how soon everybody knows, and what that costs.
+ * Catalog propagation among many nodes in one process: the time to converge, and the traffic that it costs.
  */
 import assert from 'node:assert/strict'
 import { mkdir, rm, writeFile } from 'node:fs/promises'
@@ -11,10 +11,10 @@ import { eventually, random, type TestNode, Testnet, type Topology } from '../..
 import { SkippingClock } from '../support/manual-clock.ts'
 import { IS_SOAK } from './soak.ts'
 
-/** What the forwarder may pass on: 1 KiB/s after a burst of 256 KiB, to each of up to 12 mesh neighbours. */
+/** The forwarding budget: 1 KiB/s after a burst of 256 KiB, to each of up to 12 mesh neighbours. */
 const BUDGET = { perSecond: 1_024, burst: 262_144 }
-/** A million rows in one process take two minutes. */
-const PATIENCE_MS = 300_000
+/** The timeout for convergence. Storing a million catalog rows in one process takes two minutes. */
+const TIMEOUT_MS = 300_000
 const PARTITION_MS = 30_000
 const FILES_EACH = IS_SOAK ? 400 : 100
 const NODES = IS_SOAK ? 50 : 20
@@ -30,21 +30,21 @@ async function folderOf(node: TestNode, files: number, name: string): Promise<st
   return folder
 }
 
-/** ms until `check` holds at every node. */
+/** Waits until `check` holds at every node, and returns the elapsed time in ms. */
 async function everywhere(nodes: TestNode[], check: (node: TestNode) => Promise<boolean>): Promise<number> {
   const start = performance.now()
   for (const node of nodes)
-    await eventually(() => check(node), { within: PATIENCE_MS, what: `it at node ${node.index}` })
+    await eventually(() => check(node), { within: TIMEOUT_MS, what: `it at node ${node.index}` })
   return performance.now() - start
 }
 
-/** Files and the folders that are shared. */
+/** Returns the number of entries in a node's catalog, counting files and shared folders. */
 async function entriesOf(node: TestNode): Promise<number> {
   return (await node.status()).catalogue.entries
 }
 
 describe(`${NODES} nodes`, () => {
-  it('forget a removed file everywhere', async () => {
+  it('all drop the entry of a deleted file', async () => {
     await using net = await Testnet.start({ nodes: NODES, topology: random(3), seed: 11 })
     const folder = await folderOf(net.node(17), 3, 'orchid')
     await everywhere(net.nodes, async node => (await entriesOf(node)) === 4)
@@ -57,10 +57,10 @@ describe(`${NODES} nodes`, () => {
     }
   })
 
-  it('forget a node that was killed when its head expires, and nobody else', async () => {
+  it('drop the entries of a killed node when its head expires, and keep all other entries', async () => {
     const clock = new SkippingClock()
-    // In steps that pass for time, not for a clock that was set: nodes look at it every 30 s.
-    const pass = async (seconds: number): Promise<void> => {
+    // Advances in steps small enough not to be detected as a clock change. Nodes check the clock every 30 s.
+    const advance = async (seconds: number): Promise<void> => {
       for (let left = seconds; left > 0; left -= 1_500)
         await clock.skip(30_000, (Math.min(left, 1_500) - 30) * 1_000)
     }
@@ -73,22 +73,22 @@ describe(`${NODES} nodes`, () => {
       (await node.search({ text: 'poppy ext:txt', timeoutMs: 2_000, limit: 100 })).hits.length
     assert.equal(await found(net.node(0)), NODES)
 
-    // Most of a head's life later those who live have renewed theirs.
-    await pass(HEAD_TTL_S - 600)
+    // After most of a head's TTL, the surviving nodes have renewed their heads.
+    await advance(HEAD_TTL_S - 600)
     for (const node of live)
       await writeFile(join(node.folder, 'poppy', `poppy ${node.index} more.txt`), `more ${node.index}`)
     await everywhere(live, async node => (await entriesOf(node)) === 3 * live.length + 2)
-    await pass(700)
+    await advance(700)
     const tookMs = await everywhere(live, async node => (await entriesOf(node)) === 3 * live.length)
     console.log(`      gone everywhere ${Math.round(tookMs)} ms after the expiry`)
     for (const node of [net.node(0), net.node(NODES - 1)]) assert.equal(await found(node), 2 * live.length)
   })
 
-  it(`tell a late joiner ${ENTRIES} entries`, async () => {
+  it(`send ${ENTRIES} entries to a node that joins late`, async () => {
     await using net = await Testnet.start({ nodes: NODES, topology: random(3), seed: 12 })
     for (const node of net.nodes) {
       const folder = await folderOf(node, FILES_EACH - 3, 'grain')
-      // Changes that the topic brings while neighbours still pull what was there first.
+      // These changes are announced on the topic while neighbours are still pulling the initial entries.
       for (let i = 0; i < 3; i++) {
         await sleep(150)
         await writeFile(join(folder, `more grain ${node.index} ${i}.txt`), `${node.index} more ${i}`)
@@ -100,7 +100,7 @@ describe(`${NODES} nodes`, () => {
     console.log(`      ${ENTRIES} entries after ${Math.round(tookMs)} ms`)
   })
 
-  it('come together after a partition', async () => {
+  it('converge after a partition heals', async () => {
     await using net = await Testnet.start({ nodes: NODES, topology: random(3), seed: 13 })
     const crossing = net.edges.filter(([a, b]) => a < NODES / 2 !== b < NODES / 2)
     for (const [a, b] of crossing) await net.node(b).disconnect(net.node(a).peerId)
@@ -108,7 +108,7 @@ describe(`${NODES} nodes`, () => {
     await folderOf(net.node(NODES - 1), 5, 'east')
     for (const node of [net.node(0), net.node(NODES - 1)])
       await eventually(async () => (await entriesOf(node)) === 6)
-    // The partition lasts until gossip has forgotten both announcements, so that only a pull can bring them.
+    // The partition lasts until both announcements have left the gossip cache, so that only a pull can deliver them.
     await sleep(PARTITION_MS)
     assert.equal((await net.node(0).search({ text: 'east', timeoutMs: 2_000 })).hits.length, 0)
     for (const [a, b] of crossing) await net.node(b).connect(net.node(a).address)
@@ -118,8 +118,8 @@ describe(`${NODES} nodes`, () => {
 })
 
 describe('60 nodes', () => {
-  it('find what one of them has, six hops away, and not with one hop less', async () => {
-    // Rings around the asker, each node linked with two of the ring before.
+  it('find a file six hops away with ttl 6, but not with ttl 5', async () => {
+    // Rings around the searching node. Each node is linked to two nodes of the previous ring.
     const rings = [1, 3, 10, 12, 12, 12, 10]
     const starts = rings.map((_, ring) => rings.slice(0, ring).reduce((sum, size) => sum + size, 0))
     const sixHops: Topology = () =>
@@ -140,13 +140,13 @@ describe('60 nodes', () => {
     await eventually(async () => assert.equal((await found({ strategy: 'flood', ttl: 1 }, 57)).length, 1))
     assert.deepEqual(await found({ strategy: 'flood', ttl: 5 }), [])
     assert.deepEqual(await found({ strategy: 'flood', ttl: 6 }), ['narwhal.txt'])
-    // The usual budget does not reach all 60, but soon those who were told of the file.
+    // The default budget does not reach all 60 nodes, but it soon reaches a node that has received the file's announcement.
     await eventually(async () => assert.deepEqual(await found({}), ['narwhal.txt']))
   })
 })
 
 describe(`${FORWARDERS} nodes${IS_SOAK ? ' @alone' : ''}`, () => {
-  it('forward no more than the budget while 5 files change every second, and are complete afterwards', async () => {
+  it('stay within the forwarding budget while 5 files change every second, and converge afterwards', async () => {
     await using net = await Testnet.start({ nodes: FORWARDERS, topology: random(3), seed: 14 })
     const start = performance.now()
     const folders: Array<[TestNode, string]> = []
@@ -160,7 +160,7 @@ describe(`${FORWARDERS} nodes${IS_SOAK ? ' @alone' : ''}`, () => {
       await sleep(1_000)
     }
 
-    // As many as there are, so a node that knows them asks nobody; one with an old file lacks a new one.
+    // The limit equals the number of files, so a node with all entries sends no query. A stale entry shows as a wrong cid.
     const find = async (node: TestNode): Promise<string> => {
       const { hits } = await node.search({ text: 'moving ext:txt', limit: 25, timeoutMs: 500 })
       return hits
@@ -168,11 +168,11 @@ describe(`${FORWARDERS} nodes${IS_SOAK ? ' @alone' : ''}`, () => {
         .sort()
         .join()
     }
-    const truth = Array.from({ length: 25 }, (_, i) => {
+    const finalCids = Array.from({ length: 25 }, (_, i) => {
       const node = folders[Math.floor(i / 5)]?.[0].index
       return cidText('raw', sha256(Buffer.from(`${node} ${i % 5} at ${55 + Math.floor(i / 5)}`)))
     })
-    const expected = truth.sort().join()
+    const expected = finalCids.sort().join()
     const tookMs = await everywhere(net.nodes, async node => (await find(node)) === expected)
     const elapsedS = (performance.now() - start) / 1_000
     const forwarded: number[] = []

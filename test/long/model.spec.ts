@@ -18,7 +18,7 @@ describe('random user actions and faults', function () {
     let seed = fc.readConfigureGlobal().seed!
     for (; performance.now() < end; seed++)
       await runSequence(seed, 40, { counts, isGroup: seed % 3 === 0, withFaults: true })
-    // Every step runs at least once. Only a group has all of them.
+    // Run every step at least once. Only a group supports all steps.
     const only = [...STEP_NAMES.difference(skipped).difference(counts)]
     if (only.length > 0) await runSequence(seed, 'each', { counts, only, isGroup: true, withFaults: true })
     assert.deepEqual([...STEP_NAMES.difference(skipped).difference(counts)], [])
@@ -29,7 +29,7 @@ describe('random user actions and faults', function () {
 describe('random everyday actions', function () {
   this.timeout(20 * 60_000)
 
-  it('withhold nothing, ask nothing, and leave followers equal to the author', async () => {
+  it('never hold back a change or ask for confirmation, and leave followers identical to the author', async () => {
     const why = (await unavailableSteps()).get('fullDisk')
     if (why !== undefined) console.log(`      skipped remount: ${why}`)
     const end = performance.now() + (IS_SOAK ? 10 * 60_000 : 0)
@@ -54,7 +54,7 @@ describe('random changes to followed folders', () => {
 
 describe('random restores, replaced devices and moves', () => {
   for (const isGroup of [false, true])
-    it(`keep every file that nobody deleted ${isGroup ? 'in an album' : 'in a followed folder'}`, async () => {
+    it(`keep every file that no user deleted ${isGroup ? 'in an album' : 'in a followed folder'}`, async () => {
       await runSequence(fc.readConfigureGlobal().seed!, IS_SOAK ? 12 : 4, {
         isGroup,
         withFaults: true,

@@ -25,7 +25,7 @@ describe('a node whose machine moves from Wi-Fi to a cable', () => {
       transports: [lanTcp()],
       connectionEncrypters: [directTls()],
       streamMuxers: [yamux()],
-      // It would find out by itself, but late.
+      // The connection monitor would also detect the dead connection, but later.
       connectionMonitor: { enabled: false },
       services: {
         ping: ping(),
@@ -38,7 +38,7 @@ describe('a node whose machine moves from Wi-Fi to a cable', () => {
 
   const isOpen = ({ status }: { status: string }): boolean => status === 'open'
 
-  it('drops connections from the old address at once, keeps others, and looks for peers again', async () => {
+  it('immediately drops only the connections from the old address, and reports the new address', async () => {
     const [ann, bob] = [await startHost(), await startHost()]
     const [ipv4, ipv6] = bob.getMultiaddrs()
     const old = await ann.dial(ipv4 as never)
@@ -54,18 +54,18 @@ describe('a node whose machine moves from Wi-Fi to a cable', () => {
     assert.deepEqual([isOpen(old), isOpen(other)], [false, true])
   })
 
-  it('calls its peers from the new address, and they drop the silent connection with the old one', async () => {
+  it('dials its peers from the new address, and they drop the dead connection to the old address', async () => {
     const [ann, bob] = [await startHost(), await startHost()]
     const movedPeers = new MovedPeers({ host: ann })
     movedPeers.start()
     test.use({ [Symbol.asyncDispose]: async () => movedPeers.stop() })
     const [ipv4, ipv6] = ann.getMultiaddrs()
-    const line = await startLine(Number(ipv4?.getComponents()[1]?.value))
-    test.use(line)
-    await bob.dial(multiaddr(`/ip4/127.0.0.1/tcp/${line.port}`))
+    const proxy = await startProxy(Number(ipv4?.getComponents()[1]?.value))
+    test.use(proxy)
+    await bob.dial(multiaddr(`/ip4/127.0.0.1/tcp/${proxy.port}`))
     await eventually(() => ann.getConnections().length === 1, { what: 'the call' })
     const [old] = ann.getConnections()
-    line.goDead()
+    proxy.goDead()
     await bob.dial(ipv6 as never, { force: true })
     await eventually(() => old !== undefined && !isOpen(old), { what: 'the end of the old one' })
     assert.equal(ann.getConnections(bob.peerId).filter(isOpen).length, 1)
@@ -78,28 +78,28 @@ describe(`a node that gets a public address while it runs${ifLan}`, function () 
 
   skipWithoutLan()
 
-  it('tells it, as one that it had at the start', async () => {
+  it('announces the new address and reports itself as public', async () => {
     const net = test.use(await LanNodes.create())
     const [first, second] = [await net.start(0), await net.start(1)]
     await findOneAnother(first, second)
     await net.lan.ip(0, 'address', 'add', '11.77.0.1/24', 'dev', 'eth0')
-    const isTold = async (): Promise<void> => {
+    const isAnnounced = async (): Promise<void> => {
       const { addresses, reachability } = await first.status()
       assert.ok(addresses.some(address => address.startsWith('/ip4/11.77.0.1/tcp/4801/')))
       assert.equal(reachability, 'public')
     }
-    await eventually(isTold, { within: 30_000, what: 'the public address' })
+    await eventually(isAnnounced, { within: 30_000, what: 'the public address' })
   })
 })
 
-/** A TCP line to a port of this machine that can stop to carry anything, without either end being told. */
-async function startLine(to: number): Promise<AsyncDisposable & { port: number; goDead(): void }> {
+/** Starts a TCP proxy to a local port. After `goDead` it stops forwarding, without closing either socket. */
+async function startProxy(to: number): Promise<AsyncDisposable & { port: number; goDead(): void }> {
   const sockets: Socket[] = []
-  const server = createServer(caller => {
-    const called = connect(to, '127.0.0.1')
-    sockets.push(caller, called)
-    for (const socket of [caller, called]) socket.on('error', () => undefined)
-    caller.pipe(called).pipe(caller)
+  const server = createServer(inbound => {
+    const outbound = connect(to, '127.0.0.1')
+    sockets.push(inbound, outbound)
+    for (const socket of [inbound, outbound]) socket.on('error', () => undefined)
+    inbound.pipe(outbound).pipe(inbound)
   })
   await new Promise<void>(resolve => server.listen(0, '127.0.0.1', resolve))
   return {

@@ -1,5 +1,5 @@
 /**
- * The nginx block of docs/reference/api.md, in front of a real node.
+ * Tests the nginx configuration in docs/reference/api.md in front of a real node.
  */
 import assert from 'node:assert/strict'
 import { spawn, spawnSync } from 'node:child_process'
@@ -20,7 +20,7 @@ const NGINX = ['nginx', '/usr/sbin/nginx'].find(path => spawnSync(path, ['-v']).
 const SOON_MS = 60_000
 const UPLOAD_BYTES = 512 * 1024 ** 2
 
-describe(`a node below a path of nginx${NGINX ? '' : ' [skipped: needs nginx]'}`, () => {
+describe(`a node served by nginx under a subpath${NGINX ? '' : ' [skipped: needs nginx]'}`, () => {
   it('redirects, logs in, and streams events and a large upload', async function () {
     if (NGINX === undefined) return this.skip()
     await using running = new AsyncDisposableStack()
@@ -107,7 +107,7 @@ describe(`a node below a path of nginx${NGINX ? '' : ' [skipped: needs nginx]'}`
       'content-length': UPLOAD_BYTES
     }
     const sending = call('PUT', '/p2p/api/v1/files?path=film.mp4', headers)
-    const answered = responseOf(sending)
+    const response = responseOf(sending)
     sending.write(Buffer.alloc(1024))
     const hasPart = async (): Promise<boolean> =>
       (await readdir(env.P2PNODE_DOWNLOADS)).some(name => name.endsWith('.part'))
@@ -117,7 +117,7 @@ describe(`a node below a path of nginx${NGINX ? '' : ' [skipped: needs nginx]'}`
       what: 'a live event'
     })
     await pipeline(zeros(UPLOAD_BYTES - 1024), sending)
-    const { path } = (await json(await answered)) as { path: string }
+    const { path } = (await json(await response)) as { path: string }
     assert.equal((await stat(path)).size, UPLOAD_BYTES)
   })
 })

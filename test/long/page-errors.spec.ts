@@ -1,5 +1,5 @@
 /**
- * The errors that users meet most, as the Spanish page shows them. The messages come from real nodes.
+ * Tests how the Spanish web UI shows the most common errors. The messages come from real nodes.
  */
 import assert from 'node:assert/strict'
 import { rm, writeFile } from 'node:fs/promises'
@@ -11,7 +11,7 @@ import { writeFiles } from '../support/page-samples.ts'
 
 const chromium = await findChromium()
 
-describe(`errors in the Spanish page${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}`, () => {
+describe(`the Spanish web UI${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}`, () => {
   const resources = new AsyncDisposableStack()
   const faults: string[] = []
   let browser: Browser
@@ -34,7 +34,7 @@ describe(`errors in the Spanish page${chromium === undefined ? ' [skipped: no ch
   })
   after(() => resources.disposeAsync())
 
-  /** A message names its cause in Spanish, and shows the English `detail` only on request. */
+  /** Asserts that a message states its cause in Spanish, and shows the English `detail` only on request. */
   const shows = async (detail: RegExp, cause: RegExp): Promise<void> => {
     const closed = { name: 'Detalles en inglés', expanded: false }
     const message = page.getByRole('button', closed).locator('..').filter({ hasText: cause }).first()
@@ -71,7 +71,7 @@ describe(`errors in the Spanish page${chromium === undefined ? ' [skipped: no ch
     await shows(/cannot connect/, /^No se pudo conectar con esa dirección/)
   })
 
-  it('explains bad settings, and the checks', async () => {
+  it('explains invalid settings and the results of diagnostic checks', async () => {
     await page.goto(`${own.api}/#/settings`)
     await shows(/data: .*GB free/, /^carpeta de datos (Se puede escribir|Queda poco espacio)/)
     await shows(/^\/ip4\//, /^escucha El nodo acepta/)

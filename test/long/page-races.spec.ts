@@ -10,7 +10,7 @@ import { writeFiles } from '../support/page-samples.ts'
 
 const chromium = await findChromium()
 
-/** Lets the node answer the next matching request, and holds the response until `deliver` is called. */
+/** Lets the node handle the next matching request, and holds the response until `deliver` is called. */
 async function delayNext(
   page: Page,
   url: string
@@ -31,7 +31,7 @@ async function delayNext(
   const deliver = async (): Promise<void> => {
     released.resolve()
     await delivered.promise
-    // A later request and two frames give the page its turn to apply the response.
+    // Another request and two animation frames give the page time to apply the response.
     await page.evaluate(
       `fetch('.').then(() => new Promise(done => requestAnimationFrame(() => requestAnimationFrame(done))))`
     )
@@ -39,7 +39,7 @@ async function delayNext(
   return { answered: answered.promise, deliver }
 }
 
-describe(`late responses in the page${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}`, () => {
+describe(`the web UI with delayed responses${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}`, () => {
   const resources = new AsyncDisposableStack()
   const faults: string[] = []
   let browser: Browser
@@ -62,7 +62,7 @@ describe(`late responses in the page${chromium === undefined ? ' [skipped: no ch
   })
   after(() => resources.disposeAsync())
 
-  it('removes two saved searches whose responses cross', async () => {
+  it('removes two saved searches even if the responses arrive out of order', async () => {
     for (const text of ['alpha', 'beta']) await post(own, '/wants', { text })
     await page.reload()
     const first = await delayNext(page, '**/wants/*')
@@ -74,7 +74,7 @@ describe(`late responses in the page${chromium === undefined ? ' [skipped: no ch
     assert.equal(await page.getByRole('button', { name: /^Stop: / }).count(), 0)
   })
 
-  it('keeps what is typed while a setting is being saved', async () => {
+  it('keeps text that is typed while a setting is being saved', async () => {
     await page.goto(`${own.api}/#/settings`)
     const field = page.getByPlaceholder(/limit/i).first()
     const saving = await delayNext(page, '**/settings/*')
@@ -90,7 +90,7 @@ describe(`late responses in the page${chromium === undefined ? ' [skipped: no ch
     assert.equal(await field.inputValue(), '2MB')
   })
 
-  it('lists a folder again that changed while its listing was on the way', async () => {
+  it('reloads a folder that changed while its listing was in flight', async () => {
     await page.clock.install()
     const listing = await delayNext(page, '**/listing?*')
     await page.goto(`${own.api}/#/browse?at=shares`)
@@ -104,7 +104,7 @@ describe(`late responses in the page${chromium === undefined ? ' [skipped: no ch
     await page.getByRole('link', { name: 'Late' }).waitFor()
   })
 
-  it('keeps the newer of two states', async () => {
+  it('ignores a status response that arrives after a newer status', async () => {
     const older = await delayNext(page, '**/status')
     await post(own, '/restart')
     await older.answered

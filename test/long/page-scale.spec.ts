@@ -1,5 +1,5 @@
 /**
- * The page with a peer that shares very much: what it draws and fetches does not grow with the folder.
+ * Tests the web UI with a very large share: the rows rendered and the data fetched do not grow with the folder.
  */
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
@@ -13,7 +13,7 @@ const PHOTOS = 2_000
 const MAX_ROWS = 200
 const chromium = await findChromium()
 
-describe(`the page and a large peer${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}`, () => {
+describe(`the web UI with a peer's large share${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}`, () => {
   const resources = new AsyncDisposableStack()
   const faults: string[] = []
   let browser: Browser
@@ -36,7 +36,7 @@ describe(`the page and a large peer${chromium === undefined ? ' [skipped: no chr
   afterEach(() => assert.deepEqual(faults.splice(0), []))
   after(() => resources.disposeAsync())
 
-  /** Also records the most rows that were ever in the document. */
+  /** Opens the web UI, and records the peak number of rows in the document as `mostRows`. */
   async function open(): Promise<Page> {
     const page = await openPage(browser, own, faults)
     page.setDefaultTimeout(120_000)
@@ -48,7 +48,7 @@ describe(`the page and a large peer${chromium === undefined ? ' [skipped: no chr
   const scrollTo = (page: Page, part: number): Promise<unknown> =>
     page.evaluate(`scrollTo(0, document.documentElement.scrollHeight * ${part})`)
 
-  it('loads less than 120 KB at first', async () => {
+  it('transfers less than 120 KB on first load', async () => {
     await using page = await open()
     await page.locator('.islands li').waitFor()
     const loaded = await page.evaluate<{ name: string; encodedBodySize: number }[]>(
@@ -60,7 +60,7 @@ describe(`the page and a large peer${chromium === undefined ? ' [skipped: no chr
     assert.doesNotMatch(loaded.map(({ name }) => name).join(), /parts\/(browse|manage|receive|map)/)
   })
 
-  it('draws and fetches only the visible part of 50,000 files, and returns to it', async () => {
+  it('renders and fetches only the visible rows of 50,000 files, and restores the scroll position', async () => {
     await using page = await open()
     const offsets: number[] = []
     page.on('request', request => {
@@ -96,9 +96,9 @@ describe(`the page and a large peer${chromium === undefined ? ' [skipped: no chr
     await page.getByText('note 1.txt').waitFor()
   })
 
-  it('fetches only the visible ones of 2,000 photos, two at a time, and keeps them', async () => {
+  it('fetches only the visible thumbnails of 2,000 photos, two at a time, and caches them', async () => {
     await using page = await open()
-    // Counted in the page: the events of the browser arrive in no strict order.
+    // Count inside the page, because the browser's request events arrive in no strict order.
     await page.evaluate(`{
       const fetchIt = fetch
       let running = 0
@@ -127,7 +127,7 @@ describe(`the page and a large peer${chromium === undefined ? ' [skipped: no chr
       within: 30_000
     })
 
-    // Requests that never get an answer must be aborted when their tiles leave the window.
+    // Requests that never get a response must be aborted when their tiles leave the viewport.
     await page.route(/v1\/thumbnail/, () => undefined, { times: 2 })
     const before = fetched.length
     await scrollTo(page, 0.5)

@@ -1,5 +1,5 @@
 /**
- * The page in many tabs, behind a proxy, with each role, and when the browser or the network refuses.
+ * Tests the web UI in many tabs, behind a proxy, with each role, and when a browser API or a request fails.
  */
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
@@ -16,7 +16,7 @@ const TABS = 10
 const within = { within: 30_000 }
 const chromium = await findChromium()
 
-describe(`the page as a web page${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}`, () => {
+describe(`the web UI in a browser${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}`, () => {
   const resources = new AsyncDisposableStack()
   const faults: string[] = []
   let browser: Browser
@@ -43,7 +43,7 @@ describe(`the page as a web page${chromium === undefined ? ' [skipped: no chromi
     await tab.locator('.node').waitFor()
     return tab
   }
-  /** A browser without a window shows all its tabs. */
+  /** Fakes a tab's visibility, because a headless browser treats all tabs as visible. */
   const setHidden = (tab: Page, value: boolean): Promise<unknown> =>
     tab.evaluate(`Object.defineProperty(document, 'hidden', { value: ${value}, configurable: true })
       document.dispatchEvent(new Event('visibilitychange'))`)
@@ -55,7 +55,7 @@ describe(`the page as a web page${chromium === undefined ? ' [skipped: no chromi
     await tab.getByRole('button', { name: 'Get a code' }).click()
   }
 
-  /** As over plain HTTP from another machine, which is not a secure context. */
+  /** Opens the web UI without Web Locks, as over plain HTTP from another machine, which is not a secure context. */
   const openWithoutLocks = async (): Promise<Page> => {
     const page = await openPage(browser, own, faults)
     await page.context().addInitScript('delete Navigator.prototype.locks')
@@ -64,7 +64,7 @@ describe(`the page as a web page${chromium === undefined ? ' [skipped: no chromi
     return page
   }
 
-  it('keeps ten visible tabs up to date, also after the one with the stream closes or hangs', async () => {
+  it('keeps ten visible tabs up to date, even after the tab that holds the event stream closes or hangs', async () => {
     const first = await openWithoutLocks()
     const tabs: Page[] = []
     for (let i = 0; i < TABS; i++) tabs.push(await tabAt(first, '#/shares'))
@@ -91,7 +91,7 @@ describe(`the page as a web page${chromium === undefined ? ' [skipped: no chromi
     for (const tab of tabs) await tab.getByRole('link', { name: 'Resumed' }).waitFor()
   })
 
-  it('lets a hidden tab catch up', async () => {
+  it('updates a hidden tab when it becomes visible', async () => {
     const first = await openWithoutLocks()
     await first.goto(`${own.api}/#/shares`)
     let last = first
@@ -109,7 +109,7 @@ describe(`the page as a web page${chromium === undefined ? ' [skipped: no chromi
     await first.getByText('glacier.txt is now available.').waitFor()
   })
 
-  it('sends text, and refuses a send that would use the last connection', async () => {
+  it("sends text, and refuses a send that would use the browser's last connection", async () => {
     const first = await openWithoutLocks()
     const [second, third] = [await tabAt(first, ''), await tabAt(first, '')]
     for (const tab of [first, second, third]) {
@@ -129,21 +129,23 @@ describe(`the page as a web page${chromium === undefined ? ' [skipped: no chromi
     await third.locator('.spoken').waitFor()
   })
 
-  it('stays below the path of a proxy', async () => {
+  it('keeps all requests under the path prefix of a reverse proxy', async () => {
     const outside: string[] = []
-    const proxy = createServer((asked, answer) => {
-      const path = asked.url ?? ''
-      if (!path.startsWith('/p2p/')) return void answer.writeHead(404).end(String(outside.push(path)))
+    const proxy = createServer((incoming, outgoing) => {
+      const path = incoming.url ?? ''
+      if (!path.startsWith('/p2p/')) return void outgoing.writeHead(404).end(String(outside.push(path)))
       const headers = {
-        ...asked.headers,
+        ...incoming.headers,
         host: new URL(own.api).host,
-        ...(asked.headers.origin && { origin: own.api })
+        ...(incoming.headers.origin && { origin: own.api })
       }
-      const forwarded = request(`${own.api}${path.slice(4)}`, { method: asked.method, headers }, response =>
-        response.pipe(answer.writeHead(response.statusCode ?? 502, response.headers))
+      const forwarded = request(
+        `${own.api}${path.slice(4)}`,
+        { method: incoming.method, headers },
+        response => response.pipe(outgoing.writeHead(response.statusCode ?? 502, response.headers))
       )
-      answer.on('close', () => forwarded.destroy())
-      asked.pipe(forwarded.on('error', () => answer.destroy()))
+      outgoing.on('close', () => forwarded.destroy())
+      incoming.pipe(forwarded.on('error', () => outgoing.destroy()))
     }).listen(0, '127.0.0.1')
     resources.defer(() => void proxy.close().closeAllConnections())
     await once(proxy, 'listening')
@@ -171,7 +173,7 @@ describe(`the page as a web page${chromium === undefined ? ' [skipped: no chromi
     assert.deepEqual(outside, [])
   })
 
-  it('offers each role only what it may do', async () => {
+  it('shows each role only its permitted actions', async () => {
     const logIn = async (role: string): Promise<Page> => {
       await post(own, '/users', { name: role, password: 'blue danube', role })
       const page = await browser.newPage({ locale: 'en-GB', ...PHONE })
@@ -220,7 +222,7 @@ describe(`the page as a web page${chromium === undefined ? ' [skipped: no chromi
     assert.deepEqual(new Set(await statusOf(viewer, refused)), new Set([403]))
   })
 
-  it('leads to a folder from the shares, a hit, the map and the table of peers', async () => {
+  it('navigates to a folder from the share list, a search hit, the map and the peer table', async () => {
     await share('Mine')
     const page = await openPage(browser, own, faults)
     const shows = (name: string): Promise<void> => page.getByRole('heading', { name, level: 1 }).waitFor()
@@ -266,7 +268,7 @@ describe(`the page as a web page${chromium === undefined ? ' [skipped: no chromi
       .waitFor()
   })
 
-  it('reports a refused copy, a failed logout and a bad query truthfully, in Spanish', async () => {
+  it('reports a denied clipboard write, a failed logout and an invalid query, in Spanish', async () => {
     await share('Linked')
     await eventually(async () => (await own.shares()).every(({ cid }) => cid !== null), within)
     const page = await openPage(browser, own, faults, {

@@ -1,5 +1,5 @@
 /**
- * Two homes behind routers, when the first choice of path fails.
+ * Tests fallback routes between two homes behind routers when the preferred route fails.
  */
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
@@ -13,7 +13,7 @@ import {
 } from '../network/home-nodes.ts'
 import { sha256Of, writeNoise } from '../support/noise-file.ts'
 
-/** What the relay passes on, in all: less than a file. */
+/** The relay's total quota, which is smaller than one file. */
 const RELAY_BYTES = 2_000_000
 const FILE_BYTES = 3_000_000
 
@@ -21,7 +21,7 @@ describe(`two homes behind routers${ifRouters}`, function () {
   this.timeout(180_000)
   skipWithoutRouters()
 
-  it('move files over WebRTC where TCP does not pass', async () => {
+  it('transfer files over WebRTC if TCP is blocked', async () => {
     await using net = await HomeNodes.create({ homes: ['plain', 'plain'], servers: 1 })
     await net.internet.dropTcpWithHomes(0)
     const server = await net.start({ server: 0 }, 'server', undefined, { relay: RELAY_BYTES })

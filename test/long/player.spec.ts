@@ -19,7 +19,7 @@ const album = (name: string, frames: number) =>
     [1, 2, 3, 4].map(n => [`${name}/${n}.mp3`, taggedMp3({ title: `${name} ${n}` }, frames)])
   )
 
-describe(`media on the page${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}`, function () {
+describe(`the web UI with media files${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}`, function () {
   this.timeout(120_000)
   const resources = new AsyncDisposableStack()
   const faults: string[] = []
@@ -73,7 +73,7 @@ describe(`media on the page${chromium === undefined ? ' [skipped: no chromium in
     await plays(title)
   }
   const next = () => button(page.locator('.player'), 'Next').click()
-  const sent = async (folder: string) =>
+  const uploadStates = async (folder: string) =>
     Object.fromEntries(
       (await ana.uploads()).flatMap(each =>
         each.folder === `Media/${folder}` ? [[each.name, each.state]] : []
@@ -86,13 +86,13 @@ describe(`media on the page${chromium === undefined ? ' [skipped: no chromium in
     await button(page, '2.jpg').click()
     await page.getByRole('dialog').getByRole('img', { name: '2.jpg' }).waitFor()
     await inspect(page, 'viewer-reduced')
-    assert.deepEqual(await sent('Lake'), {})
+    assert.deepEqual(await uploadStates('Lake'), {})
     await page.getByRole('button', { name: /^Show original/ }).click()
-    await eventually(async () => assert.deepEqual(await sent('Lake'), { '2.jpg': 'sent' }), SOON)
+    await eventually(async () => assert.deepEqual(await uploadStates('Lake'), { '2.jpg': 'sent' }), SOON)
     await button(page, 'Close').click()
   })
 
-  it('fetches one whole photo after the other from a provider without thumbnails', async () => {
+  it('fetches full photos one at a time from a provider without thumbnails', async () => {
     await using other = await openPage(browser, net.node(0) as ProcessNode, faults)
     let [running, most] = [0, 0]
     await other.route(/v1\/thumbnail/, route =>
@@ -110,7 +110,7 @@ describe(`media on the page${chromium === undefined ? ' [skipped: no chromium in
     assert.equal(most, 1)
   })
 
-  it('serves a PDF to the viewer of the browser, but no other file by that name', async () => {
+  it("serves a real PDF to the browser's viewer, but not another file type named .pdf", async () => {
     const headers = async (name: string) => {
       await searchFor(page, name)
       await button(page, `${name}.pdf`).click()
@@ -134,15 +134,15 @@ describe(`media on the page${chromium === undefined ? ' [skipped: no chromium in
     }
   })
 
-  it('fetches the next track ahead, and no later one', async () => {
+  it('prefetches only the next track', async () => {
     await playAll('Ahead', 'Ahead 1')
     await eventually(
-      async () => assert.deepEqual(await sent('Ahead'), { '1.mp3': 'sent', '2.mp3': 'sent' }),
+      async () => assert.deepEqual(await uploadStates('Ahead'), { '1.mp3': 'sent', '2.mp3': 'sent' }),
       SOON
     )
   })
 
-  it('keeps its track while the node cannot be reached', async () => {
+  it('stays on the current track while the node is unreachable', async () => {
     await playAll('Outage', 'Outage 1')
     await page.context().setOffline(true)
     await next()
@@ -152,12 +152,12 @@ describe(`media on the page${chromium === undefined ? ' [skipped: no chromium in
     assert.equal(await page.getByText('skipped').count(), 0)
   })
 
-  it('asks for a track again when the node does not answer', async () => {
+  it('requests a track again if the node does not respond', async () => {
     await page.route(/v1\/tickets/, () => undefined, { times: 2 })
     await playAll('Ahead', 'Ahead 1')
   })
 
-  it('waits for the only source of an album', async () => {
+  it("waits for an album's only source to return instead of skipping tracks", async () => {
     await playAll('Away', 'Away 1')
     await ana.stop()
     for (const _ of [2, 3]) await next()

@@ -1,9 +1,9 @@
 import { startsAndDeaths } from '../network/processes.ts'
 import { perTest } from '../support/per-test.ts'
 
-describe('ten nodes that are processes', () => {
+describe('ten nodes in separate processes', () => {
   const test = perTest()
 
-  it('find and fetch from one another, started in any order, and still when the first and the last is killed', () =>
+  it("find and download each other's files when started in any order, even after the first and last nodes are killed", () =>
     startsAndDeaths(test, { count: 10, seed: 10, victims: [0, 9] }))
 })

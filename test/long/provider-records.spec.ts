@@ -11,7 +11,7 @@ const node = { dht: true, dial: true, smallNetwork: 0, reshare: false } as const
 const provided = async (ann: TestNode): Promise<number> =>
   (await ann.stats())['provider-records']?.provided ?? 0
 
-/** Hashes of the cids that a node which is off would say again, in base32. */
+/** Returns the base32 hashes of the cids that a stopped node would provide again after a restart. */
 async function ownRecords({ folder, peerId }: TestNode): Promise<string[]> {
   const datastore = new LevelDatastore(join(folder, 'data', 'peers'))
   await datastore.open()
@@ -28,11 +28,11 @@ async function ownRecords({ folder, peerId }: TestNode): Promise<string[]> {
 
 const cidOf = async (ann: TestNode, path: string): Promise<string> => (await ann.link(path)).cid
 
-/** As the DHT writes the hash of a cid. */
+/** Returns a cid's multihash as the DHT encodes it in datastore keys. */
 const hashOf = (cid: string): string => base32.encode(CID.parse(cid).multihash.bytes).slice(1)
 
 describe('provider records in the DHT', () => {
-  it('lead to a file of which nothing was announced', async () => {
+  it('let a node find a file whose announcement it never received', async () => {
     let cid = ''
     await using net = await Testnet.start({ nodes: 4, topology: line, node }, async ({ nodes: [ann] }) => {
       assert.ok(ann)
@@ -44,7 +44,7 @@ describe('provider records in the DHT', () => {
       const isProvided = async () => ((await ann.stats())['provider-records']?.provided ?? 0) > 0
       await eventually(isProvided, { within: 30_000, what: 'a record' })
     })
-    // Without neighbours it hears no heads, and what was announced before it came it has missed.
+    // Without neighbours the late node receives no heads, and it has missed the earlier announcements.
     const late = await net.add([3], { maxNeighbours: 0 })
     await eventually(async () => (await late.status()).peers > 0)
     const done = await late.get({ target: cid, timeoutMs: 30_000 })
@@ -52,7 +52,7 @@ describe('provider records in the DHT', () => {
     assert.equal((await late.status()).catalogue.entries, 0)
   })
 
-  it('are given up for what was deleted while the node was off, also when it finds nobody', async () => {
+  it('are withdrawn for a file deleted while the node was stopped, even if no peer is reachable', async () => {
     await using net = await Testnet.start({ nodes: 2, topology: line, node })
     const ann = net.node(0)
     const paths = ['kept.txt', 'deleted.txt'].map(name => join(ann.folder, name))
@@ -74,9 +74,9 @@ describe('provider records in the DHT', () => {
     assert.deepEqual(await ownRecords(again), [kept])
   })
 
-  it('are not written while everybody knows everything', async () => {
-    const shy = { ...node, smallNetwork: 200 }
-    await using net = await Testnet.start({ nodes: 2, topology: line, node: shy })
+  it('are not published in a small network, where every node has the complete catalog', async () => {
+    const smallNetworkNode = { ...node, smallNetwork: 200 }
+    await using net = await Testnet.start({ nodes: 2, topology: line, node: smallNetworkNode })
     const path = join(net.node(0).folder, 'known.txt')
     await writeFile(path, 'known')
     await net.node(0).share(path)

@@ -1,5 +1,6 @@
 /**
- * TCP hole punching between two homes that share a relay: routers and recovery. The homes run without WebRTC.
+ * Tests TCP hole punching between two homes that share a relay, with different routers and after failures. The homes run without
+ * WebRTC.
  */
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
@@ -14,10 +15,10 @@ import {
 } from '../network/home-nodes.ts'
 import { sha256Of, writeNoise } from '../support/noise-file.ts'
 
-const whyNotSlow = await whyNoDelay()
+const delaySkipReason = await whyNoDelay()
 const WITHIN = { within: 120_000 }
 const PUNCHED = /^\/ip4\/11\.2\.\d\.\d\/tcp\/\d+\/punched\/p2p\/\w+$/
-/** What the relay passes on in all, where a file must not fit. */
+/** A relay whose total quota is too small for one file. */
 const SMALL_RELAY = { relay: 2_000_000 }
 const FILE_BYTES = 3_000_000
 
@@ -59,7 +60,7 @@ async function shared(node: ProcessNode, bytes: number): Promise<{ target: strin
 describe(`TCP hole punching${ifRouters}`, () => {
   skipWithoutRouters()
 
-  it('works without WebRTC when both sides start at once, and after one is killed', async () => {
+  it('works without WebRTC when both sides dial simultaneously, and after one side is killed and restarted', async () => {
     await using net = await homes('plain', 'plain')
     const { server, ana, ben } = await start(net, SMALL_RELAY)
     const [ofAna, ofBen] = [await shared(ana, FILE_BYTES), await shared(ben, FILE_BYTES)]
@@ -68,7 +69,7 @@ describe(`TCP hole punching${ifRouters}`, () => {
     assert.match(await addressOf(ana, ben), PUNCHED)
     assert.match(await addressOf(ben, ana), PUNCHED)
     for (const node of [ana, ben]) assert.deepEqual((await node.status()).warnings, [])
-    // The line is down, so that no packet tells the peer.
+    // Take the link down first, so that no packet notifies the peer of the kill.
     await net.internet.line(0, 'down')
     await ana.kill()
     await net.internet.renumber(0)
@@ -95,7 +96,7 @@ describe(`TCP hole punching${ifRouters}`, () => {
   })
 
   it('works through routers that refuse unsolicited packets', async function () {
-    if (whyNotSlow !== undefined) this.skip()
+    if (delaySkipReason !== undefined) this.skip()
     await using net = await homes('answering', 'answering')
     await net.internet.delay(1, 40)
     const { ana, ben } = await start(net, SMALL_RELAY)
@@ -103,7 +104,7 @@ describe(`TCP hole punching${ifRouters}`, () => {
     assert.match(await addressOf(ana, ben), PUNCHED)
   })
 
-  it('names random ports, and moves a running download to a direct path when they are gone', async () => {
+  it('reports a router with random ports, and moves a running download to a direct path once the router is replaced', async () => {
     await using net = await homes('plain', 'random-ports')
     await net.internet.limit(0, 2_000)
     const { ana, ben } = await start(net)
@@ -133,23 +134,23 @@ describe(`TCP hole punching${ifRouters}`, () => {
     const first = await connects(ben, ana, PUNCHED)
     await eventually(async () => ((await ben.downloads())[0]?.bytesDone ?? 0) > 0, WITHIN)
     await net.internet.dropTcpWithHomes(0, Number(first.split('/')[4]))
-    // A connection that is merely found dead is gone for a while, but a replaced one never is.
-    const next = async (): Promise<boolean> => (await addressOf(ana, ben)) !== first
-    await eventually(next, WITHIN)
+    // Replacing a connection leaves no gap. Merely detecting it as dead would leave the peer disconnected for a while.
+    const hasChanged = async (): Promise<boolean> => (await addressOf(ana, ben)) !== first
+    await eventually(hasChanged, WITHIN)
     assert.notEqual(await addressOf(ana, ben), '')
     assert.equal(await sha256Of((await getting).path), sum)
     assert.notEqual(await connects(ben, ana, PUNCHED), first)
   })
 
-  it('delivers a file, and a send by code, on a line of 128 kbit/s', async function () {
-    if (whyNotSlow !== undefined) this.skip()
+  it('delivers a download and a send by code over a 128 kbit/s link', async function () {
+    if (delaySkipReason !== undefined) this.skip()
     await using net = await homes('plain', 'plain')
     await net.internet.delay(1, 300)
     for (const home of [0, 1]) await net.internet.limit(home, 128)
     const { ana, ben } = await start(net)
     const letter = join(ana.folder, 'letter.bin')
     const sum = await writeNoise(letter, 150_000)
-    // The path opens while the send is under way on the relay.
+    // The direct path opens while the send is in progress over the relay.
     assert.equal(await sha256Of(await net.send(ana, letter, ben)), sum)
     assert.match(await addressOf(ana, ben), PUNCHED)
     await findsAndFetches(ben, ana, 100_000)

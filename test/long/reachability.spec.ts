@@ -5,8 +5,8 @@ import { join } from 'node:path'
 import { eventually, type ProcessNode, whyNoMapping } from '../../src/testnet/index.ts'
 import { HomeNodes, ifRouters, skipWithoutRouters } from '../network/home-nodes.ts'
 
-const whyUnmapped = await whyNoMapping()
-const ifMapping = whyUnmapped === undefined ? '' : ` (skipped: ${whyUnmapped})`
+const mappingSkipReason = await whyNoMapping()
+const ifMapping = mappingSkipReason === undefined ? '' : ` (skipped: ${mappingSkipReason})`
 const WITHIN = { within: 30_000 }
 
 /** Shares a file of 3 MB. */
@@ -18,11 +18,11 @@ async function shareFilm(node: ProcessNode, name: string): Promise<Buffer> {
   return bytes
 }
 
-/** The cid of the file with this name, once a search says whether its provider can be reached. */
-async function finds(asker: ProcessNode, name: string, canBeHad = true): Promise<string> {
+/** Searches for `name` until the first provider's `confirmed` flag equals `isConfirmed`, and returns the file's cid. */
+async function finds(requester: ProcessNode, name: string, isConfirmed = true): Promise<string> {
   const isFound = async () => {
-    const [hit] = (await asker.search(name)).hits
-    assert.equal(hit?.providers[0]?.confirmed, canBeHad)
+    const [hit] = (await requester.search(name)).hits
+    assert.equal(hit?.providers[0]?.confirmed, isConfirmed)
     return hit?.cid as string
   }
   return await eventually(isFound, { ...WITHIN, what: name })
@@ -33,17 +33,16 @@ async function isRelayed(node: ProcessNode): Promise<void> {
   await eventually(hasRelay, { ...WITHIN, what: 'a relay' })
 }
 
-async function fetches(asker: ProcessNode, name: string, bytes: Buffer): Promise<void> {
-  const cid = await finds(asker, name)
-  const { path } = await asker.get({ target: cid, timeoutMs: 30_000 })
+async function fetches(requester: ProcessNode, name: string, bytes: Buffer): Promise<void> {
+  const cid = await finds(requester, name)
+  const { path } = await requester.get({ target: cid, timeoutMs: 30_000 })
   assert.ok((await readFile(path)).equals(bytes))
 }
 
 describe(`homes behind routers${ifRouters}`, () => {
-  // Four programs start and find one another, while others run beside.
   skipWithoutRouters()
 
-  it('find and fetch files of one another over a node with a public address', async () => {
+  it("find and download each other's files through a public node", async () => {
     await using net = await HomeNodes.create({ homes: ['plain', 'random-ports'], servers: 1 })
     const server = await net.start({ server: 0 }, 'server')
     const [ana, ben] = await Promise.all([
@@ -52,9 +51,12 @@ describe(`homes behind routers${ifRouters}`, () => {
     ])
     await Promise.all([isRelayed(ana), isRelayed(ben)])
     assert.equal((await server.status()).reach.test?.succeeded, true)
-    const [hers, his] = await Promise.all([shareFilm(ana, 'garden.mov'), shareFilm(ben, 'harbour.mov')])
-    await fetches(ben, 'garden', hers)
-    await fetches(ana, 'harbour', his)
+    const [anaBytes, benBytes] = await Promise.all([
+      shareFilm(ana, 'garden.mov'),
+      shareFilm(ben, 'harbour.mov')
+    ])
+    await fetches(ben, 'garden', anaBytes)
+    await fetches(ana, 'harbour', benBytes)
     assert.equal((await ana.peers()).find(({ peerId }) => peerId === ben.peerId)?.path, 'relayed')
 
     for (const [from, to] of [
@@ -69,11 +71,11 @@ describe(`homes behind routers${ifRouters}`, () => {
     }
   })
 
-  it('are called back by who has a public address, also after their relay was gone', async () => {
+  it('dial back a requester that has a public address, even after their relay has restarted', async () => {
     await using net = await HomeNodes.create({ homes: ['random-ports'], servers: 2 })
     const server = await net.start({ server: 0 }, 'server')
     const ana = await net.start({ home: 0 }, 'ana', server)
-    const hers = await shareFilm(ana, 'garden.mov')
+    const anaBytes = await shareFilm(ana, 'garden.mov')
     await isRelayed(ana)
     await server.kill()
     const hasNone = async () => assert.equal((await ana.status()).reach.by, 'lan')
@@ -81,7 +83,7 @@ describe(`homes behind routers${ifRouters}`, () => {
     await net.start({ server: 0 }, 'server')
     await isRelayed(ana)
     const eve = await net.start({ server: 1 }, 'eve', server)
-    await fetches(eve, 'garden', hers)
+    await fetches(eve, 'garden', anaBytes)
     assert.equal((await eve.peers()).find(({ peerId }) => peerId === ana.peerId)?.path, 'direct')
   })
 
@@ -98,17 +100,17 @@ describe(`homes behind routers${ifRouters}`, () => {
     assert.equal((await ben.peers()).find(({ peerId }) => peerId === ana.peerId)?.path, 'direct')
   })
 
-  it('are called at a port that is forwarded, once they are told of it', async () => {
+  it('are reachable at a forwarded port once it is set in `announce`', async () => {
     await using net = await HomeNodes.create({ homes: ['forwarding', 'plain'], servers: 0 })
-    const place = '/ip4/11.2.0.1/tcp/4801'
-    const ana = await net.start({ home: 0 }, 'ana', undefined, { announce: [place] })
-    const address = (await ana.status()).addresses.find(text => text.startsWith(place))
+    const forwardedAddress = '/ip4/11.2.0.1/tcp/4801'
+    const ana = await net.start({ home: 0 }, 'ana', undefined, { announce: [forwardedAddress] })
+    const address = (await ana.status()).addresses.find(text => text.startsWith(forwardedAddress))
     const ben = await net.start({ home: 1 }, 'ben', undefined, { bootstrap: [address as string] })
     await fetches(ben, 'garden', await shareFilm(ana, 'garden.mov'))
     assert.equal((await ana.status()).reach.test?.succeeded, true)
   })
 
-  it('do not take a connection to another address as proof of the announced one', async () => {
+  it('do not treat an inbound connection to another address as proof of the announced address', async () => {
     await using net = await HomeNodes.create({ homes: ['forwarding', 'plain'], servers: 0 })
     const ana = await net.start({ home: 0 }, 'ana', undefined, { announce: ['/ip4/11.2.0.9/tcp/4801'] })
     const bootstrap = [`/ip4/11.2.0.1/tcp/4801/p2p/${ana.peerId}`]
@@ -125,7 +127,7 @@ describe(`homes behind routers${ifRouters}`, () => {
       net.start({ home: 0 }, 'ana', server),
       net.start({ home: 1 }, 'ben', server)
     ])
-    const hers = await shareFilm(ana, 'garden.mov')
+    const anaBytes = await shareFilm(ana, 'garden.mov')
     await isRelayed(ana)
     const target = await finds(ben, 'garden')
     await ana.kill()
@@ -141,7 +143,7 @@ describe(`homes behind routers${ifRouters}`, () => {
       WITHIN
     )
     await net.start({ home: 0 }, 'ana', server)
-    assert.ok((await readFile((await getting).path)).equals(hers))
+    assert.ok((await readFile((await getting).path)).equals(anaBytes))
   })
 
   for (const [relay, message] of [

@@ -22,7 +22,7 @@ const SOON_MS = 120_000
 const MB = 1_000_000
 const LARGE_BYTES = 2 * 1024 ** 3
 
-describe('the command receive', function () {
+describe('p2pnode receive', function () {
   requires(this, 'Linux')
   const test = perTest()
   let root: string
@@ -57,7 +57,7 @@ describe('the command receive', function () {
       what: `${count} files`
     })
 
-  it('ends with its totals at Ctrl-C', async () => {
+  it('prints its totals and exits with 0 on Ctrl-C', async () => {
     const { receiving, url } = await receive()
     await upload(url, 'a.txt', 'hello')
     await event(receiving, 'received')
@@ -66,7 +66,7 @@ describe('the command receive', function () {
     assert.deepEqual(last, { type: 'done', files: 1, bytes: 5, refused: 0 })
   })
 
-  it('names and deletes an upload that Ctrl-C cuts', async () => {
+  it('reports and deletes an upload that Ctrl-C interrupts', async () => {
     const { receiving, url } = await receive()
     beginUpload(uploadUrl(url, 'film.mp4'))
     await event(receiving, 'progress')
@@ -75,7 +75,7 @@ describe('the command receive', function () {
     assert.deepEqual(await readdir(folder), [])
   })
 
-  it('deletes at the next start what kill -9 has left', async () => {
+  it("has the partial file left by kill -9 deleted at the node's next start", async () => {
     const { receiving, url } = await receive()
     beginUpload(uploadUrl(url, 'film.mp4'))
     await hasFiles(1)
@@ -85,7 +85,7 @@ describe('the command receive', function () {
     await hasFiles(0)
   })
 
-  it('gives up on a stalled upload', async () => {
+  it('aborts an upload that stalls for 60 s', async () => {
     const { receiving, url } = await receive()
     const target = uploadUrl(url, 'film.mp4')
     beginUpload(target)
@@ -116,7 +116,7 @@ describe('the command receive', function () {
     await refusal(/not enough space/)
     assert.deepEqual(await resultOf(announced), { failure: 'full' })
 
-    // Without a length, the write itself fails.
+    // Without a Content-Length there is no check in advance, so the write itself fails.
     const chunked = uploadUrl(url, 'chunked')
     await put(chunked, 40 * MB).catch(() => undefined)
     await refusal(/the disk is full/)
@@ -148,7 +148,7 @@ describe('the command receive', function () {
     const bytesOf = async (field: string): Promise<number> =>
       1024 *
       Number(new RegExp(`${field}:\\s+(\\d+)`).exec(await readFile(`/proc/${pid}/status`, 'utf8'))?.[1])
-    // Resets the peak.
+    // Resets the process's peak RSS (VmHWM).
     await writeFile(`/proc/${pid}/clear_refs`, '5')
     const before = await bytesOf('VmRSS')
     await work()
@@ -157,7 +157,7 @@ describe('the command receive', function () {
     assert.ok(added < 64 * MB, `${added} bytes were added`)
   }
 
-  it('adds less than 64 MB to the node for 2 GB', async () => {
+  it("adds less than 64 MB to the node's memory for a 2 GB upload", async () => {
     const node = run(['start'])
     await event(node, 'ready')
     const { url } = await receive()
@@ -165,7 +165,7 @@ describe('the command receive', function () {
     assert.equal((await stat(join(folder, 'film.mp4'))).size, LARGE_BYTES)
   })
 
-  it('and so does a drop of 2 GB on the page', async () => {
+  it("adds less than 64 MB to the node's memory for a 2 GB file dropped on the web UI", async () => {
     const node = run(['start'])
     await event(node, 'ready')
     const { url, token } = (await readApiFile(join(root, 'data'))) ?? assert.fail()
@@ -183,7 +183,7 @@ describe('the command receive', function () {
     ['en-GB', /Saved/, /computer's disk is full/, /stopped receiving/, 'Send text'],
     ['es-ES', /Guardado/, /está lleno/, /dejó de recibir/, 'Enviar texto']
   ] as const)
-    it(`has a page for phones in ${locale} (needs Chromium and mount namespaces)`, async function () {
+    it(`serves an upload page for phones in ${locale} (needs Chromium and mount namespaces)`, async function () {
       const chromium = await findChromium()
       if (chromium === undefined || !canMount) return this.skip()
       const { receiving, url } = await receive(onSmallDisk())

@@ -1,5 +1,5 @@
 /**
- * The portable archives, from a built checkout. Only the one for this machine can run here.
+ * Tests the portable archives, made from a built checkout. Only the archive for this machine's platform is run.
  */
 import assert from 'node:assert/strict'
 import { execFileSync, spawn, spawnSync } from 'node:child_process'
@@ -22,7 +22,7 @@ const CPUS = {
   macho: { 16777223: 'x64', 16777228: 'arm64' }
 } as Record<string, Record<number, string>>
 
-/** The targets that a file runs on, by its header; none if it is not a binary. */
+/** Returns the targets that a file runs on according to its header, or none if it is not a binary. */
 function targetsOf(bytes: Buffer): string[] {
   const magic = bytes.toString('hex', 0, 4)
   if (magic === '7f454c46') return [`linux-${CPUS.elf![bytes.readUInt16LE(18)]}`]
@@ -45,7 +45,10 @@ describe(`the archive${missing.length > 0 ? ` (skipped: needs ${missing})` : ''}
 
   after(() => folder && fs.rmSync(folder, { recursive: true }))
 
-  /** npm has no current Node for macOS, so its older binary stands in, laid out like an official archive. */
+  /**
+   * Returns the release flags for a macOS Node. npm has no current Node for macOS, so an older binary is repackaged like an
+   * official archive.
+   */
   function nodeFlags(target: string): string[] {
     const { packages } = JSON.parse(fs.readFileSync(join(ROOT, 'package-lock.json'), 'utf8'))
     const versionOf = (name: string): string => packages[`node_modules/${name}`].version
@@ -59,7 +62,7 @@ describe(`the archive${missing.length > 0 ? ` (skipped: needs ${missing})` : ''}
     return ['--node', join(folder, `${top}.tar`), '--sha256', run('sha256sum', `${top}.tar`).slice(0, 64)]
   }
 
-  /** Builds it once, and unpacks it into a folder with a space and an accent. */
+  /** Builds the archive for `target` once, and unpacks it into a folder whose name contains spaces and an accent. */
   function unpacked(target: string): string {
     const into = join(folder, `Mis Programas é ${target}`)
     if (fs.existsSync(into)) return join(into, 'p2pnode')
@@ -76,7 +79,7 @@ describe(`the archive${missing.length > 0 ? ` (skipped: needs ${missing})` : ''}
   }
 
   for (const target of ['linux-x64', 'linux-arm64', 'darwin-arm64', 'darwin-x64', 'win-x64'])
-    it(`for ${target} has Node, every addon and the licences, and no binary of another system`, function () {
+    it(`for ${target} contains Node, every addon and the licences, and no binary for another platform`, function () {
       const top = unpacked(target)
       const files = fs
         .readdirSync(top, { recursive: true, withFileTypes: true })
@@ -142,7 +145,7 @@ describe(`the archive${missing.length > 0 ? ` (skipped: needs ${missing})` : ''}
         ...desktop,
         doubleClick: () => succeeds(...asUser, join(top, 'Open p2pnode')),
         fetch: (url: string) => succeeds(...inside, where('curl'), '-s', url),
-        /** @returns the last object */
+        /** Runs the packaged command. @returns the last JSON object that it prints */
         p2pnode: async (...args: string[]) =>
           JSON.parse((await succeeds(...command, ...args)).trimEnd().split('\n').at(-1)!),
         async send(...flags: string[]): Promise<string> {

@@ -10,10 +10,10 @@ import { perTest } from '../support/per-test.ts'
 const TIMES = { pollMs: 200, repairAfterMs: 1_500, checkMs: 500, reserveMs: 10_000 }
 const PLEDGE = { size: 100_000_000, forAll: false, peers: [] }
 
-describe('files that outlive their node', () => {
+describe('replicated files', () => {
   const test = perTest()
 
-  it('are found and fetched when their author is gone', async () => {
+  it('can be found and downloaded after their author is killed', async () => {
     const node = { pledge: PLEDGE, replicaTimes: TIMES }
     const net = test.use(await Testnet.start({ nodes: 4, node }))
     const author = net.node(0)
@@ -30,7 +30,7 @@ describe('files that outlive their node', () => {
     assert.equal(await sha256Of((await other.get({ target: put.cid })).path), hash)
   })
 
-  it('are read by nobody who does not have the link, when they are encrypted', async () => {
+  it('are readable only with the link if they are encrypted', async () => {
     const net = test.use(await Testnet.start({ nodes: 3, node: { pledge: PLEDGE, replicaTimes: TIMES } }))
     const path = join(net.node(0).folder, 'diary.txt')
     await writeFile(path, 'dear diary, '.repeat(200_000))
@@ -49,7 +49,7 @@ describe('files that outlive their node', () => {
     assert.match(got.path, /diary\.txt$/)
   })
 
-  it('are kept by a holder that was killed and starts again, and sent to it once', async () => {
+  it('survive a kill and restart of their holder without being sent again', async () => {
     const net = test.use(await Testnet.start({ nodes: 2, node: { pledge: PLEDGE, replicaTimes: TIMES } }))
     const [author, holder] = net.nodes as [TestNode, TestNode]
     const folder = join(author.folder, 'tapes')
@@ -66,14 +66,14 @@ describe('files that outlive their node', () => {
     }
     await eventually(isBack, { within: 30_000, what: 'the holder has it again' })
     const sent = (await author.uploads()).reduce((sum, { bytes }) => sum + bytes, 0)
-    // Besides the folder itself, some blocks that were asked for as proofs.
+    // The total is the folder itself plus some blocks requested as proofs.
     assert.ok(sent < 2 * 2_030_000, `${sent} bytes`)
     await author.kill()
     const { path } = await net.node(1).get({ target: cid })
     assert.equal(await sha256Of(join(path, 'b', 'side.flac')), hash)
   })
 
-  it('are put again when they change before they are copied', async () => {
+  it('fail the put if they change before replication, and can be put again', async () => {
     const rates = { upload: 400_000 }
     const net = test.use(
       await Testnet.start({ nodes: 2, node: { pledge: PLEDGE, replicaTimes: TIMES, rates } })
@@ -93,7 +93,7 @@ describe('files that outlive their node', () => {
     assert.equal((await net.node(0).put({ path, replicas: 1 })).size, 'a third'.length)
   })
 
-  it('are elsewhere, as far as that was said, when their node is killed while it hands them over', async () => {
+  it('exist on other nodes once reported as handed over, even if their node is killed during the handover', async () => {
     const net = test.use(await Testnet.start({ nodes: 3, node: { replicaTimes: TIMES, pledge: PLEDGE } }))
     const [leaving, ...others] = net.nodes as [TestNode, ...TestNode[]]
     const folder = join(leaving.folder, 'album')
@@ -103,23 +103,23 @@ describe('files that outlive their node', () => {
       await leaving.share(join(folder, `${i}.jpg`))
     }
     const enough = Promise.withResolvers<number>()
-    const handing = leaving.handOver({ allShares: true }, ({ filesDone }) => {
+    const handover = leaving.handOver({ allShares: true }, ({ filesDone }) => {
       if (filesDone >= 5) enough.resolve(filesDone)
     })
-    const ended = Promise.allSettled([handing])
+    const ended = Promise.allSettled([handover])
     const acknowledged = await enough.promise
     await leaving.kill()
     await ended
     const copies = (await Promise.all(others.map(node => node.replicas()))).flatMap(
       ({ replicas }) => replicas
     )
-    const whole = new Set(copies.filter(each => each.copies > 0).map(({ cid }) => cid))
-    assert.ok(whole.size >= acknowledged, `${whole.size} of ${acknowledged}`)
-    for (const cid of [...whole].slice(0, 5)) await others[0]?.get({ target: cid })
+    const replicatedCids = new Set(copies.filter(each => each.copies > 0).map(({ cid }) => cid))
+    assert.ok(replicatedCids.size >= acknowledged, `${replicatedCids.size} of ${acknowledged}`)
+    for (const cid of [...replicatedCids].slice(0, 5)) await others[0]?.get({ target: cid })
   })
 
-  it('reach a new holder before its reservation ends, when the holder it should fetch from is dead', async () => {
-    // With the usual pause between two polls, the author does not know of the death yet.
+  it('reach a new holder before its reservation expires, even if the holder it should fetch from is dead', async () => {
+    // With the default polling interval, the author has not yet noticed that the holder is dead.
     const node = { pledge: PLEDGE, replicaTimes: { reserveMs: 20_000 } }
     const net = test.use(await Testnet.start({ nodes: 2, node }))
     const author = net.node(0)
@@ -139,12 +139,12 @@ describe('files that outlive their node', () => {
     assert.equal(acceptedAt.size, 1)
   }).timeout(60_000)
 
-  it('are all there when half of the nodes were killed, one after the other', async () => {
+  it('all survive when half of the nodes are killed one by one', async () => {
     const churn = { nodes: 6, files: 6, copies: 2, size: 1_500_000, left: 3, seed: 4 }
     await survivesChurn({ ...churn, isolation: 'memory' })
   }).timeout(180_000)
 
-  it('are named when there was no time to hand them over', async () => {
+  it('are reported as missing if the handover times out', async () => {
     const net = test.use(
       await Testnet.start({ nodes: 2, node: { pledge: PLEDGE, rates: { upload: 10_000 } } })
     )

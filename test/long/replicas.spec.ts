@@ -5,8 +5,8 @@ import { eventually, type ProcessNode, Testnet } from '../../src/testnet/index.t
 import { survivesChurn } from '../network/replica-churn.ts'
 import { sha256Of, writeNoise } from '../support/noise-file.ts'
 
-describe('30 files that 12 processes keep for one another', () => {
-  it('are all there when six of them were killed, one after the other', async () => {
+describe('30 files replicated among 12 processes', () => {
+  it('all survive when six processes are killed one by one', async () => {
     const sent = await survivesChurn({
       nodes: 12,
       files: 30,
@@ -21,7 +21,7 @@ describe('30 files that 12 processes keep for one another', () => {
   })
 })
 
-describe('four processes that keep files for one another', () => {
+describe('four processes that hold replicas for each other', () => {
   const start = (size = 2e9): Promise<Testnet> =>
     Testnet.start({
       nodes: 4,
@@ -29,7 +29,7 @@ describe('four processes that keep files for one another', () => {
       node: { pledge: { size, forAll: false, peers: [] }, replicaTimes: { pollMs: 1_000 } }
     })
 
-  it('make three copies of 1 GB, which its author sends once, and name it when it is lost', async () => {
+  it('make three replicas of a 1 GB file that its author sends once, and warn when all are lost', async () => {
     await using net = await start()
     const [author, ...holders] = net.nodes as [ProcessNode, ...ProcessNode[]]
     const path = join(author.folder, 'film.mov')
@@ -45,7 +45,7 @@ describe('four processes that keep files for one another', () => {
     })
   })
 
-  it('have all 50 files of one that leaves', async () => {
+  it('can still download all 50 files of a node that has left', async () => {
     await using net = await start()
     const leaving = net.node(0) as ProcessNode
     const folder = join(leaving.folder, 'album')
@@ -63,7 +63,7 @@ describe('four processes that keep files for one another', () => {
       assert.equal(await sha256Of((await net.node(1).get({ target: cid })).path), sums.get(name))
   })
 
-  it('stay within their pledges when 20 files are put at once', async () => {
+  it('stay within their pledges when 20 files are put concurrently', async () => {
     await using net = await start(1e7)
     const paths = Array.from({ length: 20 }, (_, i) => join(net.node(0).folder, `${i}.bin`))
     await Promise.all(paths.map((path, i) => writeNoise(path, 9e5, i)))

@@ -1,6 +1,6 @@
 /**
- * Runs the long suite. Files that mostly wait run beside those that mostly compute, so that the load stays even.
- * Tests tagged `@alone` need the whole machine and run last.
+ * Runs the long suite. Files that mostly wait run in parallel with CPU-bound files, so that the load stays even. Tests tagged
+ * `@alone` need the whole machine and run last.
  */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
@@ -9,7 +9,7 @@ import { join } from 'node:path'
 
 const pathOf = (name: string): string => join('test/long', `${name}.spec.ts`)
 
-/** Longest first. */
+/** The spec files that mostly wait, longest first. */
 const WAITING = [
   'internet-homes',
   'campus',

@@ -1,5 +1,5 @@
 /**
- * What downloads leave on disk, what they report, and what the node serves afterwards.
+ * Tests the files that downloads write, the results that they report, and what the node serves afterwards.
  */
 
 import assert from 'node:assert/strict'
@@ -42,7 +42,7 @@ describe('a download', () => {
   const start = async () => test.use(await Testnet.start({ nodes: 2 }))
 
   for (const isInShare of [false, true]) {
-    it(`keeps the cid of a folder with renamed files, and withdraws an edited one, ${isInShare ? 'inside a share' : 'by itself'}`, async function () {
+    it(`keeps the cid of a folder with renamed files, and withdraws it after an edit, ${isInShare ? 'inside a share' : 'by itself'}`, async function () {
       requires(this, 'POSIX file names')
       const net = await start()
       const { link, cid } = await shared(net.node(0), 'songs', ODD)
@@ -60,17 +60,17 @@ describe('a download', () => {
       const third = await net.add([1])
       assert.deepEqual(await readTree((await third.get({ target: cid })).path), SAVED)
       if (!isInShare) assert.equal((await getter.link(got.path)).cid, cid)
-      const isOffered = async () =>
+      const isShared = async () =>
         isInShare
           ? await announces(getter, cid)
           : (await third.browse(getter.peerId)).some(({ name }) => name.startsWith('Why'))
-      assert.ok(await isOffered())
+      assert.ok(await isShared())
       await writeFile(join(got.path, 'Why_.mp3'), 'edited')
-      await eventually(async () => !(await isOffered()))
+      await eventually(async () => !(await isShared()))
     })
   }
 
-  it('reports what it skips or saves beside an older version, and makes no duplicates', async () => {
+  it('reports files that it skips or saves beside an older version, and creates no duplicates', async () => {
     const net = await start()
     const getter = net.node(1)
     const { link: target } = await shared(net.node(0), 'report', { 'figures.csv': 'new', 'text.md': 'text' })
@@ -98,7 +98,7 @@ describe('a download', () => {
     assert.deepEqual(await readTree((await net.node(1).get({ target: link })).path), tree)
   })
 
-  it('names a saved file that was deleted before the folder was complete', async () => {
+  it('fails, naming the file, if a saved file is deleted before the folder is complete', async () => {
     const net = test.use(await Testnet.start({ nodes: 2, node: { rates: { download: 2 * MIB } } }))
     const { link: target } = await shared(net.node(0), 'mixed', { small: 'x', large: randomBytes(3 * MIB) })
     const onProgress = ({ path }: Download) => rmSync(join(path, 'small'), { force: true })
@@ -109,7 +109,7 @@ describe('a download', () => {
     assert.equal((await readTree((await net.node(1).get({ target })).path)).small, 'x')
   })
 
-  it('retries a source at once when it is requested again', async () => {
+  it('retries a source immediately when the user requests it again', async () => {
     let stoppedAt: number | undefined
     const clock = { now: () => stoppedAt ?? Date.now() }
     const net = test.use(await Testnet.start({ nodes: 2, node: { clock } }))
@@ -118,7 +118,7 @@ describe('a download', () => {
     const getter = net.node(1)
     await getter.disconnect(net.node(0).peerId)
     await assert.rejects(getter.get({ target, timeoutMs: 200 }))
-    // From now on no pause between retries ends by itself.
+    // Stop the clock, so that no retry backoff expires.
     stoppedAt = Date.now()
     await getter.connect(net.node(0).address)
     assert.deepEqual(await readTree((await getter.get({ target })).path), { a: 'a' })
@@ -139,14 +139,14 @@ describe('a download', () => {
     assert.deepEqual([share?.files, share?.errors.map(({ path }) => path)], [3, ['pay/may (2).txt']])
   })
 
-  it('keeps apart long names that differ only at the end', async () => {
+  it('saves separate files for long names that differ only at the end', async () => {
     const net = await start()
     const tree = { [`${'x'.repeat(249)}1.txt`]: 'one', [`${'x'.repeat(249)}2.txt`]: 'two' }
     const { link } = await shared(net.node(0), 'long', tree)
     assert.deepEqual(await readTree((await net.node(1).get({ target: link })).path), tree)
   })
 
-  it('is decrypted after its caller left and the node restarted, and then forgets the key', async () => {
+  it('is decrypted even after its caller disconnects and the node restarts, and then discards the key', async () => {
     const net = await start()
     const [key, plain] = [randomBytes(32), randomBytes(3 * MIB + 5)]
     const { cid, addresses } = await shared(net.node(0), 'box', { 'a.p2pe': ctrFrom(key)(plain) }, 'a.p2pe')
@@ -154,11 +154,11 @@ describe('a download', () => {
     await net.node(1).stop()
     const slow = await net.restart(1, { rates: { download: 1 } })
     const output = join(net.folder, 'elsewhere')
-    const left = new AbortController()
+    const controller = new AbortController()
     await assert.rejects(
       slow.get(
         { target, output: `${output}/` },
-        { signal: left.signal, onProgress: ({ bytesDone }) => bytesDone > 0 && left.abort() }
+        { signal: controller.signal, onProgress: ({ bytesDone }) => bytesDone > 0 && controller.abort() }
       )
     )
     await slow.kill()
@@ -185,19 +185,19 @@ describe('a download', () => {
     const author = net.node(0)
     const path = await writeTree(join(author.folder, 'films'), { 'Why?.mp4': randomBytes(4 * MIB) })
     const putting = author.put({ path, replicas: 1 })
-    const copy = async () => (await author.replicas()).replicas[0]
-    await eventually(async () => (await copy())?.holders[0]?.bytes === MIB)
+    const replica = async () => (await author.replicas()).replicas[0]
+    await eventually(async () => (await replica())?.holders[0]?.bytes === MIB)
     assert.deepEqual([await holder.downloads(), await holder.shares()], [[], []])
     await holder.kill()
     await net.restart(1)
     await putting
-    await eventually(async () => (await copy())?.state === 'safe')
+    await eventually(async () => (await replica())?.state === 'safe')
   })
 
   it('waits for its disk instead of writing under the mount point', async function () {
-    const whyNot = await whyNoDisks()
-    if (whyNot !== undefined) {
-      this.test!.title += ` [skipped: ${whyNot}]`
+    const skipReason = await whyNoDisks()
+    if (skipReason !== undefined) {
+      this.test!.title += ` [skipped: ${skipReason}]`
       this.skip()
     }
     const net = await start()

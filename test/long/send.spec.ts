@@ -1,5 +1,5 @@
 /**
- * Sends that take minutes: a sleeping sender, many arguments, and archives that need ZIP64.
+ * Sends that take minutes: a suspended sender, many arguments, and archives that need ZIP64.
  */
 
 import assert from 'node:assert/strict'
@@ -16,7 +16,7 @@ import { codeOf, SOON_MS, sendCommands } from '../support/send-commands.ts'
 import { zipEntries } from '../support/zip-entries.ts'
 
 describe('a long send', () => {
-  it('survives a sender that sleeps for two minutes', async () => {
+  it('survives a sender that is suspended for two minutes', async () => {
     await using commands = await sendCommands()
     const { nodes, run } = commands
     const content = randomBytes(12 * 1024 * 1024)
@@ -32,7 +32,7 @@ describe('a long send', () => {
     assert.ok(content.equals(await readFile(join(nodes.folder, 'bob/downloads/film'))))
   })
 
-  it('takes 10,000 arguments', async () => {
+  it('accepts 10,000 file arguments', async () => {
     await using commands = await sendCommands()
     const { nodes, hub, run } = commands
     const names = Array.from({ length: 10_000 }, (_, i) => `IMG_${i}.jpg`)
@@ -44,7 +44,7 @@ describe('a long send', () => {
   })
 })
 
-describe('the archive for a browser', () => {
+describe('the ZIP archive for browser downloads', () => {
   it('holds more than 65,535 files and more than 4 GiB', async () => {
     await using folder = await mkdtempDisposable(join(tmpdir(), 'p2pnode-zip-'))
     const zeros = Buffer.alloc(2 ** 24)
@@ -64,7 +64,7 @@ describe('the archive for a browser', () => {
     await using file = await open(archive, 'w')
     let at = 0
     for await (const bytes of (await zipOf(items, 'many', Date.now())).read()) {
-      // The zeros stay a hole in the file.
+      // Skip the zeros, so that the file stays sparse.
       if (bytes.buffer !== zeros.buffer) writeSync(file.fd, bytes, 0, bytes.length, at)
       at += bytes.length
     }

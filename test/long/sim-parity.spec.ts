@@ -1,6 +1,6 @@
 /**
- * Equal topology, files and queries find equal files in the simulator and among 60 real nodes over TCP, and cost equal messages
- * among 60 on the memory transport.
+ * Given the same topology, files and queries, the simulator finds the same files as 60 real nodes over TCP, and counts the same
+ * messages as 60 real nodes on the memory transport.
  */
 import assert from 'node:assert/strict'
 import { mkdir, writeFile } from 'node:fs/promises'
@@ -15,9 +15,9 @@ import { compareCosts, startNetOf, worldOf } from '../network/compare-costs.ts'
 import { IS_SOAK } from './soak.ts'
 
 const NODES = 60
-const SHELF = 'shelf'
+const SHARE_NAME = 'shelf'
 
-/** Bounded as real nodes are, unlike the floods that the simulator compares. */
+/** Returns a flood strategy with the limits of real nodes, unlike the floods that the simulator compares. */
 function flood(ttl: number): Strategy {
   return { name: `flood of ${ttl} hops`, session: { strategy: 'flood', ttl } }
 }
@@ -28,7 +28,7 @@ function edgesOf({ graph }: World): Edge[] {
   ).flat()
 }
 
-/** Links nodes that know nobody yet. */
+/** Connects nodes that have no peers yet along `edges`, and waits until each pair are neighbours. */
 async function linkAll(net: Testnet, edges: readonly Edge[]): Promise<void> {
   for (const [a, b] of edges) await net.node(b).connect(net.node(a).address)
   for (const [a, b] of edges) {
@@ -39,11 +39,11 @@ async function linkAll(net: Testnet, edges: readonly Edge[]): Promise<void> {
   }
 }
 
-/** Writes what the virtual node has, and shares it. */
+/** Writes the files of the corresponding simulated node, and shares them. */
 async function shareFiles(world: World, node: TestNode): Promise<void> {
   const files = [...world.library.filesOf(node.index)]
   if (files.length === 0) return
-  const folder = join(node.folder, SHELF)
+  const folder = join(node.folder, SHARE_NAME)
   await mkdir(folder)
   for (const file of files) {
     const { name } = world.names.entryOf(file, world.library.wordsOf(file))
@@ -55,12 +55,12 @@ async function shareFiles(world: World, node: TestNode): Promise<void> {
 }
 
 describe('60 real nodes over TCP', () => {
-  it('find what the simulator finds', async () => {
+  it('find the same files as the simulator', async () => {
     const world = new World({ nodes: NODES, seed: 21, filesPerNode: 4 })
     const sharers = Array.from({ length: NODES }, (_, node) => world.library.filesOf(node).length)
-    // Every share is an entry, too.
+    // Each shared folder is a catalog entry too.
     const entries = sharers.reduce((sum, files) => sum + (files === 0 ? 0 : files + 1), 0)
-    // All would tell all of each file that is hashed; so they meet when that is done.
+    // Link the nodes only after hashing, or each would announce every hashed file to all the others.
     const options = { nodes: NODES, topology: () => [], node: { listen: ['/ip4/127.0.0.1/tcp/0'] } }
     await using net = await Testnet.start(options, async net => {
       await Promise.all(net.nodes.map(node => shareFiles(world, node)))
@@ -87,7 +87,7 @@ describe('60 real nodes over TCP', () => {
 
 describe('60 real nodes on the memory transport', () => {
   for (const seed of IS_SOAK ? [21, 22] : [21]) {
-    it(`send what the simulator says, whatever the strategy (seed ${seed})`, async () => {
+    it(`send as many messages as the simulator predicts, for every strategy (seed ${seed})`, async () => {
       const world = worldOf({ nodes: NODES, seed, filesPerNode: 4 })
       await using net = await startNetOf(world)
       let hits = 0

@@ -1,5 +1,5 @@
 /**
- * The steady state that the simulator constructs, against one that comes about step by step, in large networks.
+ * Compares the steady state that the simulator constructs directly with one that is reached step by step, in large networks.
  */
 
 import assert from 'node:assert/strict'
@@ -12,19 +12,19 @@ import { IS_SOAK } from './soak.ts'
 const CATALOG_NODES = IS_SOAK ? 1_000 : 300
 
 describe('the constructed steady state of a large network', () => {
-  it('has the catalogues that real ones come to when they exchange heads and pages', () => {
+  it('matches the catalogs that result from exchanging heads and pages, in a random topology', () => {
     compareCatalogues({ nodes: CATALOG_NODES, topology: 'random', maxEntries: IS_SOAK ? 1_600 : 800 })
   })
 
-  it('has them among hubs, too', () => {
+  it('matches the catalogs that result from exchanging heads and pages, in a power-law topology', () => {
     compareCatalogues({ nodes: CATALOG_NODES, topology: 'power-law', maxEntries: 4 * CATALOG_NODES })
   })
 
-  it('has records of the index where they are after hours of coming, going and publishing again', () => {
+  it('matches the placement of index records after hours of churn and republishing', () => {
     compareRecords({ nodes: 1_000, words: 100, records: 4_000, tolerance: 0.05 })
   })
 
-  it('has published what real publishers choose when they have too many words', () => {
+  it('matches the words that real publishers select when they exceed the key limit', () => {
     const words = comparePublished({ nodes: 400, filesPerNode: 200, compared: 2 })
     assert.ok(words > MAX_PUBLISHED_KEYS, `${words}`)
   })

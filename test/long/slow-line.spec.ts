@@ -4,8 +4,8 @@ import { eventually } from '../../src/testnet/index.ts'
 import { BackupNodes, WITHIN } from '../network/backup-nodes.ts'
 import { SlowLine } from '../support/slow-line.ts'
 
-describe('a line of 128 kbit/s', () => {
-  it('delivers a folder on one connection, and a dead peer is still noticed', async () => {
+describe('a 128 kbit/s link', () => {
+  it('carries a folder download without reconnecting, and a dead peer is still detected', async () => {
     await using net = await BackupNodes.create()
     await net.write('album/large.bin', randomBytes(1_100_000))
     await net.write('album/small.bin', randomBytes(600_000))

@@ -31,8 +31,8 @@ const KNOWN = {
 }
 const UNKNOWN = { 'headless.mp3': '-q:a 4 -write_xing 0', 'raw.aac': '' }
 
-describe(`the sound of a track${hasEncoder ? '' : ' [skipped: no ffmpeg in PATH]'}`, () => {
-  it('has its true duration and bitrate or none, and its disc and track number', async function () {
+describe(`the audio metadata of a track${hasEncoder ? '' : ' [skipped: no ffmpeg in PATH]'}`, () => {
+  it('has the correct duration and bitrate, or none if unknown, and the disc and track number', async function () {
     if (!hasEncoder) this.skip()
     await using net = await BackupNodes.create()
     mkdirSync(net.path('Music'))

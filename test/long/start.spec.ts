@@ -1,5 +1,5 @@
 /**
- * `p2pnode start` and how it ends, as a process.
+ * Tests `p2pnode start` as a process, from startup to exit.
  */
 
 import assert from 'node:assert/strict'
@@ -23,7 +23,7 @@ import { writeNoise } from '../support/noise-file.ts'
 import { requires } from '../support/platform.ts'
 
 const MIB = 1024 * 1024
-/** From the command to `ready`; promised is 1 s, on a machine that does nothing else. */
+/** The timeout for the `ready` line. The target is 1 s on an idle machine. */
 const READY_MS = 30_000
 
 interface Ready {
@@ -58,11 +58,11 @@ describe('p2pnode start', function () {
     await rm(folder, { recursive: true, force: true, maxRetries: 5 })
   })
 
-  /** Runs `start` on the data folder `name`, with flags that keep it to itself; later flags win over them. */
+  /** Runs `start` on the data folder `name`, with flags that isolate the node. `flags` override them. */
   function launch(name: string, flags: readonly string[] = [], prefix: readonly string[] = []): ProgramRun {
     const own = ['--data', join(folder, name), '--downloads', join(folder, `${name}-downloads`)]
-    const alone = ['--api', '127.0.0.1:0', '--no-lan', '--no-dht', '--no-dial', '--name', name]
-    const run = new ProgramRun(['start', '--json', ...own, ...alone, ...flags], { prefix })
+    const isolated = ['--api', '127.0.0.1:0', '--no-lan', '--no-dht', '--no-dial', '--name', name]
+    const run = new ProgramRun(['start', '--json', ...own, ...isolated, ...flags], { prefix })
     runs.push(run)
     return run
   }
@@ -77,7 +77,10 @@ describe('p2pnode start', function () {
     return { run, ready, data, cli, api: () => remoteApi(run, data) }
   }
 
-  /** A start that is refused: its exit code and the one error on stderr, which ends the stream on stdout, too. */
+  /**
+   * Waits for a failed start, and returns its exit code and the single error on stderr. The same error must be the last line on
+   * stdout.
+   */
   async function refused(run: ProgramRun): Promise<{ code: number | null; error: Printed }> {
     const { code } = await run.ended
     const errors = run.stderr
@@ -85,12 +88,12 @@ describe('p2pnode start', function () {
       .filter(line => line.startsWith('{"type":"error"'))
       .map(line => JSON.parse(line) as Printed)
     assert.equal(errors.length, 1, run.stderr)
-    // A command line that is not understood is no stream.
+    // A usage error occurs before the JSON stream on stdout starts.
     if (errors[0]?.code !== 'usage') assert.deepEqual(JSON.parse(run.lines.at(-1) ?? '{}'), errors[0])
     return { code, error: errors[0] as Printed }
   }
 
-  /** A process that listens where a node wants to. */
+  /** Listens on a port, as another program would, so that a node cannot bind it. */
   async function occupy(port: number, host: string): Promise<{ port: number } & AsyncDisposable> {
     const server = createServer().listen(port, host)
     await once(server, 'listening')
@@ -99,7 +102,7 @@ describe('p2pnode start', function () {
   }
 
   describe('when it is ready', () => {
-    it('says so in its first line, with who it is and where', async () => {
+    it('prints a `ready` line first, with its identity, addresses and data folder', async () => {
       const { run, ready, data, cli } = await start('ann')
       assert.equal(JSON.parse(run.lines[0] as string).type, 'ready')
       assert.deepEqual(Object.keys(ready).sort(), ['addresses', 'api', 'data', 'nickname', 'peerId', 'type'])
@@ -111,7 +114,7 @@ describe('p2pnode start', function () {
       assert.deepEqual(objects, [{ peerId: ready.peerId, nickname: 'ann', addresses: ready.addresses }])
     })
 
-    it('prints one JSON object a line, and nothing else, until the last, which is done', async function () {
+    it('prints only JSON objects, one per line, ending with `done`', async function () {
       requires(this, 'POSIX signals')
       const path = join(folder, 'poem.txt')
       await writeFile(path, 'roses are red')
@@ -135,9 +138,9 @@ describe('p2pnode start', function () {
       }
     })
 
-    it('listens on a free port when another program has 4801', async () => {
+    it('listens on a free port if another program is using 4801', async () => {
       await using resources = new AsyncDisposableStack()
-      // A node of another test may have it for a moment. Whoever keeps it is the other program.
+      // Another test's node may hold the port briefly. If it stays in use, its owner serves as the other program.
       await eventually(() => occupy(4801, '0.0.0.0')).then(
         occupied => resources.use(occupied),
         () => undefined
@@ -150,7 +153,7 @@ describe('p2pnode start', function () {
   })
 
   describe('on a data folder', () => {
-    it('refuses a second node, and names the process of the first, which goes on', async () => {
+    it('refuses a second node and reports the process id of the first, which keeps running', async () => {
       const { run, cli } = await start('ann')
       const { code, error } = await refused(launch('ann', LOOPBACK))
       assert.equal(code, 2)
@@ -159,7 +162,7 @@ describe('p2pnode start', function () {
       assert.equal((await cli('status')).code, 0)
     })
 
-    it('is free after kill -9: commands say that no node runs, and the same one starts again', async () => {
+    it('reports not-running after kill -9, and restarts with the same identity and shares', async () => {
       const path = join(folder, 'poem.txt')
       await writeFile(path, 'roses are red')
       const before = await start('ann')
@@ -176,16 +179,16 @@ describe('p2pnode start', function () {
       )
     })
 
-    it('that cannot be made ends with 6', async () => {
+    it('exits with 6 if the folder cannot be created', async () => {
       await writeFile(join(folder, 'file'), '')
       const { code, error } = await refused(launch('file/data', LOOPBACK))
       assert.deepEqual([code, error.code], [6, 'disk'])
       assert.match(error.message as string, /file[/\\]data/)
     })
 
-    describe('without the rights for it', function () {
+    describe('without file permissions', function () {
       requires(this, 'POSIX file modes')
-      let bound: readonly string[]
+      let unprivileged: readonly string[]
 
       before(async function () {
         const prefix = await withoutPrivilege()
@@ -195,23 +198,23 @@ describe('p2pnode start', function () {
           })
           this.skip()
         }
-        bound = prefix
+        unprivileged = prefix
       })
 
-      it('ends with 6 when nothing can be written to it', async () => {
+      it('exits with 6 if the folder is not writable', async () => {
         await mkdir(join(folder, 'ann'), { mode: 0o500 })
-        const { code, error } = await refused(launch('ann', LOOPBACK, bound))
+        const { code, error } = await refused(launch('ann', LOOPBACK, unprivileged))
         assert.deepEqual([code, error.code], [6, 'disk'])
         assert.match(error.message as string, /ann/)
       })
 
-      it('ends with 6 when its key cannot be read, and does not replace the key', async () => {
+      it('exits with 6 if the key is unreadable, and does not replace the key', async () => {
         const { run, data } = await start('ann')
         await run.end('SIGTERM')
         const key = join(data, 'key')
         const bytes = await readFile(key)
         await chmod(key, 0o000)
-        const { code, error } = await refused(launch('ann', LOOPBACK, bound))
+        const { code, error } = await refused(launch('ann', LOOPBACK, unprivileged))
         await chmod(key, 0o600)
         assert.deepEqual([code, error.code], [6, 'disk'])
         assert.match(error.message as string, /key/)
@@ -221,36 +224,36 @@ describe('p2pnode start', function () {
   })
 
   describe('refuses', () => {
-    it('an address that is none with 2, naming field, value and a right one', async () => {
+    it('an invalid address with exit code 2, naming the field, the value and a valid example', async () => {
       const { code, error } = await refused(launch('ann', [...LOOPBACK, '--bootstrap', 'somewhere']))
       assert.deepEqual([code, error.field], [2, 'bootstrap'])
       assert.match(error.message as string, /somewhere.*192\.168\.1\.5:4801/)
     })
 
-    it('a flag that there is not with 2', async () => {
+    it('an unknown flag with exit code 2, and suggests the correct spelling', async () => {
       const { code, error } = await refused(launch('ann', ['--bootstarp', 'x']))
       assert.equal(code, 2)
       assert.match(error.message as string, /--bootstarp.*--bootstrap/s)
     })
 
-    it('a port to listen on that another program has, and says so', async () => {
+    it('a listen port that is in use, and reports the cause', async () => {
       await using occupied = await occupy(0, '127.0.0.1')
       const address = `/ip4/127.0.0.1/tcp/${occupied.port}`
       const { code, error } = await refused(launch('ann', ['--listen', address]))
       assert.deepEqual([code, error.field], [2, 'listen'])
       assert.match(error.message as string, new RegExp(`${address}: the port is in use; port 0`))
-      // Nothing of it is left in the way of the next one.
+      // The failed start leaves nothing behind that blocks the next one.
       await start('ann')
     })
 
-    it('an address to listen on that the machine does not have, and names no other', async () => {
+    it('a listen address that the machine does not have, and reports only that address', async () => {
       const address = '/ip4/203.0.113.9/tcp/0'
       const { code, error } = await refused(launch('ann', [...LOOPBACK, '--listen', address]))
       assert.deepEqual([code, error.field], [2, 'listen'])
       assert.equal(error.message, `cannot listen on ${address}: this machine has no such address`)
     })
 
-    it('a port for the API that another program has, and says so', async () => {
+    it('an API port that is in use, and reports the cause', async () => {
       await using occupied = await occupy(0, '127.0.0.1')
       const { code, error } = await refused(
         launch('ann', [...LOOPBACK, '--api', `127.0.0.1:${occupied.port}`])
@@ -259,16 +262,16 @@ describe('p2pnode start', function () {
       assert.match(error.message as string, /the port is in use/)
     })
 
-    it('to share a path that is missing, while the other shares go on', async () => {
-      const there = join(folder, 'there')
-      await mkdir(there)
-      await writeFile(join(there, 'a.txt'), 'a')
+    it('to share a missing path, but warns and shares the other paths', async () => {
+      const existing = join(folder, 'there')
+      await mkdir(existing)
+      await writeFile(join(existing, 'a.txt'), 'a')
       const missing = join(folder, 'missing')
-      const { run, cli } = await start('ann', [...LOOPBACK, '--share', missing, '--share', there])
+      const { run, cli } = await start('ann', [...LOOPBACK, '--share', missing, '--share', existing])
       const [{ shares }] = (await cli('shares')).objects as [{ shares: Array<{ path: string }> }]
       assert.deepEqual(
         shares.map(({ path }) => path),
-        [there]
+        [existing]
       )
       const [{ warnings }] = (await cli('status')).objects as [{ warnings: string[] }]
       assert.equal(warnings.filter(warning => warning.includes(missing)).length, 1, warnings.join('\n'))
@@ -278,7 +281,7 @@ describe('p2pnode start', function () {
 
   describe('keeps running', function () {
     requires(this, 'POSIX signals')
-    it('under nohup when its window is closed', async () => {
+    it('under nohup when its terminal is closed (SIGHUP)', async () => {
       const { run, cli } = await start('ann')
       process.kill(run.pid, 'SIGHUP')
       assert.equal((await cli('status')).code, 0)
@@ -297,21 +300,21 @@ describe('p2pnode start', function () {
         }
         const run = launch('ann', LOOPBACK, ['bash', '-c', `exec "$0" "$@" ${redirection}`])
         const cli = (...args: string[]) => runCli([], [...args, '--data', join(folder, 'ann'), '--json'])
-        const answers = async () => assert.equal((await cli('status')).code, 0)
+        const assertResponds = async () => assert.equal((await cli('status')).code, 0)
         await eventually(() => readFile(join(folder, 'ann/api.json')), { within: READY_MS })
-        await answers()
-        // Something to tell.
+        await assertResponds()
+        // Trigger an event, so that the node writes to its output.
         const path = join(folder, 'poem.txt')
         await writeFile(path, 'roses are red')
         assert.equal((await cli('share', path)).code, 0)
-        await answers()
+        await assertResponds()
         assert.deepEqual(await run.end('SIGTERM'), { code: 0, signal: null })
       })
     }
   })
 
-  describe('ends', () => {
-    it('with 0 on a SIGTERM in the middle of a download, on both sides of it', async function () {
+  describe('exits', () => {
+    it('with 0 on SIGTERM during a download, as provider and as downloader', async function () {
       requires(this, 'POSIX signals')
       const path = join(folder, 'large.bin')
       await writeNoise(path, 64 * MIB)
@@ -335,7 +338,7 @@ describe('p2pnode start', function () {
       assert.equal(last.type, 'error')
     })
 
-    it('with the test network whose process was killed', async () => {
+    it('when the test network process that started it is killed', async () => {
       const flags = [
         '--data',
         join(folder, 'ann'),
@@ -359,7 +362,7 @@ describe('p2pnode start', function () {
       await eventually(async () => assert.equal(await status(), 7))
     })
 
-    it('with 0 on `leave`, and others forget its files at once', async () => {
+    it('with 0 on `leave`, and its peers drop its catalog entries immediately', async () => {
       const path = join(folder, 'poem.txt')
       await writeFile(path, 'roses are red')
       const ann = await start('ann', [...LOOPBACK, '--share', path])
@@ -380,8 +383,8 @@ describe('p2pnode start', function () {
 })
 
 /**
- * What keeps a process from what its rights do not allow: nothing for an ordinary user; for root, to run without the
- * capability to go beyond them. Undefined when that cannot be had.
+ * Returns the command prefix that makes a process subject to file permissions: empty for an ordinary user, and for root a
+ * `setpriv` call that drops the capabilities to override them. Undefined if `setpriv` fails.
  */
 async function withoutPrivilege(): Promise<string[] | undefined> {
   if (process.getuid?.() !== 0) return []

@@ -27,7 +27,7 @@ const FORMATS = {
 }
 
 function encode(path: string, tags: Tags, options: string[]): void {
-  // Without ID3v2, ffmpeg takes the texts for ID3v1 only by these names.
+  // Without ID3v2, ffmpeg accepts the ID3v1 fields only under these names.
   const named = options.includes('-write_id3v1')
     ? { TPE1: tags.artist, TALB: tags.album, TIT2: tags.title }
     : tags
@@ -54,7 +54,7 @@ function probe(path: string): Tags {
   return Object.fromEntries(TAG_FIELDS.map(field => [field, all[field] ?? all[field.toUpperCase()]]))
 }
 
-describe('Tags of music', () => {
+describe('music tags', () => {
   it(`agree with ffprobe, and are not parsed again after a restart${hasFfmpeg ? '' : ' [skipped: needs ffmpeg and ffprobe]'}`, async function () {
     if (!hasFfmpeg) this.skip()
     await using net = await Testnet.start({ nodes: 2, topology: line, isolation: 'process' })
@@ -94,7 +94,7 @@ describe('Tags of music', () => {
     await eventually(async () => (await next.search('nina')).hits.length === 1, WITHIN)
   })
 
-  it(`are switched on in the page, and shown as text${chromium ? '' : ' [skipped: no chromium in PATH]'}`, async function () {
+  it(`can be enabled in the web UI, and are rendered as plain text${chromium ? '' : ' [skipped: no chromium in PATH]'}`, async function () {
     if (chromium === undefined) this.skip()
     await using net = await Testnet.start({ nodes: 1, isolation: 'process' })
     await using browser = await launchChromium(chromium)

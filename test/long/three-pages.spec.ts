@@ -1,5 +1,5 @@
 /**
- * The whole job in Chromium, on three real nodes in a line.
+ * End-to-end tests of the web UI in Chromium, on three real nodes in a line topology.
  */
 import assert from 'node:assert/strict'
 import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises'
@@ -10,19 +10,19 @@ import { findChromium, launchChromium } from '../support/chromium.ts'
 import { makeFilm } from '../support/film.ts'
 
 const WITHIN_MS = 30_000
-/** The film takes half a minute at this rate. */
+/** The video takes half a minute to download at this rate. */
 const NODE = { rates: { download: 1024 * 1024 }, pledge: { size: 1e6, forAll: false, peers: [] } }
 const chromium = await findChromium()
 
-describe(`the pages of three nodes${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}`, () => {
+describe(`the web UIs of three nodes${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}`, () => {
   const resources = new AsyncDisposableStack()
   const faults: string[] = []
   const loaded: string[] = []
   let browser: Browser
-  let asker: ProcessNode
+  let requester: ProcessNode
   let middle: ProcessNode
   let sharer: ProcessNode
-  /** Of the asker, and of the node beside it. */
+  /** The requester's page; `other` is the middle node's page. */
   let page: Page
   let other: Page
 
@@ -31,9 +31,9 @@ describe(`the pages of three nodes${chromium === undefined ? ' [skipped: no chro
     const net = resources.use(
       await Testnet.start({ nodes: 3, topology: line, isolation: 'process', node: NODE })
     )
-    ;[asker, middle, sharer] = net.nodes as [ProcessNode, ProcessNode, ProcessNode]
+    ;[requester, middle, sharer] = net.nodes as [ProcessNode, ProcessNode, ProcessNode]
     browser = resources.use(await launchChromium(chromium))
-    ;[page, other] = await Promise.all([open(asker), open(middle)])
+    ;[page, other] = await Promise.all([open(requester), open(middle)])
   })
   afterEach(() => assert.deepEqual(faults.splice(0), []))
   after(() => resources.disposeAsync())
@@ -51,17 +51,17 @@ describe(`the pages of three nodes${chromium === undefined ? ' [skipped: no chro
   }
 
   async function find(name: string): Promise<void> {
-    await eventually(async () => (await asker.search(name)).hits.length > 0, { within: WITHIN_MS })
+    await eventually(async () => (await requester.search(name)).hits.length > 0, { within: WITHIN_MS })
     await page.getByRole('link', { name: 'Home', exact: true }).click()
     await page.getByRole('searchbox').fill(name)
     await page.keyboard.press('Enter')
   }
 
-  it('show how a question spreads and who has an answer, and add numbers up', async () => {
+  it("show how a query spreads and which nodes have hits, and map the nodes' values", async () => {
     const path = join(sharer.folder, 'iceland.txt')
     await writeFile(path, 'cold')
     await sharer.share(path)
-    await eventually(async () => (await asker.search('iceland')).hits.length > 0, { within: WITHIN_MS })
+    await eventually(async () => (await requester.search('iceland')).hits.length > 0, { within: WITHIN_MS })
     assert.ok(!loaded.some(path => path.startsWith('/parts/map-')), 'the map is loaded before it is opened')
 
     await page.getByRole('link', { name: 'Network', exact: true }).click()
@@ -78,17 +78,17 @@ describe(`the pages of three nodes${chromium === undefined ? ' [skipped: no chro
     await slider.press('ArrowLeft')
     await page.getByText(/responses returning$/).waitFor()
     assert.equal(await map.locator('.answer[d^=M]').count(), 1)
-    const showsQuestion = async (): Promise<boolean> => {
+    const showsQuery = async (): Promise<boolean> => {
       await slider.press('ArrowLeft')
       return (await map.locator('.asks[d^=M]').count()) > 0
     }
-    await eventually(showsQuestion, { within: WITHIN_MS, what: 'the question on its way' })
+    await eventually(showsQuery, { within: WITHIN_MS, what: 'the question on its way' })
 
     await page.getByText('Show as a table').click()
     const rows = await page.locator('.in-words tbody tr').allTextContents()
     assert.deepEqual(rows, ['node11Younothing', 'node22node11 file'])
 
-    await asker.addValues(undefined, ['2'])
+    await requester.addValues(undefined, ['2'])
     await sharer.addValues(undefined, ['40'])
     await page.getByText('Numbers', { exact: true }).click()
     await page.getByRole('button', { name: 'Query all nodes' }).click()
@@ -103,7 +103,7 @@ describe(`the pages of three nodes${chromium === undefined ? ' [skipped: no chro
     assert.equal(await page.getByRole('button', { name: 'Play' }).count(), 0)
   })
 
-  it('share a folder that is dropped on one, and show, fetch and play its files on another', async () => {
+  it('share a folder dropped on one node, and preview, download and play its files on another', async () => {
     const folder = join(middle.folder, 'Holiday')
     await mkdir(join(folder, 'notes'), { recursive: true })
     await writeFile(join(folder, 'notes/diary.txt'), 'rain all day')
@@ -129,7 +129,7 @@ describe(`the pages of three nodes${chromium === undefined ? ' [skipped: no chro
     await find('budget')
     await page.getByRole('button', { name: 'Get budget.txt' }).click()
     await page.getByText('You have it').first().waitFor()
-    assert.equal(await readFile(join(asker.folder, 'downloads/notes/budget.txt'), 'utf8'), 'all gone')
+    assert.equal(await readFile(join(requester.folder, 'downloads/notes/budget.txt'), 'utf8'), 'all gone')
 
     await find('geyser')
     await page.getByRole('button', { name: 'geyser.webm', exact: true }).click()
@@ -137,9 +137,9 @@ describe(`the pages of three nodes${chromium === undefined ? ' [skipped: no chro
     await eventually(() => page.evaluate("document.querySelector('video')?.currentTime > 0.5"), {
       within: WITHIN_MS
     })
-    assert.deepEqual(await readdir(join(asker.folder, 'downloads')), ['notes'])
+    assert.deepEqual(await readdir(join(requester.folder, 'downloads')), ['notes'])
     assert.deepEqual(
-      (await asker.shares()).map(({ name }) => name),
+      (await requester.shares()).map(({ name }) => name),
       ['Downloads']
     )
 
@@ -150,15 +150,15 @@ describe(`the pages of three nodes${chromium === undefined ? ' [skipped: no chro
     const cancel = page.getByRole('button', { name: 'Cancel: geyser.webm' })
     await cancel.click()
     // Events arrive in order, so the last update of the cancelled download comes before this one.
-    await asker.get({ target: (await asker.search('diary')).hits[0]?.cid ?? '' })
+    await requester.get({ target: (await requester.search('diary')).hits[0]?.cid ?? '' })
     await page.getByRole('button', { name: 'Remove: diary.txt' }).waitFor()
     assert.equal(await cancel.count(), 0)
   })
 
-  it('order copies, show who holds them, and let the holder delete one', async () => {
-    const path = join(asker.folder, 'thesis.pdf')
+  it('order replicas, show their holders, and let a holder delete its replica', async () => {
+    const path = join(requester.folder, 'thesis.pdf')
     await writeFile(path, 'three years')
-    await asker.share(path)
+    await requester.share(path)
     await page.getByRole('link', { name: 'My shares' }).click()
     await page.getByRole('button', { name: 'Keep copies elsewhere: thesis.pdf' }).click()
     await page.getByText('1 of 3 copies.').waitFor()
@@ -172,7 +172,7 @@ describe(`the pages of three nodes${chromium === undefined ? ' [skipped: no chro
     await other.getByText('0 B used, 1 MB free.').waitFor()
   })
 
-  it('add an account, with which another browser can only look, and remove it', async () => {
+  it('add a view-only account, log in with it from another browser, and remove it', async () => {
     await page.getByRole('button', { name: /^node0/ }).click()
     await page.getByText('Accounts', { exact: true }).click()
     await page.getByLabel('Name').fill('ana')

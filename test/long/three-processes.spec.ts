@@ -3,10 +3,10 @@ import { eventually, ProgramRun } from '../../src/testnet/index.ts'
 import { loopback, Nodes, startsAndDeaths } from '../network/processes.ts'
 import { perTest } from '../support/per-test.ts'
 
-describe('nodes that are processes', () => {
+describe('nodes in separate processes', () => {
   const test = perTest()
 
-  it('join with nothing but `p2pnode --bootstrap ADDR`', async () => {
+  it('join a network with only `p2pnode --bootstrap ADDR`', async () => {
     const nodes = test.use(await Nodes.plan(1, 1))
     const first = await nodes.start(0)
     const data = join(first.folder, '..', 'second')
@@ -28,6 +28,6 @@ describe('nodes that are processes', () => {
     await eventually(isSeen, { what: 'the first has the second' })
   })
 
-  it('find and fetch from one another, 3 of them started in any order, and still when the first is killed', () =>
+  it("find and download each other's files when three start in any order, even after the first is killed", () =>
     startsAndDeaths(test, { count: 3, seed: 3, victims: [0] }))
 })

@@ -1,5 +1,5 @@
 /**
- * The torture of torture-short.spec.ts with many other seeds, and with sources that are killed.
+ * Runs the fault injection of torture-short.spec.ts with more seeds, and with sources that are killed.
  */
 import { torture } from '../network/torture.ts'
 import { whyNoDisks } from '../network/torture-disk.ts'
@@ -9,11 +9,11 @@ import { IS_SOAK } from './soak.ts'
 const FIRST_SEED = 1_000
 const RUNS = IS_SOAK ? 200 : 6
 
-describe(`${RUNS} tortured transfers`, () => {
-  it('end with the right file, or fail clearly and can be taken up again', async () => {
-    const whyNot = await whyNoDisks()
-    if (whyNot !== undefined) console.log(`      without full and read-only disks: ${whyNot}`)
+describe(`${RUNS} transfers under random faults`, () => {
+  it('end with the correct file, or fail with a clear error and can be resumed', async () => {
+    const diskSkipReason = await whyNoDisks()
+    if (diskSkipReason !== undefined) console.log(`      without full and read-only disks: ${diskSkipReason}`)
     for (let seed = FIRST_SEED; seed < FIRST_SEED + RUNS; seed++)
-      await torture(seed, whyNot === undefined, KINDS_WITH_PROCESSES)
+      await torture(seed, diskSkipReason === undefined, KINDS_WITH_PROCESSES)
   })
 })

@@ -7,7 +7,7 @@ import { freePort } from '../support/free-port.ts'
 import { SOON_MS, sendCommands } from '../support/send-commands.ts'
 
 describe('an unreachable bootstrap address', () => {
-  it('is named by send and get', async () => {
+  it('is reported on stderr by `send` and `get`', async () => {
     await using commands = await sendCommands()
     const address = `/ip4/127.0.0.1/tcp/${await freePort()}`
     const env = { P2PNODE_BOOTSTRAP: address }

@@ -1,5 +1,5 @@
 /**
- * The upload page in Chromium, behind a connection that breaks.
+ * Tests the upload page in Chromium over an unreliable connection.
  */
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
@@ -15,11 +15,11 @@ import { writeFiles } from '../support/page-samples.ts'
 const MB = 1_000_000
 const chromium = await findChromium()
 
-/** Forwards connections to the upload page. */
+/** A TCP proxy for the upload page that simulates an unreliable Wi-Fi link. */
 class Wifi {
   sent = 0
   isDown = false
-  /** It goes down when so many bytes have been sent. */
+  /** The number of bytes sent at which the link goes down. */
   breaksAt = Infinity
   losesResponses = false
   readonly #sockets = new Set<Socket>()
@@ -109,7 +109,7 @@ describe(`the upload page${chromium === undefined ? ' [skipped: no chromium in P
     assert.ok(wifi.sent < 39 * MB, `${wifi.sent} bytes were sent`)
   })
 
-  it('does not continue with the start of another file of the same name and size', async () => {
+  it('does not resume from the partial upload of a different file with the same name and size', async () => {
     await open()
     const url = page.url()
     await writeFiles(phone, { 'film.mp4': randomBytes(8 * MB) })
@@ -127,7 +127,7 @@ describe(`the upload page${chromium === undefined ? ' [skipped: no chromium in P
     assert.ok(other.equals(await readFile(join(inbox, 'film.mp4'))))
   })
 
-  it('saves a photo once when the response is lost, and when it is picked again', async () => {
+  it('saves a photo only once if the response is lost or the photo is picked again', async () => {
     await open()
     await writeFiles(phone, { 'a.jpg': 'photo' })
     const taken = new Date(2020, 1, 2)
@@ -143,7 +143,7 @@ describe(`the upload page${chromium === undefined ? ' [skipped: no chromium in P
     assert.deepEqual((await stat(join(inbox, 'a.jpg'))).mtime, taken)
   })
 
-  it('uploads a picked or dropped folder, and names what it leaves out', async () => {
+  it('uploads a picked or dropped folder, and reports the items that it skips', async () => {
     await open()
     const many = Object.fromEntries(Array.from({ length: 101 }, (_, i) => [`Trip/.git/${i}`, '']))
     await writeFiles(phone, { ...many, 'Trip/day 1/a.jpg': 'a', 'Trip/empty.txt': '', 'b.jpg': 'b' })
@@ -161,7 +161,7 @@ describe(`the upload page${chromium === undefined ? ' [skipped: no chromium in P
     assert.deepEqual(await saved(), ['Trip', 'Trip/day 1', 'Trip/day 1/a.jpg', 'Trip/empty.txt', 'b.jpg'])
   })
 
-  it('names a file that has become unreadable, and sends the next one', async () => {
+  it('reports a file that has become unreadable, and sends the next one', async () => {
     await open()
     await writeFiles(phone, { 'a.jpg': 'a', 'gone.jpg': 'b', 'c.jpg': 'c' })
     wifi.isDown = true
@@ -174,7 +174,7 @@ describe(`the upload page${chromium === undefined ? ' [skipped: no chromium in P
     assert.deepEqual(await saved(), ['a.jpg', 'c.jpg'])
   })
 
-  it('says that its address has expired', async () => {
+  it('shows a notice when its address has expired', async () => {
     await open({ expiresInMs: 600_000 })
     await page.clock.fastForward(600_000)
     await shows('This address has expired')

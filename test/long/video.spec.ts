@@ -9,12 +9,12 @@ import { LENGTH_MS, makeFilm } from '../support/film.ts'
 import { perTest } from '../support/per-test.ts'
 
 const MIB = 1024 * 1024
-/** Of the getter: twice what the film needs while it plays, and far from all of it within the test. */
+/** The getter's download rate: twice the video's bitrate, but far too slow to finish the download during the test. */
 const BYTES_PER_SECOND = MIB
-/** Near the end. */
+/** A seek position near the end of the video, in seconds. */
 const JUMP_TO_S = 55
 
-interface Seen {
+interface PlaybackState {
   at: number
   length: number
   pictures: number
@@ -28,11 +28,11 @@ async function shared(node: ProcessNode, path: string): Promise<string> {
   return (await eventually(hashed, { what: `${path} hashed` })) as string
 }
 
-/** A path that a `<video>` can play, for whoever has the token. */
+/** Requests a ticket with the API token, and returns a URL path that a `<video>` element can play. */
 async function pathOf(cid: string, { url, token }: ApiAccess): Promise<string> {
   const headers = { authorization: `Bearer ${token}` }
-  const answer = await fetch(`${url}/api/v1/content/${cid}/ticket`, { headers })
-  return ((await answer.json()) as { path: string }).path
+  const response = await fetch(`${url}/api/v1/content/${cid}/ticket`, { headers })
+  return ((await response.json()) as { path: string }).path
 }
 
 describe('a video in Chromium', () => {
@@ -47,7 +47,7 @@ describe('a video in Chromium', () => {
     this.skip()
   })
 
-  it('plays and seeks while the file is still on its way', async () => {
+  it('plays and seeks while the file is still downloading', async () => {
     const net = test.use(
       await Testnet.start({
         nodes: 2,
@@ -68,8 +68,8 @@ describe('a video in Chromium', () => {
     await net.caughtUp(1)
     const path = await pathOf(cid, api)
     const download = async (): Promise<Download> => (await getter.downloads())[0] as Download
-    const seen = (): Promise<Seen> => page.evaluate<Seen>('seen()')
-    const playsBeyond = (seconds: number): Promise<Seen> =>
+    const seen = (): Promise<PlaybackState> => page.evaluate<PlaybackState>('seen()')
+    const playsBeyond = (seconds: number): Promise<PlaybackState> =>
       eventually(
         async () => {
           const now = await seen()

@@ -1,5 +1,5 @@
 /**
- * Somebody with an account looks at a node from another machine: here, from another address of this one.
+ * Tests a viewer account that opens a node's web UI remotely. A second loopback address stands in for another machine.
  */
 import assert from 'node:assert/strict'
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
@@ -11,7 +11,7 @@ import { perTest } from '../support/per-test.ts'
 
 const WITHIN_MS = 30_000
 const ANA = { name: 'ana', password: 'blue danube', role: 'viewer' }
-/** What the page does not offer to a viewer, asked for all the same. */
+/** API requests that the web UI hides from a viewer. The test sends them anyway. */
 const REFUSED = [
   ['GET', '/search?text=lake'],
   ['GET', '/folders'],
@@ -23,10 +23,10 @@ const REFUSED = [
   ['POST', '/leave']
 ]
 
-describe('an account on the page', () => {
+describe('an account in the web UI', () => {
   const test = perTest()
 
-  it('lets a viewer see the node, and do nothing to it', async function () {
+  it("lets a viewer see the node's state, but refuses all actions", async function () {
     const chromium = await findChromium()
     if (chromium === undefined) {
       if (this.test) this.test.title += ' [skipped: no chromium, chromium-browser or google-chrome in PATH]'
@@ -36,10 +36,10 @@ describe('an account on the page', () => {
     test.use({ [Symbol.asyncDispose]: () => rm(folder, { recursive: true, force: true, maxRetries: 5 }) })
     await writeFile(join(folder, 'lake.txt'), 'cold')
     const own = ['--data', join(folder, 'data'), '--downloads', join(folder, 'downloads')]
-    const alone = ['--listen', '/ip4/127.0.0.1/tcp/0', '--no-lan', '--no-dht', '--no-dial']
+    const isolated = ['--listen', '/ip4/127.0.0.1/tcp/0', '--no-lan', '--no-dht', '--no-dial']
     const share = ['--share', join(folder, 'lake.txt')]
     const run = test.use(
-      new ProgramRun(['start', '--json', ...own, ...alone, ...share, '--api', '127.0.0.2:0'])
+      new ProgramRun(['start', '--json', ...own, ...isolated, ...share, '--api', '127.0.0.2:0'])
     )
     const { api } = await run.line<{ api: string }>(({ type }) => type === 'ready', WITHIN_MS)
     const { token } = JSON.parse(await readFile(join(folder, 'data', 'api.json'), 'utf8'))
@@ -74,14 +74,16 @@ describe('an account on the page', () => {
     }`)
     await page.getByText('Your account is view-only.').waitFor()
 
-    const answers = await page.evaluate(async asked => {
+    const statuses = await page.evaluate(async requests => {
       const headers = { authorization: `Bearer ${localStorage.getItem('p2pnode-token')}` }
       return await Promise.all(
-        asked.map(async ([method = '', path]) => (await fetch(`/api/v1${path}`, { method, headers })).status)
+        requests.map(
+          async ([method = '', path]) => (await fetch(`/api/v1${path}`, { method, headers })).status
+        )
       )
     }, REFUSED)
     assert.deepEqual(
-      answers,
+      statuses,
       REFUSED.map(() => 403)
     )
   }).timeout(120_000)

@@ -1,5 +1,5 @@
 /**
- * What accounts without administrator rights can reach on a real node.
+ * Tests which data and actions non-admin accounts can access on a real node.
  */
 
 import assert from 'node:assert/strict'
@@ -24,7 +24,7 @@ describe('accounts', () => {
   let user: Caller
   let viewer: Caller
   let publicCid: string
-  /** Their names and contents contain `private`. */
+  /** The cids of private files, whose names and contents contain `private`. */
   const privateCids: string[] = []
 
   const share = async ({ node }: RunningNode, name: string, to: Audience): Promise<string> => {
@@ -53,7 +53,7 @@ describe('accounts', () => {
 
   after(() => resources.disposeAsync())
 
-  it('see no send, private download or search of the owner in any list or event', async () => {
+  it("see none of the owner's sends, private downloads or searches in any list or event", async () => {
     const streams = await Promise.all([user, viewer].map(guest => guest.listen('GET', 'events?since=0')))
     await share(ana, 'marker.txt', 'all')
     await until(() => streams.every(({ text }) => text.includes('marker.txt')))
@@ -75,7 +75,7 @@ describe('accounts', () => {
     assert.match((await viewer.call('GET', 'shares')).text, /public\.txt/)
   })
 
-  it('read public content, and no private content by cid, ticket, alias, link or download', async () => {
+  it('can read public content, but no private content by cid, ticket, alias, link or download', async () => {
     assert.equal((await user.call('GET', `content/${publicCid}`)).text, 'text of public.txt')
     for (const cid of privateCids) {
       const ticket = (await user.call('POST', 'tickets', { target: cid })).json.path
@@ -97,13 +97,13 @@ describe('accounts', () => {
     }
   })
 
-  it("see this node's restricted shares, which a user may read", async () => {
+  it("can list this node's restricted shares, and read them with the user role", async () => {
     const cid = await share(ana, 'family.txt', [ben.peerId])
     assert.match((await viewer.call('GET', 'shares')).text, /family\.txt/)
     assert.equal((await user.call('GET', `content/${cid}`)).text, 'text of family.txt')
   })
 
-  it('neither find nor read what a peer shares with this node only', async () => {
+  it('can neither find nor read a file that a peer shares only with this node', async () => {
     const cid = await share(ben, 'confidential.txt', [ana.peerId])
     for (const path of [`browse/${ben.peerId}`, 'search?text=confidential&timeoutMs=500'])
       assert.doesNotMatch((await user.call('GET', path)).text, /confidential\.txt/)
@@ -117,7 +117,7 @@ describe('accounts', () => {
     assert.equal((await viewer.call('GET', `content/${publicCid}?ticket=${ticket}`)).status, 403)
   })
 
-  it("cannot use the owner's rows, saved searches or private downloads", async () => {
+  it("cannot use the owner's result rows, saved searches or private downloads", async () => {
     const guest = await owner.account('eva', 'user')
     await owner.call('GET', 'search?text=public&timeoutMs=50')
     assert.equal((await guest.call('GET', 'content/1')).status, 400)
@@ -127,7 +127,7 @@ describe('accounts', () => {
     assert.equal((await guest.call('GET', 'content/1')).text, 'text of public.txt')
   })
 
-  it('change only the downloads that they started, and learn of their removal', async () => {
+  it('can change only the downloads that they started, and receive an event on their removal', async () => {
     const [owners, own] = [await share(ben, 'owners.txt', 'all'), await share(ben, 'own.txt', 'all')]
     const { id } = await getSent(ana, (await ben.node.link(owners)).link)
     const joined = await user.call('POST', 'downloads', { target: (await ben.node.link(owners)).link })
@@ -181,7 +181,7 @@ describe('accounts', () => {
     )
   })
 
-  it('keep what they receive with a code, and their saved searches, from other accounts', async () => {
+  it('have their downloads by code and their saved searches hidden from other accounts', async () => {
     const { json } = await user.call('POST', 'downloads', { target: await codeFor(ben, 'for-cem.txt') })
     await user.call('POST', 'wants', { text: 'for-cem' })
     await until(async () => (await user.call('GET', `content/${json.cid}`)).text === 'text of for-cem.txt')
@@ -213,7 +213,7 @@ describe('accounts', () => {
     assert.match(download()?.path ?? '', /from accounts/)
   })
 
-  it('lose their open streams on removal, on a new password and on logout', async () => {
+  it('lose their open event streams on account removal, password change and logout', async () => {
     const endings: Record<string, (guest: Caller) => ReturnType<Caller['call']>> = {
       removed: () => owner.call('DELETE', 'users/removed'),
       changed: guest => guest.call('PUT', 'users/changed/password', { password: 'another one' }),
@@ -228,7 +228,7 @@ describe('accounts', () => {
     }
   })
 
-  it('lose their sessions for good when the accounts are lost', async () => {
+  it('lose their sessions permanently if the account list is lost', async () => {
     const start = async (): Promise<Caller> =>
       serve(ana.node, resources, await Sessions.open(new SessionsFile(nodes.folder)))
     const { token } = await (await start()).account('fay', 'admin')

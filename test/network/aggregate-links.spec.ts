@@ -1,5 +1,5 @@
 /**
- * Streams between neighbours for questions and answers.
+ * Tests the streams between neighbours that carry aggregate queries and answers.
  */
 
 import assert from 'node:assert/strict'
@@ -22,12 +22,12 @@ const QUESTION: AggregateMessage = {
 }
 const DECLINED: AggregateMessage = { type: 'declined', id: QUESTION.id, reason: 'busy' }
 
-/** Two neighbours whose clock stands still. */
+/** Two neighbouring nodes with a manual clock. */
 class Pair implements AsyncDisposable {
   readonly clock = new ManualClock()
   readonly #nodes: SearchNode[]
   readonly links: Libp2pAggregateLinks[]
-  /** What each has heard. */
+  /** The messages that each node has received. */
   readonly heard: AggregateMessage[][] = [[], []]
   broken = 0
 
@@ -69,7 +69,7 @@ class Pair implements AsyncDisposable {
     await eventually(() => this.heard[i]?.length === count, { what: `${count} messages at ${i}` })
   }
 
-  /** Streams that are open between the two. */
+  /** Returns the number of open aggregate streams between the two nodes. */
   streams(): number {
     const connections = this.node(0).host.getConnections()
     return connections
@@ -87,8 +87,8 @@ class Pair implements AsyncDisposable {
   }
 }
 
-describe('streams for questions', () => {
-  it('are not there until there is something to say, and then serve both directions', async () => {
+describe('aggregate streams', () => {
+  it('open with the first message, and then carry both directions', async () => {
     await using pair = await Pair.start()
     assert.equal(pair.streams(), 0)
     assert.ok(pair.send(0, QUESTION))
@@ -101,7 +101,7 @@ describe('streams for questions', () => {
     assert.deepEqual([pair.opened(0), pair.opened(1), pair.broken], [1, 0, 0])
   })
 
-  it('lose nothing when both sides begin at once', async () => {
+  it('lose no messages when both sides open a stream simultaneously', async () => {
     await using pair = await Pair.start()
     for (let i = 0; i < 10; i++) {
       pair.send(0, DECLINED)
@@ -112,7 +112,7 @@ describe('streams for questions', () => {
     assert.equal(pair.broken, 0)
   })
 
-  it('end after a minute of silence, and begin again', async () => {
+  it('close after an idle minute, and reopen for the next message', async () => {
     await using pair = await Pair.start()
     for (const [count, from] of [
       [1, 0],
@@ -130,7 +130,7 @@ describe('streams for questions', () => {
     assert.deepEqual([pair.opened(0), pair.opened(1), pair.broken], [2, 1, 0])
   })
 
-  it('take from a question the time that it has waited for its stream', async () => {
+  it("subtract the time spent waiting for the stream from a query's remaining time", async () => {
     await using pair = await Pair.start()
     pair.send(0, QUESTION)
     await pair.clock.advance(2_500)
@@ -138,7 +138,7 @@ describe('streams for questions', () => {
     assert.deepEqual(pair.heard[1], [{ ...QUESTION, timeLeftMs: 6_500 }])
   })
 
-  it('take as many messages as may wait, and say of the next that there is no room', async () => {
+  it('queue up to MAX_QUEUED_MESSAGES messages, and refuse the next', async () => {
     await using pair = await Pair.start()
     for (let i = 0; i < MAX_QUEUED_MESSAGES; i++) assert.ok(pair.send(0, DECLINED))
     assert.ok(!pair.send(0, DECLINED))
@@ -146,7 +146,7 @@ describe('streams for questions', () => {
     assert.ok(pair.send(0, DECLINED))
   })
 
-  it('end with the neighbour, who is sent nothing from then on', async () => {
+  it('close with the neighbour link, and refuse further messages', async () => {
     await using pair = await Pair.start()
     pair.send(0, DECLINED)
     await pair.hears(1, 1)
@@ -155,7 +155,7 @@ describe('streams for questions', () => {
     assert.ok(!pair.send(0, DECLINED))
   })
 
-  it('tell who sent something that they are broken', async () => {
+  it('notify both sides when they break, and reopen for the next message', async () => {
     await using pair = await Pair.start()
     pair.send(0, QUESTION)
     await pair.hears(1, 1)

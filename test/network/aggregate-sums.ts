@@ -1,14 +1,14 @@
 /**
- * The sum of all nodes of a network that is a line first, then a ring, then has chords.
+ * Sums values across a network whose topology grows from a line to a ring, and then gains chords.
  */
 import assert from 'node:assert/strict'
 import { addDecimals, formatDecimal, parseDecimal, ZERO } from '../../src/base/decimal.ts'
 import { eventually, line, Testnet } from '../../src/testnet/index.ts'
 
-/** What node `i` holds. */
+/** Returns the values that node `i` holds. */
 const heldBy = (i: number): string[] => [`${i}.${i}5`, `-1${'0'.repeat(i % 25)}`, `0.${'0'.repeat(i)}1`]
 
-/** Each time it is exact, whichever node is asked, and costs two messages a link. */
+/** Asserts that in each topology the sum is exact, whichever node is queried, and costs two messages per link. */
 export async function sumsAsLinksCome(nodes: number, timeoutMs: number): Promise<void> {
   await using net = await Testnet.start({ nodes, topology: line }, async ({ nodes }) => {
     await Promise.all(nodes.map(node => node.addValues(undefined, heldBy(node.index))))
@@ -17,8 +17,8 @@ export async function sumsAsLinksCome(nodes: number, timeoutMs: number): Promise
   const sum = formatDecimal(all.map(text => parseDecimal(text)).reduce(addDecimals, ZERO))
   let links = net.edges.length
   let before = 0
-  const asks = async (asker: number): Promise<void> => {
-    const answer = await net.node(asker).aggregate({ op: 'sum', timeoutMs })
+  const assertSumFrom = async (requester: number): Promise<void> => {
+    const answer = await net.node(requester).aggregate({ op: 'sum', timeoutMs })
     assert.deepEqual(
       [answer.value, answer.nodes, answer.trusted, answer.complete, answer.missing],
       [sum, nodes, 0, true, []]
@@ -28,18 +28,18 @@ export async function sumsAsLinksCome(nodes: number, timeoutMs: number): Promise
     assert.equal(messages, 2 * links)
   }
   const half = Math.floor(nodes / 2)
-  await asks(0)
-  await asks(half)
-  await join(net, [[0, nodes - 1]])
+  await assertSumFrom(0)
+  await assertSumFrom(half)
+  await addLinks(net, [[0, nodes - 1]])
   links++
-  await asks(2)
+  await assertSumFrom(2)
   const chords = Array.from({ length: half }, (_, i) => [i, i + half] as const)
-  await join(net, chords)
+  await addLinks(net, chords)
   links += chords.length
-  await asks(nodes - 1)
+  await assertSumFrom(nodes - 1)
 }
 
-/** Messages about questions that all nodes have sent. */
+/** Returns the total number of aggregate messages that all nodes have sent. */
 export async function sent(net: Testnet): Promise<number> {
   let messages = 0
   for (const node of net.nodes) {
@@ -50,7 +50,7 @@ export async function sent(net: Testnet): Promise<number> {
 }
 
 /** Adds links to a network. */
-async function join(net: Testnet, edges: readonly (readonly [number, number])[]): Promise<void> {
+async function addLinks(net: Testnet, edges: readonly (readonly [number, number])[]): Promise<void> {
   for (const [a, b] of edges) {
     await net.node(a).connect(net.node(b).address)
     const isLinked = async (): Promise<boolean> =>

@@ -1,5 +1,5 @@
 /**
- * Questions to whole networks of real nodes: exact, each node once, two messages a link.
+ * Tests aggregate queries on networks of real nodes: results are exact, count each node once, and cost two messages per link.
  */
 import assert from 'node:assert/strict'
 import { writeFile } from 'node:fs/promises'
@@ -11,18 +11,18 @@ import { encodeSearchMessage } from '../../src/wire/search-message.ts'
 import { HostileHost } from '../support/hostile-host.ts'
 import { sent, sumsAsLinksCome } from './aggregate-sums.ts'
 
-/** Longer than a test may take, so that an answer proves that the question did not wait for its timeout, ms. */
+/** A query timeout in ms that exceeds the test timeout, so that an answer proves that the query did not wait for it. */
 const AMPLE_MS = 120_000
 
-/** For networks that have a host on TCP for a neighbour. */
+/** Node options for networks in which a hostile host connects over TCP. */
 const onTcp = { listen: ['/ip4/127.0.0.1/tcp/0'] }
 
-describe('a question to the whole network', () => {
-  it('has the exact sum, with two messages a link, from whichever node it is asked, as links come', () =>
+describe('an aggregate query to the whole network', () => {
+  it('returns the exact sum from any node, with two messages per link, as links are added', () =>
     sumsAsLinksCome(10, AMPLE_MS))
 })
 
-describe('a question to a ring of three', () => {
+describe('an aggregate query to a ring of three nodes', () => {
   let net: Testnet
 
   before(async () => {
@@ -34,7 +34,7 @@ describe('a question to a ring of three', () => {
   })
   after(() => net[Symbol.asyncDispose]())
 
-  it('tells sum, count, mean, minimum and maximum, and every node counts', async () => {
+  it('returns the sum, count, mean, minimum and maximum, and counts every node', async () => {
     const expected = { sum: '8.75', count: '3', min: '-3.5', max: '12', mean: '2.9166666666666666666667' }
     for (const [op, value] of Object.entries(expected)) {
       const answer = await net.node(0).aggregate({ op: op as 'sum', name: 'kept' })
@@ -43,7 +43,7 @@ describe('a question to a ring of three', () => {
     }
   })
 
-  it('says who holds what, in the words of the operation', async () => {
+  it("lists each node's contribution to the operation when audited", async () => {
     const { contributions } = await net.node(1).aggregate({ op: 'max', name: 'kept', audit: true })
     const byNode = contributions?.map(({ peerId, ...rest }) => ({
       node: net.nodes.find(node => node.peerId === peerId)?.index,
@@ -59,16 +59,16 @@ describe('a question to a ring of three', () => {
     )
   })
 
-  it('has nothing to say about values that nobody holds', async () => {
-    const ask = async (op: 'sum' | 'count' | 'mean' | 'min') =>
+  it('returns 0 or null for a name that has no values', async () => {
+    const query = async (op: 'sum' | 'count' | 'mean' | 'min') =>
       (await net.node(0).aggregate({ op, name: 'nothing' })).value
     assert.deepEqual(
-      [await ask('sum'), await ask('count'), await ask('mean'), await ask('min')],
+      [await query('sum'), await query('count'), await query('mean'), await query('min')],
       ['0', '0', null, null]
     )
   })
 
-  it('adds up the files that are offered to all, and counts nodes', async () => {
+  it('sums the publicly shared files and bytes, and counts nodes', async () => {
     const [open, closed] = [join(net.node(0).folder, 'open.txt'), join(net.node(1).folder, 'closed.txt')]
     await writeFile(open, 'twelve bytes')
     await writeFile(closed, 'for one only')
@@ -78,12 +78,13 @@ describe('a question to a ring of three', () => {
       const isReady = async (): Promise<boolean> => (await node.shares()).every(share => share.files === 1)
       await eventually(isReady, { what: `the file of node ${node.index}` })
     }
-    const ask = async (op: 'sum' | 'count', name: string) => (await net.node(2).aggregate({ op, name })).value
+    const query = async (op: 'sum' | 'count', name: string) =>
+      (await net.node(2).aggregate({ op, name })).value
     assert.deepEqual(
-      [await ask('sum', 'files'), await ask('sum', 'bytes'), await ask('count', 'nodes')],
+      [await query('sum', 'files'), await query('sum', 'bytes'), await query('count', 'nodes')],
       ['1', '12', '3']
     )
-    await assert.rejects(ask('count', 'files'), /"sum files" for the total/)
+    await assert.rejects(query('count', 'files'), /"sum files" for the total/)
   })
 
   it('sees a value that another node added a moment ago', async () => {
@@ -95,7 +96,7 @@ describe('a question to a ring of three', () => {
     assert.equal((await node.aggregate({ op: 'sum', name: 'fresh' })).value, '12')
   })
 
-  it('may be put 50 times at once: names that are asked for together share messages', async () => {
+  it('can run 50 times concurrently, with several names batched into each message', async () => {
     await Promise.all(net.nodes.map(node => node.addValues('many 7', [`${node.index}`])))
     const before = await sent(net)
     const answers = await Promise.all(
@@ -108,7 +109,7 @@ describe('a question to a ring of three', () => {
     assert.equal((await sent(net)) - before, 2 * 3 * Math.ceil(50 / 8))
   })
 
-  it('survives a restart of those who hold the values', async () => {
+  it("still includes a node's values after that node restarts", async () => {
     await net.node(2).stop()
     await net.restart(2)
     await net.linked()
@@ -122,38 +123,38 @@ describe('a question to a ring of three', () => {
   })
 })
 
-describe('a question to a network in trouble', () => {
-  it('names the link to a node that is killed while it is at work', async () => {
+describe('an aggregate query to a network with failures', () => {
+  it('reports the failed link to a node that is killed during the query', async () => {
     await using net = await Testnet.start({ nodes: 4, topology: line, node: onTcp })
     await Promise.all(net.nodes.map(node => node.addValues(undefined, ['1'])))
     await using silent = await HostileHost.start()
     const { asked } = await silentNeighbour(silent, net.node(3))
-    const question = net.node(0).aggregate({ op: 'sum', timeoutMs: AMPLE_MS })
+    const query = net.node(0).aggregate({ op: 'sum', timeoutMs: AMPLE_MS })
     await asked
     await net.node(3).kill()
-    const { value, nodes, complete, missing, failedLinks } = await question
+    const { value, nodes, complete, missing, failedLinks } = await query
     assert.deepEqual([value, nodes, complete, missing], ['3', 3, false, [net.node(3).peerId]])
     assert.deepEqual(failedLinks, [{ from: net.node(2).peerId, to: net.node(3).peerId, reason: 'gone' }])
-    // An answer that lacks something is not remembered.
+    // An incomplete answer is not cached.
     await net.node(2).addValues(undefined, ['10'])
     assert.equal((await net.node(0).aggregate({ op: 'sum', timeoutMs: AMPLE_MS })).value, '13')
   })
 
-  it('names a neighbour that is silent, when the time is over', async () => {
+  it('reports an unresponsive neighbour after the timeout', async () => {
     await using net = await Testnet.start({ nodes: 2, node: onTcp })
     await using silent = await HostileHost.start()
     await silentNeighbour(silent, net.node(1))
     await eventually(async () => (await net.node(1).status()).neighbours === 2)
-    // On a busy machine node 1 may itself be late. An incomplete answer is not remembered, so it can be asked again.
+    // On a busy machine node 1 may itself be late. An incomplete answer is not cached, so the query can be retried.
     await eventually(async () => {
-      const question = { op: 'count', name: 'nodes', timeoutMs: 3_000 } as const
-      const { nodes, missing, failedLinks, elapsedMs } = await net.node(0).aggregate(question)
+      const query = { op: 'count', name: 'nodes', timeoutMs: 3_000 } as const
+      const { nodes, missing, failedLinks, elapsedMs } = await net.node(0).aggregate(query)
       assert.deepEqual([nodes, missing, failedLinks[0]?.reason], [2, [silent.peerId], 'silent'])
       assert.ok(elapsedMs >= 2_000, `${elapsedMs}`)
     })
   })
 
-  it('names at once a node that takes no part, and cannot be asked there', async () => {
+  it('immediately reports a node with aggregates disabled as missing, and is refused on that node', async () => {
     await using net = await Testnet.start({ nodes: 2 })
     const off = await net.add([0, 1], { aggregate: false })
     await eventually(async () => (await off.status()).neighbours === 2)
@@ -164,7 +165,9 @@ describe('a question to a network in trouble', () => {
   })
 })
 
-/** Makes `host` a neighbour of `node` that hears questions and says nothing. `asked`: it has heard one. */
+/**
+ * Makes `host` a neighbour of `node` that reads aggregate queries and never responds. `asked` resolves when it has received one.
+ */
 async function silentNeighbour(host: HostileHost, node: TestNode): Promise<{ asked: Promise<void> }> {
   const { promise: asked, resolve } = Promise.withResolvers<void>()
   await host.serve(SEARCH_PROTOCOL, async link => {

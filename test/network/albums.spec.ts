@@ -1,5 +1,5 @@
 /**
- * What a grid of pictures needs from the node: the start of a peer's file, and the listing of a group folder.
+ * Tests the node features behind the picture grid: reading the start of a peer's file, and listing a group folder.
  */
 import assert from 'node:assert/strict'
 import { mkdir, writeFile } from 'node:fs/promises'
@@ -31,7 +31,7 @@ async function read(
 describe('albums', function () {
   this.timeout(90_000)
 
-  it("fetches only the first block of a peer's photo for a sparse read", async () => {
+  it("fetch only the first block of a peer's photo for a sparse read", async () => {
     await using net = await SendNodes.create()
     const ana = await net.start('ana')
     const ben = await net.start('ben', [ana], { dial: true })
@@ -53,7 +53,7 @@ describe('albums', function () {
     assert.ok((await read(ben.node.asGuest('guest'), large!)).equals(photos[0]!))
   })
 
-  it('lists the pictures of all members by date, also after they are gone, and to no guest', async () => {
+  it("list all members' pictures by date, even after a member is removed, and deny access to guests", async () => {
     await using net = await SendNodes.create()
     const ana = await net.start('ana', [], { reshare: false })
     await ana.node.group.create('family')

@@ -1,5 +1,5 @@
 /**
- * The announcement topic on real hosts, by the gossipsub specification.
+ * Tests the announcement topic on real hosts against the gossipsub specification.
  */
 import assert from 'node:assert/strict'
 import type { GossipSub } from '@chainsafe/libp2p-gossipsub'
@@ -10,24 +10,24 @@ import type { TopicVerdict } from '../../src/catalog/index.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { startBareHost } from './catalog-hosts.ts'
 
-/** Below it the library does not hear a peer (gossipsub 1.1, graylistThreshold). */
+/** The score below which gossipsub ignores a peer (gossipsub 1.1, graylistThreshold). */
 const GRAYLIST = -80
 
-type Judge = (text: string, from: string) => TopicVerdict
+type Validator = (text: string, from: string) => TopicVerdict
 
 interface Member {
   pubsub: GossipSub & { getScore(peer: string): number }
   id: string
   topic: GossipAnnounceTopic
-  /** `text from`. */
+  /** The received messages, each as its text and the sender's id, separated by a space. */
   heard: string[]
 }
 
-/** Hosts that are connected with one another. */
-async function startMembers(resources: AsyncDisposableStack, judges: Judge[]): Promise<Member[]> {
+/** Starts one host per validator, and connects them in a full mesh. */
+async function startMembers(resources: AsyncDisposableStack, validators: Validator[]): Promise<Member[]> {
   const members: Member[] = []
   const addresses: Multiaddr[][] = []
-  for (const judge of judges) {
+  for (const validate of validators) {
     const host = await startBareHost(await generateKeyPair('Ed25519'))
     resources.defer(async () => await host.stop())
     const topic = new GossipAnnounceTopic(host.services.pubsub)
@@ -35,7 +35,7 @@ async function startMembers(resources: AsyncDisposableStack, judges: Judge[]): P
     topic.onAnnouncement(async (bytes, from) => {
       const text = Buffer.from(bytes).toString()
       heard.push(`${text} ${from}`)
-      return judge(text, from)
+      return validate(text, from)
     })
     for (const address of addresses) await host.dial(address)
     addresses.push(host.getMultiaddrs())
@@ -47,24 +47,24 @@ async function startMembers(resources: AsyncDisposableStack, judges: Judge[]): P
   return members
 }
 
-const accept: Judge = () => 'accept'
+const accept: Validator = () => 'accept'
 
 describe('the announcement topic', () => {
-  it('takes a message that it did not look at from the next neighbour that brings it', async () => {
+  it('accepts a message that it left unread when another neighbour delivers it again', async () => {
     await using resources = new AsyncDisposableStack()
-    let copies = 0
-    const judge: Judge = () => (++copies === 1 ? 'unread' : 'accept')
-    const [ann, bob, cid] = await startMembers(resources, [accept, accept, judge])
+    let deliveries = 0
+    const validate: Validator = () => (++deliveries === 1 ? 'unread' : 'accept')
+    const [ann, bob, cid] = await startMembers(resources, [accept, accept, validate])
     assert.ok(ann !== undefined && bob !== undefined && cid !== undefined)
     await ann.topic.publish(Buffer.from('news'))
     await eventually(() => assert.equal(cid.heard.length, 2), { what: 'a second copy' })
     assert.deepEqual(cid.heard.toSorted(), [`news ${ann.id}`, `news ${bob.id}`].toSorted())
   })
 
-  it('does not hear a peer any more that brought three invalid ones (gossipsub 1.1, P4)', async () => {
+  it('graylists a peer that sent three invalid messages (gossipsub 1.1, P4)', async () => {
     await using resources = new AsyncDisposableStack()
-    const judge: Judge = text => (text.startsWith('bad') ? 'reject' : 'accept')
-    const [ann, bob] = await startMembers(resources, [accept, judge])
+    const validate: Validator = text => (text.startsWith('bad') ? 'reject' : 'accept')
+    const [ann, bob] = await startMembers(resources, [accept, validate])
     assert.ok(ann !== undefined && bob !== undefined)
     assert.equal(bob.pubsub.getScore(ann.id), 0)
     for (let i = 1; i <= 3; i++) await ann.topic.publish(Buffer.from(`bad ${i}`))

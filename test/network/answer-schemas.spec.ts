@@ -16,7 +16,7 @@ describe('the response schemas', () => {
     const node = net.node(1)
     const { hits, done } = await node.search('why')
     await node.get({ target: '1' })
-    const answers: Array<[z.ZodType, unknown]> = [
+    const responses: Array<[z.ZodType, unknown]> = [
       [shapes.statusSchema, await node.status()],
       [shapes.peerSchema, (await node.peers())[0]],
       [shapes.shareSchema, (await net.node(0).shares())[0]],
@@ -25,6 +25,6 @@ describe('the response schemas', () => {
       [searchEventSchema, done]
     ]
     // Parsing drops unknown fields at any depth.
-    for (const [schema, answer] of answers) assert.deepEqual(schema.parse(answer), answer)
+    for (const [schema, response] of responses) assert.deepEqual(schema.parse(response), response)
   })
 })

@@ -20,7 +20,7 @@ export class Caller {
     this.token = token
   }
 
-  /** A path without a leading slash is below /api/v1. A string is sent as a file. */
+  /** Sends an authenticated request. A path without a leading slash is relative to /api/v1. A string body is sent as a file. */
   fetch(method: string, path: string, body?: object | string): Promise<Response> {
     const isFile = typeof body === 'string'
     return fetch(new URL(path, `${this.url}/api/v1/`), {
@@ -41,16 +41,16 @@ export class Caller {
 
   /** Collects an event stream in the background. */
   async listen(method: string, path: string): Promise<{ text: string; isOver: boolean }> {
-    const heard = { text: '', isOver: false }
+    const stream = { text: '', isOver: false }
     const { body } = await this.fetch(method, path)
     const end = (): void => {
-      heard.isOver = true
+      stream.isOver = true
     }
     const write = (bytes: Uint8Array): void => {
-      heard.text += Buffer.from(bytes)
+      stream.text += Buffer.from(bytes)
     }
     body?.pipeTo(new WritableStream({ write })).then(end, end)
-    return heard
+    return stream
   }
 
   /** Adds an account, and logs in to it. */
@@ -61,7 +61,7 @@ export class Caller {
   }
 }
 
-/** Starts an API without accounts. @returns its owner */
+/** Starts an API without accounts. @returns a client authenticated as the owner */
 export async function serve(
   node: NodeApi,
   resources: AsyncDisposableStack,

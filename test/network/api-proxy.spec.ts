@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { startDaemon } from '../support/running-daemon.ts'
 
 describe('the API behind a proxy', () => {
-  it('takes the address of a client only from a proxy in --trust-proxy', async () => {
+  it('accepts a forwarded client address only from a proxy in --trust-proxy', async () => {
     await using folder = await mkdtempDisposable(join(tmpdir(), 'p2pnode-proxy-'))
     await using ana = await startDaemon(folder.path, { trustProxy: ['172.17.0.0/16'] })
     const password = 'blue danube'

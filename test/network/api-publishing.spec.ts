@@ -1,5 +1,5 @@
 /**
- * The HTTP API publishes only what a call names, and only to the audience that it names.
+ * The HTTP API publishes only the files that a request specifies, and only to the audience that it specifies.
  */
 
 import assert from 'node:assert/strict'
@@ -59,8 +59,8 @@ describe('publishing through the API', () => {
         'upload-length': 6,
         ...more
       }
-      const answer = await app.inject({ method: 'PUT', url: '/api/v1/files?path=a.txt', headers, payload })
-      return answer.headers['upload-offset'] ?? answer.json().path ?? answer.json().code
+      const response = await app.inject({ method: 'PUT', url: '/api/v1/files?path=a.txt', headers, payload })
+      return response.headers['upload-offset'] ?? response.json().path ?? response.json().code
     }
     const at = (offset: number) => ({ 'upload-offset': offset })
     assert.deepEqual(
@@ -93,7 +93,7 @@ describe('publishing through the API', () => {
     }
   })
 
-  it('shares each dropped item by itself, without secrets or earlier drops of the same name', async () => {
+  it('shares each dropped item separately, without secrets or earlier drops of the same name', async () => {
     await drop(['trip/old.txt'], 'all')
     await withdrawAll()
     assert.equal((await drop(['.p2pignore', 'trip/draft.txt'], 'all')).status, 400)
@@ -120,7 +120,7 @@ describe('publishing through the API', () => {
     assert.ok(!(await announced()).includes('tax.txt'))
   })
 
-  it('publishes no withdrawn or restricted drop with a folder above it', async () => {
+  it('does not publish a withdrawn or restricted drop when a parent folder is shared', async () => {
     const { downloads } = ana.node.status()
     await drop(['salary.txt', 'clinic/scan.txt'], 'lan')
     await withdrawAll()
@@ -138,14 +138,14 @@ describe('publishing through the API', () => {
     )
   })
 
-  it('keeps no file that it leaves out of a drop, except ignore files', async () => {
+  it('does not store files that it excludes from a drop, except ignore files', async () => {
     const files = ['main.c', '.env', '.git/config', 'keys/id_rsa', '.p2pignore'].map(name => `app/${name}`)
     const { json } = await drop(files, 'all')
     const kept = await readdir(json.paths[0], { recursive: true })
     assert.deepEqual(kept.sort(), ['.p2pignore', 'keys', 'main.c'])
   })
 
-  it('names the files of a restricted drop that are already public', async () => {
+  it('reports the files of a restricted drop that are already public', async () => {
     await drop(['menu.txt', 'cafe/map.txt'], 'all')
     // A public drop returns before its files are hashed.
     await until(async () => (await announced()).join() === 'map.txt,menu.txt')
@@ -153,7 +153,7 @@ describe('publishing through the API', () => {
     assert.deepEqual(json.alreadyPublic, ['cafe/map.txt', 'menu.txt'])
   })
 
-  it('names the uploads of a removed account that are still shared', async () => {
+  it('reports the uploads of a removed account that are still shared', async () => {
     const eva = await api.account('eva', 'user')
     await drop(['owner.txt'], 'all')
     const [kept, withdrawn] = (await drop(['a.txt', 'b.txt'], 'all', eva)).json.paths
@@ -179,7 +179,7 @@ describe('publishing through the API', () => {
     assert.deepEqual(await announced(), ['song.txt'])
   })
 
-  it('neither lists, shares nor keeps a preview, and still shares the file once it is downloaded', async () => {
+  it('neither lists, shares nor retains a preview, but shares the file once it is downloaded', async () => {
     const { id, path } = await ben.node.share(await nodes.write('film.txt', 'film'.repeat(600_000)))
     await ben.node.scan(id, { signal })
     const { link: target } = await ben.node.link(path)
@@ -218,7 +218,7 @@ describe('publishing through the API', () => {
     assert.deepEqual(ana.node.shares(), [])
   })
 
-  it('lists sends and copies, without codes', async () => {
+  it('lists served sends and replicas without revealing codes', async () => {
     const sent = await send(ana, [await nodes.write('offer.txt', 'offer')])
     await Array.fromAsync(
       ben.node.replicas.put({ path: await nodes.write('thesis.txt', 'thesis'), replicas: 1 }, { signal })
@@ -230,7 +230,7 @@ describe('publishing through the API', () => {
     assert.deepEqual((await ana.node.served()).sends, [])
   })
 
-  it('repeats no code, key or ticket in an error', async () => {
+  it('never echoes a code, key or ticket in an error', async () => {
     const code = '4821-tadpole-arachnid-shyness'
     const link = `p2pe:bafk+key=${'K'.repeat(43)}`
     for (const [method, path, body] of [

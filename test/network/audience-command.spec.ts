@@ -31,7 +31,7 @@ describe('share --to for an existing share', () => {
     await nodes[Symbol.asyncDispose]()
   })
 
-  it('says who gains and loses access, and changes nothing without --yes', async () => {
+  it('reports which peers gain and lose access, and changes nothing without --yes', async () => {
     const cases = [
       [eva, `gaining access: ~${eva.slice(-4)}; losing access: ~${ben.slice(-4)}.`],
       [`${ben},${eva}`, `gaining access: ~${eva.slice(-4)}; losing access: nobody.`],
@@ -45,11 +45,11 @@ describe('share --to for an existing share', () => {
     assert.deepEqual([(await current()).to, (await current()).tags], [[ben], undefined])
   })
 
-  it('asks in a terminal', async () => {
+  it('prompts for confirmation in a terminal', async () => {
     const answering = async (answer: string) => {
-      const world = aWorld({ stdin: Object.assign(Readable.from([`${answer}\n`]), { isTTY: true }) })
-      const code = await run(['--data', ana.data, 'share', notes, '--to', 'all'], world)
-      assert.match(world.printed.err, /everyone else.*\nchange the audience\? \[y\/N\]/)
+      const environment = aWorld({ stdin: Object.assign(Readable.from([`${answer}\n`]), { isTTY: true }) })
+      const code = await run(['--data', ana.data, 'share', notes, '--to', 'all'], environment)
+      assert.match(environment.printed.err, /everyone else.*\nchange the audience\? \[y\/N\]/)
       return [code, (await current()).to]
     }
     assert.deepEqual(await answering(''), [2, [ben]])

@@ -16,7 +16,7 @@ describe('Files never reach an unintended audience', () => {
   let papers: string
   const inData = (name = '') => join(nodes.folder, 'ana', 'data', name)
   const warnings = () => ana.node.status().warnings.join('\n')
-  async function offered(): Promise<string[]> {
+  async function publishedNames(): Promise<string[]> {
     await ana.node.scan(undefined, { signal })
     return ana.node
       .entries()
@@ -37,7 +37,7 @@ describe('Files never reach an unintended audience', () => {
     ])
     return (await getSent(receiver, code)).path
   }
-  /** As editors do: the file gets another inode and another cid. */
+  /** Replaces a file by rename, as editors do, so that it gets a new inode and a new cid. */
   const saveOver = async (path: string) => rename(await nodes.write('draft', `edited ${path}`), path)
 
   beforeEach(async () => {
@@ -45,7 +45,7 @@ describe('Files never reach an unintended audience', () => {
     ana = await nodes.start('ana')
     papers = dirname(await nodes.write('Papers/menu.txt', 'menu'))
     await ana.node.share(papers)
-    await offered()
+    await publishedNames()
   })
   afterEach(() => nodes[Symbol.asyncDispose]())
 
@@ -53,10 +53,10 @@ describe('Files never reach an unintended audience', () => {
     const path = await receive()
     await restart(() => saveOver(path))
     await ana.node.share(dirname(path))
-    assert.deepEqual(await offered(), ['menu.txt'])
+    assert.deepEqual(await publishedNames(), ['menu.txt'])
     await ana.node.share(path, { withPrivate: true })
     await saveOver(path)
-    assert.deepEqual(await offered(), ['menu.txt', 'salary.txt'])
+    assert.deepEqual(await publishedNames(), ['menu.txt', 'salary.txt'])
   })
 
   it('when a share is created above or inside a restricted follow', async () => {
@@ -70,7 +70,7 @@ describe('Files never reach an unintended audience', () => {
     await writeFile(join(path, 'pay/notes.txt'), 'notes')
     for (const folder of [dirname(path), join(path, 'pay')]) {
       await ana.node.share(folder)
-      assert.deepEqual(await offered(), ['menu.txt'])
+      assert.deepEqual(await publishedNames(), ['menu.txt'])
       await ana.node.unshare(folder)
     }
   })
@@ -81,15 +81,15 @@ describe('Files never reach an unintended audience', () => {
     const request = { path: await nodes.write('will.txt', 'will'), replicas: 1, encrypt: true }
     const { link } = (await Array.fromAsync(ben.node.replicas.put(request, { signal }))).at(-1)!
     await copyFile((await getSent(ana, link!)).path, join(papers, 'copy.txt'))
-    assert.deepEqual(await offered(), ['menu.txt'])
+    assert.deepEqual(await publishedNames(), ['menu.txt'])
   })
 
-  it('when the node for non-members has received them', async () => {
+  it('when the separate node for non-members has received them', async () => {
     await copyFile(
       await receive(await nodes.start('outside', [], { data: inData('outside') })),
       join(papers, 'copy.txt')
     )
-    assert.deepEqual(await offered(), ['menu.txt'])
+    assert.deepEqual(await publishedNames(), ['menu.txt'])
   })
 
   for (const names of [['private.db'], ['private.db', 'format.json'], ['private.db', 'witnesses']])
@@ -101,11 +101,11 @@ describe('Files never reach an unintended audience', () => {
           copyFile(path, join(papers, 'copy.txt'))
         ])
       )
-      assert.deepEqual(await offered(), ['menu.txt'])
+      assert.deepEqual(await publishedNames(), ['menu.txt'])
       assert.match(warnings(), /shares --confirm/)
     })
 
-  it('when an older list of private downloads is put back', async () => {
+  it('when an older list of private downloads is restored', async () => {
     await getSent(
       ana,
       (await send(await nodes.start('cy', [ana]), [await nodes.write('first', 'first')])).code
@@ -115,16 +115,16 @@ describe('Files never reach an unintended audience', () => {
     await restart(() =>
       Promise.all([copyFile(inData('older'), inData('private.db')), copyFile(path, join(papers, 'copy.txt'))])
     )
-    assert.deepEqual(await offered(), ['menu.txt'])
+    assert.deepEqual(await publishedNames(), ['menu.txt'])
     await ana.node.confirmShares()
     await restart(async () => {})
     assert.doesNotMatch(warnings(), /shares --confirm/)
   })
 
-  it('when an older list of shares is put back', async () => {
+  it('when an older list of shares is restored', async () => {
     for (const to of [[ana.peerId], 'all' as const]) await ana.node.setAudience(papers, to)
     await restart(async () => {})
-    assert.deepEqual(await offered(), ['menu.txt'])
+    assert.deepEqual(await publishedNames(), ['menu.txt'])
     const old = await readFile(inData('shares.json'))
     await ana.node.setAudience(papers, [ana.peerId])
     await restart(() => writeFile(inData('shares.json'), old))
@@ -134,12 +134,12 @@ describe('Files never reach an unintended audience', () => {
 
   it('when a private download is moved into a share, and then saved by an editor', async () => {
     await rename(await receive(), join(papers, 'moved.txt'))
-    await offered()
+    await publishedNames()
     await saveOver(join(papers, 'moved.txt'))
-    assert.deepEqual(await offered(), ['menu.txt'])
+    assert.deepEqual(await publishedNames(), ['menu.txt'])
   })
 
-  it('when the saved settings or the blocks are lost', async () => {
+  it('when the saved settings or the block list are lost', async () => {
     await ana.node.settings.set('reshare', 'off')
     await restart(() => rm(inData('settings.json')))
     assert.match(warnings(), /resharing and port mapping are now off/)
@@ -151,37 +151,37 @@ describe('Files never reach an unintended audience', () => {
     await restart(() => rm(inData('blocks.json')))
   })
 
-  it("when a group's list of shares turns up in another network", async () => {
+  it("when a group's list of shares is loaded in another network", async () => {
     await ana.node.group.create('family')
-    assert.deepEqual(await offered(), ['menu.txt'])
+    assert.deepEqual(await publishedNames(), ['menu.txt'])
     const keepOnlyShares = async () => {
       for (const name of await readdir(inData()))
         if (name !== 'shares.json') await rm(inData(name), { recursive: true })
     }
     await restart(keepOnlyShares, { shares: [papers] })
-    assert.deepEqual(await offered(), [])
+    assert.deepEqual(await publishedNames(), [])
     await ana.node.group.create('club')
-    assert.deepEqual(await offered(), [])
+    assert.deepEqual(await publishedNames(), [])
     assert.match(warnings(), /Papers was shared in another network/)
     assert.partialDeepStrictEqual(ana.node.status().warningDetails, [{ reason: 'share-suspended' }])
     await ana.node.share(papers)
-    assert.deepEqual(await offered(), ['menu.txt'])
+    assert.deepEqual(await publishedNames(), ['menu.txt'])
     assert.doesNotMatch(warnings(), /another network/)
   })
 
-  it('when they are newer than a restored backup, except in the own part of a group folder', async () => {
+  it("when they are newer than a restored backup, except in the node's own subfolder of a group folder", async () => {
     const backup = join(nodes.folder, 'family.key')
     await ana.node.group.create('family')
     const { own } = await ana.node.groupFolders.create('Holiday')
-    await offered()
+    await publishedNames()
     await ana.node.group.backup(backup)
     await restart(() => rm(inData(), { recursive: true }))
     await writeFile(join(papers, 'essay.txt'), 'essay')
     await writeFile(join(own!.path, 'beach.jpg'), 'beach')
     await ana.node.group.restore(backup)
-    assert.deepEqual(await offered(), ['beach.jpg', 'menu.txt'])
+    assert.deepEqual(await publishedNames(), ['beach.jpg', 'menu.txt'])
     await ana.node.confirmShares()
-    assert.deepEqual(await offered(), ['beach.jpg', 'essay.txt', 'menu.txt'])
+    assert.deepEqual(await publishedNames(), ['beach.jpg', 'essay.txt', 'menu.txt'])
   })
 
   it('when a group backup has an ordinary name, or an earlier version has published it', async () => {
@@ -195,17 +195,17 @@ describe('Files never reach an unintended audience', () => {
       `\ufeffKeep this!\n${text}`.replaceAll('\n', '\r\n'),
       'utf16le'
     )
-    assert.deepEqual(await offered(), ['menu.txt'])
+    assert.deepEqual(await publishedNames(), ['menu.txt'])
     await ana.node.unshare(papers)
     await ana.node.share(papers, { secrets: true })
-    assert.equal((await offered()).length, 3)
+    assert.equal((await publishedNames()).length, 3)
     await restart(async () => {
       const [share] = JSON.parse(await readFile(inData('shares.json'), 'utf8'))
       await writeFile(inData('shares.json'), JSON.stringify([{ ...share, secrets: 'left-out' }]))
     })
-    assert.deepEqual(await offered(), ['menu.txt'])
+    assert.deepEqual(await publishedNames(), ['menu.txt'])
     await restart(async () => {})
-    assert.deepEqual(await offered(), ['menu.txt'])
+    assert.deepEqual(await publishedNames(), ['menu.txt'])
   })
 
   it('when a NAS keeps them in its recycle bin, snapshots or thumbnails', async () => {
@@ -218,7 +218,7 @@ describe('Files never reach an unintended audience', () => {
       '#recipes'
     ])
       await nodes.write(`Papers/${folder}/in ${folder.slice(-5)}`, folder)
-    assert.deepEqual(await offered(), ['in cipes', 'menu.txt'])
+    assert.deepEqual(await publishedNames(), ['in cipes', 'menu.txt'])
   })
 
   for (const isReplaced of [false, true])

@@ -18,7 +18,7 @@ describe('leave', () => {
   const namesIn = (out: string): string[] =>
     (JSON.parse(out) as { leftOut: LeftOut[] }).leftOut.map(({ path }) => basename(path)).sort()
 
-  it('counts neither a dead holder nor a rotten copy, and hands over what it keeps for others', async function () {
+  it('counts neither a dead holder nor a corrupt replica, and hands over the replicas held for other nodes', async function () {
     requires(this, 'POSIX tools')
     const ben = await net.start('ben', HOLDER)
     const ana = await net.start('ana')
@@ -37,7 +37,7 @@ describe('leave', () => {
     assert.equal(await readFile(dan.held()[0] as string, 'utf8'), 'thesis.txt')
   })
 
-  it('keeps folder links alive, and names what it cannot or will not hand over', async () => {
+  it('keeps folder links working, and reports the paths that it cannot or will not hand over', async () => {
     const ben = await net.start('ben', HOLDER)
     const ana = await net.start('ana')
     for (const name of ['album/cd1/track.mp3', 'album/cd2/track.mp3', 'album/.hidden', 'private/a', 'usb/b'])
@@ -65,7 +65,7 @@ describe('leave', () => {
     ])
   })
 
-  it('trusts another provider only with a proof, and saves single files of a folder that fits nowhere', async function () {
+  it('trusts another provider only with a proof, and replicates single files of a folder that fits on no holder', async function () {
     requires(this, 'POSIX tools')
     const ben = await net.start('ben', { pledge: { ...HOLDER.pledge, size: 100 } })
     const ana = await net.start('ana')
@@ -86,7 +86,7 @@ describe('leave', () => {
     assert.equal(ben.held('small.txt').length, 1)
   })
 
-  it('neither reports an encrypted put as left out nor copies it twice', async () => {
+  it('neither reports an encrypted put as left out nor replicates it twice', async () => {
     const ben = await net.start('ben', HOLDER)
     const ana = await net.start('ana')
     await ana.backUp(await net.write('diary.txt'), { encrypt: true })
@@ -110,7 +110,7 @@ describe('leave', () => {
     assert.deepEqual((await ana.handOver({ allShares: true })).missing, [])
   })
 
-  it('ends when its node stops', async () => {
+  it('aborts the handover when its node stops', async () => {
     await net.start('ben', HOLDER)
     const ana = await net.start('ana', { rates: { upload: 10_000 } })
     await ana.share(await net.write('film.mov', Buffer.alloc(3_000_000, 'film ')))

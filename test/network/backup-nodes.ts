@@ -29,10 +29,10 @@ export interface BackupNode extends TestApi {
   address: string
   data: string
   cli(...words: string[]): Promise<{ code: number; out: string; err: string }>
-  /** Puts one copy, unless `request` says otherwise, and asserts that it is safe. */
+  /** Puts `path` with one replica, unless `request` specifies otherwise, and asserts that the put is safe. */
   backUp(path: string, request?: Partial<PutRequest>): Promise<PutDone>
   replica(cid: string): Promise<Replica | undefined>
-  /** Paths of the files in its copies whose names end with `suffix`. */
+  /** Returns the paths of the node's replica files whose names end with `suffix`. */
   held(suffix?: string): string[]
   kill(): Promise<void>
 }
@@ -59,7 +59,7 @@ export class BackupNodes implements AsyncDisposable {
     return this.path(name)
   }
 
-  /** The text of each file in a folder, by its path inside. */
+  /** Returns the text of each file in a folder, keyed by relative path. */
   async read(name: string): Promise<Record<string, string>> {
     const texts: Record<string, string> = {}
     for (const entry of await readdir(this.path(name), { recursive: true, withFileTypes: true })) {
@@ -70,19 +70,19 @@ export class BackupNodes implements AsyncDisposable {
     return texts
   }
 
-  /** Starts a node, or restarts the one of that name, and connects it to `peers`. */
+  /** Starts a node, reusing the data folder of any earlier node called `name`, and connects it to `peers`. */
   async start(
     name: string,
     options: Partial<NodeOptions> = {},
     peers: BackupNode[] = [...this.#running]
   ): Promise<BackupNode> {
     const data = this.path(`${name}/data`)
-    const alone = { listen: ['/ip4/127.0.0.1/tcp/0'], lan: false, dht: false, dial: false }
+    const isolated = { listen: ['/ip4/127.0.0.1/tcp/0'], lan: false, dht: false, dial: false }
     const running = await createNode({
       name,
       data,
       downloads: this.path(`${name}/downloads`),
-      ...alone,
+      ...isolated,
       ...options
     })
     const { node: api, peerId } = running
@@ -100,8 +100,8 @@ export class BackupNodes implements AsyncDisposable {
       async cli(...words) {
         server ??= serve(api, data)
         await server
-        const world = aWorld()
-        return { code: await run(['--data', data, ...words], world), ...world.printed }
+        const environment = aWorld()
+        return { code: await run(['--data', data, ...words], environment), ...environment.printed }
       },
       async backUp(path, request) {
         const done = await lastOf(
@@ -145,7 +145,7 @@ export class BackupNodes implements AsyncDisposable {
     await writeFile(join(node.data, 'key'), key, { mode: 0o600 })
   }
 
-  /** Overwrites bytes of a file and keeps its size and time, as a failing disk does. */
+  /** Corrupts a file without changing its size or modification time, as a failing disk does. */
   rot(path: string | undefined, position = 0): void {
     assert.ok(path)
     execFileSync('touch', ['-r', path, this.path('time')])
@@ -161,7 +161,7 @@ export class BackupNodes implements AsyncDisposable {
   }
 }
 
-/** Waits until a put is safe by audits that began after this call. */
+/** Waits until a put is safe and every holder has been audited since this call. */
 export async function nextAudit(author: BackupNode, cid: string): Promise<void> {
   const now = Date.now()
   await eventually(async () => {

@@ -22,7 +22,7 @@ describe('put', () => {
   const leftOutOf = ({ leftOut }: PutDone, folder: string): string[] | undefined =>
     leftOut?.map(({ path }) => relative(net.path(folder), path)).sort()
 
-  it('copies awkward names, names all that it leaves out, and says who can read it', async function () {
+  it('replicates files with awkward names, reports every excluded path, and warns that the content is public', async function () {
     requires(this, 'POSIX file names')
     requires(this, 'symbolic links')
     for (const name of ['Why?.mp3', 'a', 'A', '.git/config', 'x.part', 'sub/b', 'sub/c.log', 'dots/.only'])
@@ -40,7 +40,7 @@ describe('put', () => {
     await assert.rejects(ana.backUp(net.path('music/x.part')), /left out of the share/)
   })
 
-  it('names the files that a reshared download does not contain', async () => {
+  it('reports added and edited files in a reshared download as left out', async () => {
     for (const name of ['10:30.txt', 'plain.txt', 'edited.txt']) await net.write(`notes/${name}`)
     await ben.share(net.path('notes'))
     const { link } = await eventually(() => ben.link(net.path('notes')), WITHIN)
@@ -54,7 +54,7 @@ describe('put', () => {
     assert.equal(ben.held('mine.txt').length, 1)
   })
 
-  it('refuses a restricted share, a path inside it, and a folder around it', async () => {
+  it('refuses a restricted share, a path inside it, and a folder that contains it', async () => {
     const inside = await net.write('around/private/letter.txt')
     await ana.share(net.path('around/private'), { to: [ben.peerId] })
     for (const path of [net.path('around/private'), inside])
@@ -63,13 +63,13 @@ describe('put', () => {
     assert.deepEqual(ben.held('letter.txt'), [])
   })
 
-  it('names --pledge when there is no room', async () => {
+  it('suggests --pledge if too few holders have free space', async () => {
     const { code, err } = await ana.cli('put', await net.write('wide.txt'), '--replicas', '2')
     assert.equal(code, 9)
     assert.match(err, /1 more copy is needed.*--pledge/)
   })
 
-  it('dates versions, and marks those that no path has any more as old', async () => {
+  it('lists versions with dates, and marks a version as old once no path has its content', async () => {
     const versions = async (...puts: PutDone[]): Promise<unknown[]> =>
       await Promise.all(puts.map(async ({ cid }) => (await ana.replica(cid))?.isOld))
     const monday = await ana.backUp(await net.write('db/dump.sql', 'monday'))
@@ -88,7 +88,7 @@ describe('put', () => {
     assert.deepEqual(await versions(monday, tuesday), [false, false])
   })
 
-  it('verifies an existing copy again before it reports safe', async function () {
+  it('verifies an existing replica again before it reports safe', async function () {
     requires(this, 'POSIX tools')
     const path = await net.write('again.txt')
     await ana.backUp(path)
@@ -97,7 +97,7 @@ describe('put', () => {
     assert.equal(await readFile(ben.held('again.txt')[0] as string, 'utf8'), 'again.txt')
   })
 
-  it('gives each of many concurrent puts its copy, and emits events', async () => {
+  it('creates a replica for each of many concurrent puts, and emits events', async () => {
     const paths = await Promise.all(Array.from({ length: 30 }, (_, i) => net.write(`many/${i}.note`)))
     const cids = new Set(
       (await Promise.all([...paths, ...paths.slice(0, 3)].map(path => ana.backUp(path)))).map(
@@ -116,7 +116,7 @@ describe('put', () => {
     await assert.rejects(ana.backUp(path, { encrypt: true }), /changed while it was being encrypted/)
   })
 
-  it('keeps the key of an interrupted encrypted put, also when its list is damaged', async () => {
+  it('keeps the key of an interrupted encrypted put, even if replicas.json is damaged', async () => {
     const path = await net.write('diary.txt', 'dear diary')
     let cid = ''
     for await ({ cid } of ana.api.replicas.put(
