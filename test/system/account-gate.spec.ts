@@ -18,7 +18,10 @@ import { type Daemon, startDaemon } from '../support/running-daemon.ts'
 const SWITCHING = { code: 'conflict', field: 'network', reason: 'switching-networks' }
 const signal = new AbortController().signal
 
-/** Stated here once more, so that a change of the table is a decision. */
+/**
+ * The methods that are refused during a network switch. Listed independently of `METHODS`, so that changes to that table are
+ * deliberate.
+ */
 const REFUSED =
   `addFile addValues addWant aggregate browse connect get getBatch watchDownload list news openContent resume resumeHashing scan search
   confirmShares moveShare recoverShare selectFiles thumbnail send setAudience share access.trustLan access.unblock dht.closest dht.providers drops.share follows.add
@@ -46,7 +49,7 @@ async function errorOf(call: () => unknown): Promise<NodeError | undefined> {
   }
 }
 
-describe('the gate of a node', () => {
+describe("a node's API gate", () => {
   let resources: AsyncDisposableStack
   let folder: string
   let daemon: Daemon
@@ -85,7 +88,7 @@ describe('the gate of a node', () => {
     }
   }
 
-  it('answers, holds or refuses every method in every role during a join', async () => {
+  it('runs, defers or refuses each method according to its rule during a join, for every role', async () => {
     const guest = daemon.node.asGuest('kim')
     assert.deepEqual(
       Object.keys(guest).sort(),
@@ -94,8 +97,8 @@ describe('the gate of a node', () => {
       )
     )
     const joining = await beginJoin()
-    const givenUp = new AbortController()
-    const options = { signal: givenUp.signal }
+    const controller = new AbortController()
+    const options = { signal: controller.signal }
     const waiting = []
     for (const api of [daemon.node, guest, daemon.node.asGuest('new account')])
       for (const [name, method] of methodsOf(api)) {
@@ -108,8 +111,9 @@ describe('the gate of a node', () => {
         else if (rule === 'now') assert.equal((await errorOf(method))?.reason, 'switching-networks', name)
         else waiting.push(errorOf(() => method('secret', options)).then(error => [name, error] as const))
       }
-    givenUp.abort(new Error('given up'))
-    for (const [name, error] of await Promise.all(waiting)) assert.equal(error, givenUp.signal.reason, name)
+    controller.abort(new Error('given up'))
+    for (const [name, error] of await Promise.all(waiting))
+      assert.equal(error, controller.signal.reason, name)
     assert.equal(daemon.node.group.current(), null)
     await joining.finish()
     assert.equal(daemon.node.group.current()?.name, 'family')
@@ -146,19 +150,19 @@ describe('the gate of a node', () => {
     await mkdir(album)
     await writeFile(join(album, 'old.txt'), 'old')
     await daemon.node.share(album)
-    const stranger = await start('stranger', { bootstrap: [daemon.address] })
+    const outsider = await start('stranger', { bootstrap: [daemon.address] })
     const found = async (): Promise<number> =>
-      (await stranger.client.ask('GET /search', { query: { text: 'old', timeoutMs: 300 } })).hits.length
+      (await outsider.client.ask('GET /search', { query: { text: 'old', timeoutMs: 300 } })).hits.length
     await eventually(async () => (await found()) > 0)
     const unread = daemon.node.search({ text: 'diagnosis' }, { signal })
     const joining = await beginJoin()
     assert.equal((await errorOf(() => unread))?.reason, 'switching-networks')
-    await assert.rejects(stranger.node.connect(daemon.address, { signal }))
+    await assert.rejects(outsider.node.connect(daemon.address, { signal }))
     assert.equal(await found(), 0)
     await joining.finish()
   })
 
-  it('tells an open call why it has ended', async () => {
+  it('rejects a pending call with the reason when the node restarts or switches networks', async () => {
     const target = 'bafkreihdwdcefgh4dqkjv67uzcmw7ojee6xedzdetojuzjevtenxquvyku'.replace('hdw', 'aaa')
     for (const [change, message] of [
       [() => daemon.node.restart(), /is restarting|has restarted/],
@@ -172,7 +176,7 @@ describe('the gate of a node', () => {
   })
 
   for (const words of [['restart'], ['group', 'create', 'family']])
-    it(`names the cause when \`${words.join(' ')}\` leaves the node stopped`, async () => {
+    it(`reports the cause when \`${words.join(' ')}\` leaves the node stopped`, async () => {
       await writeFile(join(daemon.data, 'blocks.json'), '{')
       const cause = /could not restart and has stopped: .*blocks\.json/
       assert.match((await daemon.command(...words)).err, cause)
@@ -181,7 +185,7 @@ describe('the gate of a node', () => {
       await assert.rejects(daemon.node.addValues('age', ['7']), { code: 'stopping', message: cause })
     })
 
-  it('names the cause when a change of network fails, and stays in the old network', async () => {
+  it('reports the cause when a network switch fails, and stays in the old network', async () => {
     await mkdir(join(daemon.data, 'group.json.tmp', 'in the way'), { recursive: true })
     const { code, err } = await daemon.command('group', 'create', 'family')
     assert.notEqual(code, 0)
@@ -190,7 +194,7 @@ describe('the gate of a node', () => {
     await daemon.node.addValues('age', ['7'])
   })
 
-  it('says that it has left a group when it cannot start in the open network', async () => {
+  it('reports that leaving a group was saved even if the restart in the open network fails', async () => {
     await daemon.node.group.create('family')
     await writeFile(join(daemon.data, 'blocks.json'), '{')
     const { err } = await daemon.command('group', 'leave')
@@ -232,7 +236,7 @@ describe('the gate of a node', () => {
       await refuses('leave')
     })
 
-    it('names the cause and the network when the disk fills up during a join', async () => {
+    it('reports the cause and the current network when the disk fills up during a join', async () => {
       const joining = await beginJoin()
       await disk.fill()
       await assert.rejects(joining.finish(), {

@@ -1,5 +1,5 @@
 /**
- * The HTTP API as its documentation has people use it, on a real node.
+ * Runs the documented uses of the HTTP API against a real node.
  */
 
 import assert from 'node:assert/strict'
@@ -21,7 +21,7 @@ describe('the HTTP API', () => {
     test.use(await Testnet.start({ nodes: 1, isolation: 'process', node: { dht: true } }))
       .nodes[0] as ProcessNode
 
-  it('does what docs/reference/api.md says', async function () {
+  it('runs the shell examples in docs/reference/api.md', async function () {
     requires(this, 'a POSIX shell')
     if (spawnSync('curl', ['--version']).status !== 0) {
       ;(this.test as { title: string }).title += ' [skipped: no curl]'
@@ -43,7 +43,7 @@ describe('the HTTP API', () => {
     assert.equal((await node.run.ended).code, 0)
   }).timeout(120_000)
 
-  it('can be tried in a browser', async function () {
+  it('can be called from its interactive documentation page in a browser', async function () {
     const chromium = await findChromium()
     if (chromium === undefined) {
       ;(this.test as { title: string }).title += ' [skipped: no chromium]'

@@ -1,5 +1,5 @@
 /**
- * Real nodes against peers that lie, and against strangers.
+ * Tests real nodes against dishonest and untrusted peers.
  */
 
 import assert from 'node:assert/strict'
@@ -40,7 +40,10 @@ interface ScriptedPeer extends AsyncDisposable {
   request(message: ReplicaMessage): Promise<ReplicaMessage>
 }
 
-/** A peer of `node` that serves `file`. With `onRequest` it also claims to hold whatever it is offered, and never rehashes. */
+/**
+ * Starts a peer of `node` that serves `file`. With `onRequest`, it also claims to hold every replica it is offered, and never
+ * rehashes.
+ */
 async function scriptedPeer(
   node: BackupNode,
   file?: ServedFile,
@@ -110,30 +113,30 @@ describe('replica guards', () => {
     assert.equal(ben.held().length, 1)
   })
 
-  it('have a holder that cannot rehash fetch again, but only while an intact copy exists', async function () {
+  it('make a holder that cannot rehash download a damaged replica again, but only while an intact source exists', async function () {
     requires(this, 'POSIX tools')
     const ana = await net.start('ana', FAST)
     const file = content(1_100_000)
-    const copy = { ...file, bytes: file.bytes.slice() }
+    const replica = { ...file, bytes: file.bytes.slice() }
     let drops = 0
     const onRequest = ({ type }: ReplicaMessage): void => {
       if (type !== 'drop') return
       drops++
-      copy.bytes.set(file.bytes)
+      replica.bytes.set(file.bytes)
     }
-    test.use(await scriptedPeer(ana, served(copy), onRequest))
+    test.use(await scriptedPeer(ana, served(replica), onRequest))
     const path = await net.write('a.bin', file.bytes)
     const { cid } = await ana.backUp(path)
-    copy.bytes.fill(0, -10)
+    replica.bytes.fill(0, -10)
     await nextAudit(ana, cid)
     assert.equal(drops, 1)
     net.rot(path)
-    copy.bytes.fill(0, -10)
+    replica.bytes.fill(0, -10)
     await eventually(async () => (await ana.replica(cid))?.holders[0]?.isDamaged === true, WITHIN)
     assert.equal(drops, 1)
   })
 
-  it('give up a copy that is larger than its order says', async () => {
+  it('discard a replica that is larger than the size in its order', async () => {
     const ben = await net.start('ben', HOLDER)
     for (const file of [content(5_000), content(1_100_000)]) {
       const author = test.use(await scriptedPeer(ben, served(file)))
@@ -156,7 +159,7 @@ describe('replica guards', () => {
     }
   })
 
-  it('let nobody but the author drop or list a copy', async () => {
+  it('allow only the author to drop or list a replica', async () => {
     const ben = await net.start('ben', HOLDER)
     const ana = await net.start('ana')
     const { cid, author } = await ana.backUp(await net.write('a.txt'))
@@ -180,14 +183,14 @@ describe(`a pledge for the LAN${ifRouters}`, () => {
   const test = perTest()
   skipWithoutRouters()
 
-  it('is closed to a directly connected peer from another network', async () => {
+  it('does not accept replicas from a directly connected peer on another network', async () => {
     const homes = test.use(await HomeNodes.create({ homes: ['plain'], servers: 1 }))
     const holder = await homes.start({ server: 0 }, 'holder', undefined, HOLDER)
-    const stranger = await homes.start({ home: 0 }, 'stranger', holder)
-    await eventually(async () => (await stranger.peers()).some(({ neighbour }) => neighbour), WITHIN)
-    const path = join(stranger.folder, 'a.txt')
+    const outsider = await homes.start({ home: 0 }, 'stranger', holder)
+    await eventually(async () => (await outsider.peers()).some(({ neighbour }) => neighbour), WITHIN)
+    const path = join(outsider.folder, 'a.txt')
     await writeFile(path, 'a')
-    assert.equal((await stranger.put({ path, replicas: 1 })).state, 'short')
+    assert.equal((await outsider.put({ path, replicas: 1 })).state, 'short')
     assert.deepEqual((await holder.replicas()).replicas, [])
   })
 })

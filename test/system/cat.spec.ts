@@ -10,7 +10,7 @@ import { perTest } from '../support/per-test.ts'
 const MIB = 1024 * 1024
 const SIZE = 5 * MIB + 7
 
-/** Runs `p2pnode cat` with its output as bytes; `take` ends it after so many. */
+/** Runs `p2pnode cat` and hashes its output. Closes the pipe after `take` bytes. */
 async function cat(
   node: ProcessNode,
   args: readonly string[],
@@ -27,7 +27,7 @@ async function cat(
   for await (const chunk of child.stdout) {
     hash.update(chunk)
     bytes += chunk.length
-    // Reading no more is what `head` does.
+    // Stop reading early, as `head` does.
     if (bytes >= take) break
   }
   const [code] = await ended
@@ -38,7 +38,7 @@ describe('p2pnode cat', function () {
   this.timeout(60_000)
   const test = perTest()
 
-  it('prints a file of another node, by cid, link or row, and says so when nobody has it', async () => {
+  it('prints a remote file by cid, link or result row, and exits with 4 if it has no provider', async () => {
     const net = test.use(await Testnet.start({ nodes: 2, isolation: 'process' }))
     const [sharer, reader] = net.nodes as [ProcessNode, ProcessNode]
     const path = join(sharer.folder, 'film.mp4')
@@ -51,8 +51,8 @@ describe('p2pnode cat', function () {
 
     const early = await cat(reader, [cid], MIB)
     assert.equal(early.code, 0, early.stderr)
-    const whole = await cat(reader, [cid])
-    assert.deepEqual([whole.code, whole.bytes, whole.sha256], [0, SIZE, sha256], whole.stderr)
+    const complete = await cat(reader, [cid])
+    assert.deepEqual([complete.code, complete.bytes, complete.sha256], [0, SIZE, sha256], complete.stderr)
     assert.equal((await cat(reader, [(await sharer.link(path)).link])).sha256, sha256)
     await reader.search('film')
     assert.equal((await cat(reader, ['1'])).sha256, sha256)

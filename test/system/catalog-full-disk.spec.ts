@@ -1,5 +1,5 @@
 /**
- * The catalogue's database on a disk that is full: a real one.
+ * Tests the catalog database on a real full disk.
  */
 import assert from 'node:assert/strict'
 import { mkdtemp, rm } from 'node:fs/promises'
@@ -13,8 +13,8 @@ import { entries, peer } from '../unit/catalog/fixtures.ts'
 
 const ANA = peer('ana')
 
-describe('The catalogue on a full disk', () => {
-  it('finds what it could not write, keeps what was written, and writes the rest when there is room', async function () {
+describe('The catalog on a full disk', () => {
+  it('keeps both stored and unwritten entries searchable, and writes the unwritten ones once space is free', async function () {
     const why = await whyNoDisks()
     if (why !== undefined) {
       ;(this.test as { title: string }).title += ` [skipped: ${why}]`
@@ -24,13 +24,13 @@ describe('The catalogue on a full disk', () => {
     try {
       await using disk = await SmallDisk.mount(folder, 0)
       const path = join(folder, 'catalog.db')
-      const troubles: unknown[] = []
-      const store = new SqliteEntryStore(path, { onTrouble: error => troubles.push(error) })
+      const errors: unknown[] = []
+      const store = new SqliteEntryStore(path, { onTrouble: error => errors.push(error) })
       store.putPage(ANA, 'before', entries(100, 'before'))
       await disk.fill()
       for (let page = 0; page < 40; page++) store.putPage(ANA, `page ${page}`, entries(100, `late${page}`))
-      assert.match(String(troubles[0]), /full/)
-      assert.equal(store.trouble, troubles[0])
+      assert.match(String(errors[0]), /full/)
+      assert.equal(store.trouble, errors[0])
       const found = (text: string): number => offersOf(store, text).length
       assert.equal(store.count(), 4_100)
       assert.equal(found('before'), 100)

@@ -1,5 +1,5 @@
 /**
- * A club's day on the page: three overlapping libraries, one large and one behind a slow line.
+ * Tests the web page with a club's three overlapping music libraries, one of them large and one rate-limited.
  */
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
@@ -94,7 +94,7 @@ describe(`a club's page${chromium === undefined ? ' [skipped: no chromium in PAT
     const before = await time(on)
     await eventually(async () => (await time(on)) > before, SOON)
   }
-  /** Rows that are entirely above the player. */
+  /** Counts the rows that are fully visible above the player. */
   const visibleRows = (on: Page) =>
     on.evaluate<number>(`[...document.querySelectorAll('.lines li')].map(row => row.getBoundingClientRect())
       .filter(({ top, bottom }) => top >= 0 && bottom <= document.querySelector('.player').offsetTop).length`)
@@ -144,7 +144,7 @@ describe(`a club's page${chromium === undefined ? ' [skipped: no chromium in PAT
     await button(page.locator('.toast'), 'Close').click()
   })
 
-  it('shows 12 results at once, sorts and expands them, and marks what the node has', async () => {
+  it('fits 12 results on the screen, sorts and expands them, and marks files that exist locally', async () => {
     await searchFor(page, 'harbour lights')
     await button(page, 'Find more').waitFor()
     assert.ok((await visibleRows(page)) >= 12)
@@ -161,7 +161,7 @@ describe(`a club's page${chromium === undefined ? ' [skipped: no chromium in PAT
     await shows(page, '.in-folder', ['Cascade', 'Borealis', 'Aurora'])
   })
 
-  it('filters a folder, selects with the keyboard, and asks before a large download', async () => {
+  it('filters a folder, selects with the keyboard, and asks for confirmation before a large download', async () => {
     await page.goto(`${ben.api}/#/browse?at=${ana.peerId}&path=Music`)
     await row(page, 'Band 0').getByText('You have it').waitFor()
     await page.getByLabel('Select Band 1', { exact: true }).focus()
@@ -188,7 +188,7 @@ describe(`a club's page${chromium === undefined ? ' [skipped: no chromium in PAT
     assert.equal((await ben.downloads()).length, 1)
   })
 
-  it('keeps the rows that are not shown when one row of a selected folder is deselected', async () => {
+  it('keeps off-screen rows selected when one row of a selected folder is deselected', async () => {
     await page.goto(`${ben.api}/#/browse?at=${ana.peerId}`)
     await button(page, 'Contents of Music').click()
     await page.getByLabel('Select Music', { exact: true }).click()
@@ -242,7 +242,7 @@ describe(`a club's page${chromium === undefined ? ' [skipped: no chromium in PAT
     await page.getByText('Waiting for cleo…').waitFor()
   })
 
-  it('continues on a phone with an account, while a member is offline', async () => {
+  it('plays, searches and downloads on a phone with a user account, while a member is offline', async () => {
     await post(ben, '/users', { name: 'ben', password: 'correct horse', role: 'user' })
     await using phone = await browser.newPage({ ...PHONE, locale: 'en-GB', bypassCSP: true })
     phone.on('pageerror', error => faults.push(error.message))
@@ -274,7 +274,7 @@ describe(`a club's page${chromium === undefined ? ' [skipped: no chromium in PAT
     await plays(phone, 'Dawn')
   })
 
-  it('fits in Spanish', async () => {
+  it('fits 12 results on the screen without overflow in Spanish', async () => {
     await searchFor(page, 'harbour lights')
     await button(page, 'Find more').waitFor()
     await page.locator('.node').click()

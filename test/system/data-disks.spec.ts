@@ -31,7 +31,7 @@ async function assertServes(owner: Daemon, peer: Daemon, path: string, into: str
   await succeeds(peer, 'get', `${owner.peerId}/${path}`, '--output', into)
 }
 
-/** Also takes the blocks that the node has freed since the last call. */
+/** Fills the disk, including any blocks that the node has freed since the last call. */
 async function fill(folder: string): Promise<void> {
   const { bfree, bsize } = await statfs(folder)
   await assert.rejects(appendFile(join(folder, 'ballast'), Buffer.alloc(bfree * bsize + 2 ** 20)), {
@@ -44,7 +44,7 @@ describe(`With a full data disk${whyNot === undefined ? '' : ` [skipped: ${whyNo
   this.timeout(120_000)
 
   for (const when of ['before it starts', 'while it runs'])
-    it(`a node serves, cancels and unshares, also for its next start, if the disk fills ${when}`, async () => {
+    it(`a node still serves, cancels and unshares, and the changes survive a restart, if the disk fills ${when}`, async () => {
       await using folder = await temporaryFolder()
       const home = folder.join('ana')
       await using _disk = await SmallDisk.mount(home, 0)
@@ -88,7 +88,7 @@ describe(`With a full data disk${whyNot === undefined ? '' : ` [skipped: ${whyNo
       assert.match(await readFile(join(ana.data, 'group-datastore'), 'utf8'), /^This data folder needs/)
     })
 
-  it('the peer store keeps changes in memory, and a change of network also clears the disk', async () => {
+  it('the peer store buffers changes in memory, and clearing it also deletes the records on disk', async () => {
     await using folder = await temporaryFolder()
     await using _disk = await SmallDisk.mount(folder.path, 0)
     const [a, b, c] = ['/a', '/b', '/c'].map(name => new Key(name)) as [Key, Key, Key]
@@ -147,7 +147,7 @@ describe('Without a writable temporary folder', () => {
 })
 
 describe('When the file index is deleted under a running node', () => {
-  it('the node reports damage without a request, and the share is whole again', async function () {
+  it('the node detects and reports the loss by itself, and reindexes the share', async function () {
     requires(this, 'POSIX file names')
     await using folder = await temporaryFolder()
     await using ana = await startDaemon(folder.join('ana'))

@@ -1,5 +1,5 @@
 /**
- * A node whose data folder is on a full disk, while its downloads folder has room.
+ * A node whose data folder is on a full disk, while its downloads folder has free space.
  */
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
@@ -24,7 +24,7 @@ async function start(stack: AsyncDisposableStack) {
   return { disk, nodes, data, ana, ben, folder }
 }
 
-describe('After the disk of the data folder was full', function () {
+describe('When space is freed on a full data disk', function () {
   this.timeout(120_000)
 
   beforeEach(async function () {
@@ -35,7 +35,7 @@ describe('After the disk of the data folder was full', function () {
   })
 
   for (const isRestricted of [false, true])
-    it(`a follow of a ${isRestricted ? 'restricted' : 'public'} folder continues by itself`, async () => {
+    it(`a follow of a ${isRestricted ? 'restricted' : 'public'} folder resumes automatically`, async () => {
       await using stack = new AsyncDisposableStack()
       const { disk, nodes, ana, ben, folder } = await start(stack)
       await ana.node.share(folder, isRestricted ? { to: [ben.peerId] } : {})
@@ -55,7 +55,7 @@ describe('After the disk of the data folder was full', function () {
     })
 
   for (const kind of ['follow', 'download'])
-    it(`a ${kind} that was running continues by itself`, async () => {
+    it(`a ${kind} that was running resumes automatically`, async () => {
       await using stack = new AsyncDisposableStack()
       const { disk, nodes, ana, ben, folder } = await start(stack)
       for (let i = 0; i < 4; i++) await nodes.write(`Trip/${i}.bin`, randomBytes(1e6))
@@ -77,7 +77,7 @@ describe('After the disk of the data folder was full', function () {
         await eventually(() => assert.equal(ben.node.follows.list()[0]?.state, 'up-to-date'), SOON)
     })
 
-  it('the restricted cids that were learned meanwhile are stored without another write', async () => {
+  it('restricted cids learned while the disk was full are persisted without waiting for another write', async () => {
     await using stack = new AsyncDisposableStack()
     const { disk, data, ana, ben, folder } = await start(stack)
     await ana.node.share(folder, { to: [ben.peerId] })

@@ -89,7 +89,7 @@ describe('on a desktop', function () {
     assert.deepEqual([(await fetch(url)).status, (await status()).nickname], [200, 'ana'])
   })
 
-  it('a node that does not record its flags keeps those that it reports', async () => {
+  it('an upgrade of a node without recorded flags keeps the settings that the node reports', async () => {
     await p2pnode('start', '--background', '--name', 'ana', '--no-reshare', '--upload-rate', '1MB')
     const settings = async () => (await p2pnode('config', 'show', '--json')).out
     const [before, file] = [await settings(), join(desktop.data, 'api.json')]

@@ -1,5 +1,5 @@
 /**
- * Two homes whose routers let nobody in, and a node with a public address that both know.
+ * Two home networks whose routers block inbound connections, and a public node that both know.
  */
 import assert from 'node:assert/strict'
 import {
@@ -10,7 +10,7 @@ import {
   skipWithoutRouters
 } from '../network/home-nodes.ts'
 
-/** What the relay passes on, in all: less than a file. */
+/** The relay's total traffic limit, which is less than one file. */
 const RELAY_BYTES = 2_000_000
 const FILE_BYTES = 3_000_000
 
@@ -18,7 +18,7 @@ describe(`two homes behind routers${ifRouters}`, function () {
   this.timeout(180_000)
   skipWithoutRouters()
 
-  it('move files directly, also with another public address, and when the node that introduced them is gone', async () => {
+  it('transfer files directly, even after a public address changes and after the relay that introduced them stops', async () => {
     await using net = await HomeNodes.create({ homes: ['plain', 'plain'], servers: 1 })
     const server = await net.start({ server: 0 }, 'server', undefined, { relay: RELAY_BYTES })
     const [ana, ben] = await Promise.all([

@@ -32,7 +32,7 @@ function limitFileSize(bytes: number): Disposable {
 describe(`A real disk gives the reason${whyNot === undefined ? '' : ` [skipped: ${whyNot}]`}`, function () {
   this.pending = whyNot !== undefined
 
-  it('to doctor and to a sender when it is full', async () => {
+  it("for a full disk in the doctor report and in the sender's error", async () => {
     await using stack = new AsyncDisposableStack()
     const { disk, ana, ben, film } = await start(stack)
     await disk.fill()
@@ -45,14 +45,14 @@ describe(`A real disk gives the reason${whyNot === undefined ? '' : ` [skipped: 
     await assert.rejects(sent.ended, { reason: 'recipient-disk-full' })
   })
 
-  it('when it is read-only', async () => {
+  it('disk-read-only when the disk is read-only', async () => {
     await using stack = new AsyncDisposableStack()
     const { disk, ana, ben, film } = await start(stack)
     await disk.readOnly()
     await assert.rejects(getSent(ben, (await send(ana, [film])).code), { reason: 'disk-read-only' })
   })
 
-  it('when a file is too large', async () => {
+  it('file-too-large when a file exceeds the size limit', async () => {
     await using stack = new AsyncDisposableStack()
     const { ana, ben, film } = await start(stack)
     stack.use(limitFileSize(8 * MIB))

@@ -16,7 +16,7 @@ async function write(folder: string, files: Record<string, string | Uint8Array>)
   }
 }
 
-/** Every file below a folder with its content, by path. */
+/** Returns the content of every file under a folder, by path. */
 async function readTree(folder: string): Promise<Record<string, string>> {
   const tree: Record<string, string> = {}
   for (const entry of await readdir(folder, { recursive: true, withFileTypes: true })) {
@@ -40,8 +40,8 @@ async function shareReady(node: Pick<TestNode, 'share' | 'shares'>, folder: stri
   return cid
 }
 
-describe('Folders between nodes', () => {
-  it('restores a tree from its cid alone, as one download, and shares it on under the same cid', async () => {
+describe('A folder download', () => {
+  it('restores a tree from its cid alone, as one download, and reshares it under the same cid', async () => {
     await using net = await Testnet.start({ nodes: 2, topology: line })
     const [ann, bob] = [net.node(0), net.node(1)]
     const large = Buffer.alloc(2 * 1024 * 1024 + 17, 'L')
@@ -56,7 +56,7 @@ describe('Folders between nodes', () => {
     assert.equal((await bob.downloads()).length, 1)
     assert.ok(done.sources.some(source => source.peerId === ann.peerId && source.bytes > large.length))
     await eventually(async () => (await bob.shares())[0]?.cid === cid, { what: 'shared on' })
-    // What somebody puts there later is nobody else's.
+    // Files that the user adds to the local copy later are not shared.
     await write(done.path, { 'private.txt': 'mine' })
     await eventually(async () => (await bob.shares())[0]?.state === 'ready', { what: 'ready' })
     assert.equal((await bob.shares())[0]?.files, 5)
@@ -65,7 +65,7 @@ describe('Folders between nodes', () => {
     assert.deepEqual(shares, { count: 1, files: 5, bytes, hashed: 5, pending: 0, errors: 0 })
   })
 
-  it('fetches only what is wanted of a folder, and the rest when that is asked for', async () => {
+  it('fetches only the selected files, and only the remaining files on a later full download', async () => {
     await using net = await Testnet.start({ nodes: 2, topology: line })
     const [ann, bob] = [net.node(0), net.node(1)]
     const files = { 'a.txt': 'a', 'b.jpg': 'b', 'in/c.jpg': 'c', 'in/d.txt': 'd', 'docs/e.md': 'e' }
@@ -86,7 +86,7 @@ describe('Folders between nodes', () => {
     })
   })
 
-  it("gives the peer's whole folder for a folder row after a part of it was fetched", async () => {
+  it("fetches the peer's complete folder for a folder result row, after a partial download", async () => {
     await using net = await Testnet.start({ nodes: 2, topology: line })
     const [ann, bob] = [net.node(0), net.node(1)]
     const files = { 'a.wav': 'a', 'b.wav': 'b', 'c.mp3': 'c' }
@@ -108,10 +108,11 @@ describe('Folders between nodes', () => {
     assert.deepEqual(await readTree(path), files)
   })
 
-  it('fetches a folder inside a share, also by a link of version 0.1.0, which gave one of many folders another cid', async () => {
+  it('fetches a subfolder of a share by its current cid, or by the cid that version 0.1.0 gave a folder with many subfolders', async () => {
     await using net = await Testnet.start({ nodes: 2, topology: line })
     const [ann, bob] = [net.node(0), net.node(1)]
-    // Links of 291 bytes: more than 256 KiB of them, for which there are shards today. That version did not count them.
+    // The links, of 291 bytes each, exceed the 256 KiB sharding threshold. Version 0.1.0 did not count subfolder links towards
+    // it.
     const names = Array.from({ length: 920 }, (_, i) => `${i}`.padStart(245, 'x'))
     await write(join(ann.folder, 's/sub'), Object.fromEntries(names.map(name => [`${name}/a`, name])))
     await shareReady(ann, join(ann.folder, 's'))
@@ -133,7 +134,7 @@ describe('Folders between nodes', () => {
     }
   }).timeout(120_000)
 
-  it('uses the files that are there already, and overwrites none that is another', async () => {
+  it('reuses identical existing files, and does not overwrite files that differ', async () => {
     await using net = await Testnet.start({ nodes: 2, topology: line })
     const [ann, bob] = [net.node(0), net.node(1)]
     await write(join(ann.folder, 't'), { same: 'same', other: 'other', 'x/new': 'new' })
@@ -156,12 +157,12 @@ describe('Folders between nodes', () => {
     )
   })
 
-  it('fetches only what is not there yet when what is there is to be skipped', async () => {
+  it('fetches only missing files if onExists is skip', async () => {
     await using net = await Testnet.start({ nodes: 2, topology: line })
     const [ann, bob] = [net.node(0), net.node(1)]
     await write(join(ann.folder, 'tree'), { 'a.txt': 'a', 'in/b.txt': 'b' })
     const cid = await shareReady(ann, join(ann.folder, 'tree'))
-    // As long as what is skipped, which must not be offered as that.
+    // This file has the same size as the skipped one, but must not be reshared in its place.
     await write(join(bob.folder, 'out'), { 'a.txt': 'X' })
     const target = `p2p:${cid}?name=out&p=${ann.address}`
     const { path } = await bob.get({ target, output: bob.folder, onExists: 'skip' })
@@ -171,7 +172,7 @@ describe('Folders between nodes', () => {
     assert.equal((await bob.shares())[0]?.files, 1)
   })
 
-  it('pauses, goes on with what is there, and leaves no part files when it is cancelled', async () => {
+  it('pauses, resumes from the data already received, and leaves no part files when it is cancelled', async () => {
     await using net = await BackupNodes.create()
     const [ann, bob] = [await net.start('ann'), await net.start('bob')]
     const names = ['a', 'b', 'c']
@@ -217,7 +218,7 @@ describe('Folders between nodes', () => {
     )
   }).timeout(60_000)
 
-  it('names files of strangers safely, and keeps apart what some systems take for one', async function () {
+  it('sanitises file names from peers, and renames files whose names differ only in case', async function () {
     requires(this, 'POSIX file names')
     await using net = await Testnet.start({ nodes: 2, topology: line })
     const [ann, bob] = [net.node(0), net.node(1)]
@@ -228,24 +229,24 @@ describe('Folders between nodes', () => {
     assert.deepEqual(Object.keys(await readTree(done.path)).sort(), ['A_B', '_nul.txt', 'a_b (2)', 'x_y'])
   })
 
-  it('are wanted, and fetched when somebody announces them', async () => {
+  it('starts automatically when a peer announces a folder that matches a saved search', async () => {
     await using net = await Testnet.start({ nodes: 2, topology: line })
     const [ann, bob] = [net.node(0), net.node(1)]
     await bob.addWant('holiday pictures', { get: true })
     await write(join(ann.folder, 'holiday pictures'), { 'one.jpg': '1', 'two.jpg': '2' })
     await shareReady(ann, join(ann.folder, 'holiday pictures'))
-    const isThere = async (): Promise<boolean> => {
+    const isDownloaded = async (): Promise<boolean> => {
       const names = (await bob.downloads()).filter(({ state }) => state === 'done').map(({ name }) => name)
       return names.includes('holiday pictures')
     }
-    await eventually(isThere, { what: 'the wanted folder' })
+    await eventually(isDownloaded, { what: 'the wanted folder' })
     const matches = (await bob.wants())[0]!.matches.filter(match => match.peerId === ann.peerId)
     assert.equal(matches.length, 3)
     assert.deepEqual(await readdir(join(bob.folder, 'downloads')), ['holiday pictures'])
     assert.equal((await bob.downloads()).length, 1, 'its files come with it, not once more each')
   })
 
-  it('fails when nobody has the folder', async () => {
+  it('fails if the folder has no provider', async () => {
     await using net = await Testnet.start({ nodes: 2, topology: line })
     const cid = 'bafybeigdyrzt5sfp7udm7hu76uh7y26nf3efuylqabf3oclgtqy55fbzdi'
     await assert.rejects(net.node(1).get({ target: cid, timeoutMs: 500 }), /no source/)

@@ -46,7 +46,7 @@ describe('A followed folder', function () {
   let ana: RunningNode
   let ben: RunningNode
   let original: string
-  let copy: string
+  let localCopy: string
   const stateOf = ({ node }: RunningNode): Follow => node.follows.list()[0]!
   const reaches = (follower: RunningNode, expected: Partial<Follow>) =>
     eventually(async () => assert.partialDeepStrictEqual(stateOf(follower), expected), SOON)
@@ -63,7 +63,7 @@ describe('A followed folder', function () {
   }
   async function follow(files: Record<string, string>, to?: Audience): Promise<string> {
     const target = await share(files, to)
-    copy = (await ben.node.follows.add({ target })).path
+    localCopy = (await ben.node.follows.add({ target })).path
     await becomes()
     return target
   }
@@ -76,7 +76,7 @@ describe('A followed folder', function () {
   })
   afterEach(() => nodes[Symbol.asyncDispose]())
 
-  it('gets additions, changes, renames and deletions, and keeps its files after unfollow', async () => {
+  it('receives additions, changes, renames and deletions, and keeps its files after unfollow', async () => {
     const target = await follow({ 'a.txt': 'a', 'b.txt': 'b', 'c.txt': 'c', 'sub/d.txt': 'd', x: 'x' })
     await writeTree(original, { 'a.txt': 'changed', 'sub/new.txt': 'new' })
     await rename(join(original, 'b.txt'), join(original, 'B.txt'))
@@ -91,15 +91,15 @@ describe('A followed folder', function () {
     )
     await assert.rejects(ben.node.cancel(ben.node.downloads().at(-1)!.id), /is a followed folder/)
     await ben.node.follows.remove('Photos')
-    assert.deepEqual([ben.node.follows.list(), await filesIn(copy)], [[], await filesIn(original)])
+    assert.deepEqual([ben.node.follows.list(), await filesIn(localCopy)], [[], await filesIn(original)])
   })
 
   it('keeps local edits and files, and writes nothing through a symlink', async () => {
     await follow({ 'a.txt': 'a', 'b.txt': 'b', 'c.txt': 'c' })
     const outside = join(nodes.folder, 'outside')
     await mkdir(outside)
-    await symlink(outside, join(copy, 'linked'), 'junction')
-    await writeTree(copy, { 'a.txt': 'A', 'b.txt': 'B', 'own.txt': 'own' })
+    await symlink(outside, join(localCopy, 'linked'), 'junction')
+    await writeTree(localCopy, { 'a.txt': 'A', 'b.txt': 'B', 'own.txt': 'own' })
     await writeTree(original, { 'a.txt': 'theirs', 'linked/x': 'x' })
     await rm(join(original, 'b.txt'))
     const kept = { 'a.txt': 'A', 'a (2).txt': 'theirs', 'b.txt': 'B', 'own.txt': 'own' }
@@ -108,13 +108,13 @@ describe('A followed folder', function () {
     await becomes({ ...kept, 'c.txt': 'later' })
     const { conflicts, skipped } = stateOf(ben)
     assert.deepEqual(conflicts, [
-      { path: join(copy, 'a.txt'), savedAs: join(copy, 'a (2).txt') },
-      { path: join(copy, 'b.txt'), savedAs: null }
+      { path: join(localCopy, 'a.txt'), savedAs: join(localCopy, 'a (2).txt') },
+      { path: join(localCopy, 'b.txt'), savedAs: null }
     ])
-    assert.deepEqual([skipped, await readdir(outside)], [[join(copy, 'linked/x')], []])
+    assert.deepEqual([skipped, await readdir(outside)], [[join(localCopy, 'linked/x')], []])
     assert.ok(!ben.node.entries().some(({ name }) => name === 'own.txt'))
 
-    for (const name of ['a.txt', 'b.txt']) await rm(join(copy, name))
+    for (const name of ['a.txt', 'b.txt']) await rm(join(localCopy, name))
     await ben.node.restart()
     await becomes({ 'a.txt': 'theirs', 'c.txt': 'later', 'own.txt': 'own' })
     assert.deepEqual(stateOf(ben).conflicts, [])
@@ -127,7 +127,7 @@ describe('A followed folder', function () {
     })
     await rename(join(original, 'old'), join(nodes.folder, 'old'))
     await reaches(ben, { state: 'needs-confirmation' })
-    assert.equal(Object.keys(await filesIn(copy)).length, 31)
+    assert.equal(Object.keys(await filesIn(localCopy)).length, 31)
     assert.match(ben.node.status().warnings.join(), /Photos needs confirmation: .*p2pnode follows/)
     assert.partialDeepStrictEqual(ben.node.status().warningDetails, [{ reason: 'follow-needs-attention' }])
     await ben.node.follows.confirm('Photos')
@@ -144,18 +144,18 @@ describe('A followed folder', function () {
       await rename(join(original, 'part1'), join(nodes.folder, 'part1'))
       await reaches(ben, { state: 'needs-confirmation' })
       assert.match(stateOf(ben).error!, /would remove 10 of 20 files .*had 30 files before/)
-      assert.equal(Object.keys(await filesIn(copy)).length, 20)
+      assert.equal(Object.keys(await filesIn(localCopy)).length, 20)
       await ben.node.follows[answer]('Photos')
       await reaches(ben, { state: 'up-to-date' })
-      const { 'part2/2': _, ...rest } = await filesIn(copy)
+      const { 'part2/2': _, ...rest } = await filesIn(localCopy)
       assert.equal(Object.keys(rest).length, answer === 'confirm' ? 9 : 19)
       await rm(join(original, 'part2/2'))
-      // It may be the rest of the declined deletion.
+      // This deletion may be the rest of the declined one, so it needs confirmation too.
       if (answer === 'decline') await eventually(() => ben.node.follows.confirm('Photos'), SOON)
       await becomes(rest)
     })
 
-  it('can be declined while it examines a newer version', async () => {
+  it('lets the user decline a deletion while a newer version is being examined', async () => {
     await follow(
       Object.fromEntries(Array.from({ length: 32 }, (_, i) => [i < 2 ? `${i}` : `old/${i}`, `${i}`]))
     )
@@ -168,7 +168,7 @@ describe('A followed folder', function () {
     await assert.rejects(ben.node.follows.confirm('Photos'), /has changed Photos again/)
     await ben.node.follows.decline('Photos')
     await reaches(ben, { state: 'up-to-date' })
-    assert.equal(Object.keys(await filesIn(copy)).length, 32)
+    assert.equal(Object.keys(await filesIn(localCopy)).length, 32)
   })
 
   it('loses nothing when the share is missing or withdrawn', async () => {
@@ -183,19 +183,20 @@ describe('A followed folder', function () {
     await ana.node.unshare(original)
     await reaches(ben, { obstacle: 'not-shared' })
     assert.match(ben.node.status().warnings.join(), /Photos is not being updated: the author does not share/)
-    assert.deepEqual(await filesIn(copy), { 'a.txt': 'a' })
+    assert.deepEqual(await filesIn(localCopy), { 'a.txt': 'a' })
   })
 
   itUnprivileged('keeps a file that its author cannot read, and ignores one that it never had', async () => {
     await writeTree(original, { 'locked/x': 'x' })
     await chmod(join(original, 'locked'), 0)
-    copy = (await ben.node.follows.add({ target: await share({ 'a.txt': 'a', 'Why?/b.txt': 'b' }) })).path
+    localCopy = (await ben.node.follows.add({ target: await share({ 'a.txt': 'a', 'Why?/b.txt': 'b' }) }))
+      .path
     const files = { 'a.txt': 'a', 'Why_/b.txt': 'b' }
     await becomes(files)
     await chmod(join(original, 'Why?'), 0)
     await ana.node.scan(undefined, { signal })
     await reaches(ben, { state: 'waiting', obstacle: 'unreadable' })
-    assert.deepEqual(await filesIn(copy), files)
+    assert.deepEqual(await filesIn(localCopy), files)
     for (const name of ['locked', 'Why?']) await chmod(join(original, name), 0o755)
     await ana.node.scan(undefined, { signal })
     await becomes({ ...files, 'locked/x': 'x' })
@@ -203,68 +204,71 @@ describe('A followed folder', function () {
 
   it('restores a deleted file and reports an edited one without a new version', async () => {
     await follow({ 'a.txt': 'a', 'b.txt': 'b' })
-    await rm(join(copy, 'b.txt'))
+    await rm(join(localCopy, 'b.txt'))
     await ben.node.restart()
     await becomes()
-    await writeFile(join(copy, 'a.txt'), 'A')
+    await writeFile(join(localCopy, 'a.txt'), 'A')
     await ben.node.restart()
     await becomes({ 'a.txt': 'A', 'b.txt': 'b' })
-    assert.deepEqual([stateOf(ben).edited, stateOf(ben).conflicts], [[join(copy, 'a.txt')], []])
+    assert.deepEqual([stateOf(ben).edited, stateOf(ben).conflicts], [[join(localCopy, 'a.txt')], []])
   })
 
-  it('has one copy of a conflict, until the user keeps either version', async () => {
+  it('keeps only the latest conflict file, until the user chooses either version', async () => {
     await follow({ 'a.txt': 'a', 'b.txt': 'b' })
-    await writeTree(copy, { 'a.txt': 'my a', 'b.txt': 'my b', 'own.txt': 'own' })
-    await reaches(ben, { edited: [join(copy, 'a.txt'), join(copy, 'b.txt')], extra: [join(copy, 'own.txt')] })
+    await writeTree(localCopy, { 'a.txt': 'my a', 'b.txt': 'my b', 'own.txt': 'own' })
+    await reaches(ben, {
+      edited: [join(localCopy, 'a.txt'), join(localCopy, 'b.txt')],
+      extra: [join(localCopy, 'own.txt')]
+    })
     const mine = { 'a.txt': 'my a', 'b.txt': 'my b', 'own.txt': 'own' }
     for (const text of ['second', 'third']) {
       await writeTree(original, { 'a.txt': text, 'b.txt': text })
       await becomes({ ...mine, 'a (2).txt': text, 'b (2).txt': text })
     }
     await ben.node.follows.resolve({ path: 'a.txt', keep: 'mine' })
-    await ben.node.follows.resolve({ path: join(copy, 'b (2).txt'), keep: 'theirs' })
+    await ben.node.follows.resolve({ path: join(localCopy, 'b (2).txt'), keep: 'theirs' })
     await ben.node.restart()
     await writeTree(original, { 'c.txt': 'c' })
     await becomes({ ...mine, 'b.txt': 'third', 'c.txt': 'c' })
-    assert.deepEqual([stateOf(ben).edited, stateOf(ben).conflicts], [[join(copy, 'a.txt')], []])
-    assert.ok(Object.values(await filesIn(join(copy, '.p2pnode-trash'), '')).includes('my b'))
+    assert.deepEqual([stateOf(ben).edited, stateOf(ben).conflicts], [[join(localCopy, 'a.txt')], []])
+    assert.ok(Object.values(await filesIn(join(localCopy, '.p2pnode-trash'), '')).includes('my b'))
     await ben.node.follows.resolve({ path: 'a.txt', keep: 'theirs' })
     await becomes({ ...(await filesIn(original)), 'own.txt': 'own' })
     await assert.rejects(ben.node.follows.resolve({ path: 'c.txt', keep: 'mine' }), /has no conflict/)
   })
 
-  it('lists the edited copy of a conflict as an extra file before it is up to date', async () => {
+  it('lists an edited conflict file as an extra file by the time it is up to date', async () => {
     await follow({ 'a.txt': 'a' })
-    await writeTree(copy, { 'a.txt': 'mine' })
+    await writeTree(localCopy, { 'a.txt': 'mine' })
     await writeTree(original, { 'a.txt': 'second' })
     await becomes({ 'a.txt': 'mine', 'a (2).txt': 'second' })
-    await writeTree(copy, { 'a (2).txt': 'merged by me' })
+    await writeTree(localCopy, { 'a (2).txt': 'merged by me' })
     await eventually(() => stateOf(ben).conflicts.every(({ savedAs }) => !savedAs?.endsWith('(2).txt')), SOON)
     await reaches(ben, { state: 'up-to-date' })
-    assert.deepEqual(stateOf(ben).extra, [join(copy, 'a (2).txt')])
+    assert.deepEqual(stateOf(ben).extra, [join(localCopy, 'a (2).txt')])
   })
 
   it('renames the files of a renamed folder, and removes the old folder', async () => {
     await follow({ 'old/a.txt': 'a', 'old/deep/b.txt': 'b' })
-    const { ino } = await stat(join(copy, 'old/deep/b.txt'))
+    const { ino } = await stat(join(localCopy, 'old/deep/b.txt'))
     await rename(join(original, 'old'), join(original, 'new'))
     await becomes()
-    assert.equal((await stat(join(copy, 'new/deep/b.txt'))).ino, ino)
-    assert.deepEqual(await readdir(copy), ['new'])
+    assert.equal((await stat(join(localCopy, 'new/deep/b.txt'))).ino, ino)
+    assert.deepEqual(await readdir(localCopy), ['new'])
   })
 
   it('keeps deleted files with keepDeleted', async () => {
     const target = await share({ 'a.txt': 'a', 'b.txt': 'b' })
-    copy = (await ben.node.follows.add({ target, keepDeleted: true })).path
+    localCopy = (await ben.node.follows.add({ target, keepDeleted: true })).path
     await becomes()
     await ben.node.restart()
     await rm(join(original, 'b.txt'))
-    await reaches(ben, { state: 'up-to-date', extra: [join(copy, 'b.txt')] })
-    assert.deepEqual(await filesIn(copy), { 'a.txt': 'a', 'b.txt': 'b' })
+    await reaches(ben, { state: 'up-to-date', extra: [join(localCopy, 'b.txt')] })
+    assert.deepEqual(await filesIn(localCopy), { 'a.txt': 'a', 'b.txt': 'b' })
   })
 
   for (const order of ['before', 'after'])
-    it(`has another folder than a download of the same name that arrives ${order} it`, async () => {
+    it(`uses a different folder from a download of the same name that arrives ${order} it`, async () => {
       await writeTree(join(nodes.folder, 'other/Photos'), { 'received.txt': 'received' })
       const receive = async () =>
         await getSent(ben, (await send(ana, [join(nodes.folder, 'other/Photos')])).code)
@@ -278,32 +282,32 @@ describe('A followed folder', function () {
 
   itUnprivileged('updates the other files while one cannot be written, and names it', async () => {
     await follow({ 'a.txt': 'a', 'locked/b.txt': 'b' })
-    await chmod(join(copy, 'locked'), 0o555)
+    await chmod(join(localCopy, 'locked'), 0o555)
     await writeTree(original, { 'locked/b.txt': 'new b' })
     await reaches(ben, {
       state: 'failed',
-      waiting: [{ path: join(copy, 'locked/b.txt') }]
+      waiting: [{ path: join(localCopy, 'locked/b.txt') }]
     } as Partial<Follow>)
     await writeTree(original, { 'a.txt': 'new a' })
-    await eventually(async () => (await readFile(join(copy, 'a.txt'), 'utf8')) === 'new a', SOON)
-    await chmod(join(copy, 'locked'), 0o755)
+    await eventually(async () => (await readFile(join(localCopy, 'a.txt'), 'utf8')) === 'new a', SOON)
+    await chmod(join(localCopy, 'locked'), 0o755)
     await becomes()
     assert.deepEqual([stateOf(ben).waiting, stateOf(ben).conflicts], [undefined, []])
   })
 
   itUnprivileged('lists a file of the copy that cannot be read as waiting', async () => {
     await follow({ 'a.txt': 'a', 'b.txt': 'b' })
-    await chmod(join(copy, 'b.txt'), 0)
+    await chmod(join(localCopy, 'b.txt'), 0)
     await writeTree(original, { 'b.txt': 'new b' })
-    await reaches(ben, { state: 'failed', waiting: [{ path: join(copy, 'b.txt') }] } as Partial<Follow>)
-    await chmod(join(copy, 'b.txt'), 0o644)
+    await reaches(ben, { state: 'failed', waiting: [{ path: join(localCopy, 'b.txt') }] } as Partial<Follow>)
+    await chmod(join(localCopy, 'b.txt'), 0o644)
     await becomes()
   })
 
   it('has no conflict after an update that replaces a file with a folder was interrupted', async () => {
     await follow({ 'a.txt': 'a', x: 'file' })
     await ben.stop()
-    for (const root of [original, copy]) {
+    for (const root of [original, localCopy]) {
       await rm(join(root, 'x'))
       await mkdir(join(root, 'x'))
     }
@@ -314,7 +318,7 @@ describe('A followed folder', function () {
     assert.deepEqual(stateOf(ben).conflicts, [])
   })
 
-  it('adopts a copy that was brought on a disk, whatever the Unicode form of its names', async () => {
+  it('adopts an existing local copy, regardless of the Unicode normalisation of its names', async () => {
     const target = await share({ 'café/é.txt': 'a', 'b.txt': 'b' })
     const [output, decomposed] = [join(nodes.folder, 'disk/Photos'), 'café/é.txt'.normalize('NFD')]
     await writeTree(output, { [decomposed]: 'a', 'b.txt': 'b' })
@@ -329,8 +333,8 @@ describe('A followed folder', function () {
 
   it('does not let the author claim a file that the user added later', async () => {
     await follow({ 'a.txt': 'a' })
-    await writeTree(copy, { 'own.txt': 'own' })
-    await utimes(join(copy, 'own.txt'), 1e9, 1e9)
+    await writeTree(localCopy, { 'own.txt': 'own' })
+    await utimes(join(localCopy, 'own.txt'), 1e9, 1e9)
     await writeTree(original, { 'own.txt': 'own', 'b.txt': 'b' })
     await becomes()
     await rm(join(original, 'own.txt'))
@@ -339,7 +343,7 @@ describe('A followed folder', function () {
   })
 
   for (const how of ['moved', 'lost its index', 'has an outdated index'])
-    it(`continues without conflicts in a copy that ${how}`, async () => {
+    it(`continues without conflicts in a local copy that ${how}`, async () => {
       const target = await follow({ 'a.txt': 'a', 'b.txt': 'b', 'sub/c.txt': 'c' })
       const [data, backup] = [join(nodes.folder, 'ben/data'), join(nodes.folder, 'backup')]
       if (how === 'has an outdated index') {
@@ -351,7 +355,7 @@ describe('A followed folder', function () {
       }
       if (how === 'moved') await ben.node.follows.remove('Photos')
       await ben.stop()
-      if (how === 'moved') await rename(copy, join(nodes.folder, 'ben/Photos'))
+      if (how === 'moved') await rename(localCopy, join(nodes.folder, 'ben/Photos'))
       else await rm(join(data, 'placed.db'))
       if (how === 'has an outdated index') await cp(backup, data, { recursive: true })
       await rm(join(original, 'b.txt'))
@@ -366,15 +370,15 @@ describe('A followed folder', function () {
     })
 
   for (const to of ['all', 'ben'])
-    it(`tells edits from updates after its index is lost and both sides have changed files, shared with ${to}`, async () => {
+    it(`distinguishes local edits from updates after its index is lost and both sides have changed files, when shared with ${to}`, async () => {
       const files = { 'a.txt': 'a', 'b.txt': 'b', 'both.txt': 'old', 'sub/c.txt': 'c', 'same.txt': 'same' }
       await follow(files, to === 'all' ? to : [ben.peerId])
-      await writeTree(copy, { 'both.txt': 'mine' })
+      await writeTree(localCopy, { 'both.txt': 'mine' })
       await writeTree(original, { 'both.txt': 'second' })
       await becomes({ ...files, 'both.txt': 'mine', 'both (2).txt': 'second' })
       await ben.stop()
       await rm(join(nodes.folder, 'ben/data/placed.db'))
-      await writeTree(copy, { 'sub/c.txt': 'my c', 'own.txt': 'own' })
+      await writeTree(localCopy, { 'sub/c.txt': 'my c', 'own.txt': 'own' })
       await rm(join(original, 'b.txt'))
       await writeTree(original, { 'a.txt': 'changed', 'both.txt': 'third' })
       await ana.node.scan(undefined, { signal })
@@ -384,15 +388,15 @@ describe('A followed folder', function () {
       const { conflicts, edited, extra } = stateOf(ben)
       assert.deepEqual(
         [conflicts.map(({ path }) => path), edited, extra],
-        ['both.txt', 'sub/c.txt', 'own.txt'].map(name => [join(copy, name)])
+        ['both.txt', 'sub/c.txt', 'own.txt'].map(name => [join(localCopy, name)])
       )
     })
 
-  it('continues in a copy that was moved under another name, but not in a folder that only contains some equal files', async () => {
+  it('continues in a renamed local copy, but not in a folder that merely contains some identical files', async () => {
     const target = await follow({ 'a.txt': 'a', 'b.txt': 'b', 'c.txt': 'c' })
     const [moved, other] = [join(nodes.folder, 'Holiday'), join(nodes.folder, 'Pictures')]
     await ben.node.follows.remove('Photos')
-    await rename(copy, moved)
+    await rename(localCopy, moved)
     await cp(moved, other, { recursive: true })
     await writeTree(original, { 'a.txt': 'changed' })
     assert.equal((await ben.node.follows.add({ target, output: moved })).path, moved)
@@ -400,9 +404,9 @@ describe('A followed folder', function () {
     assert.equal((await ben.node.follows.add({ target, output: other })).path, join(other, 'Photos'))
   })
 
-  it("gives an author's file the name that the copy of a conflict had", async () => {
+  it('renumbers a conflict file when the author adds a file of the same name', async () => {
     await follow({ 'a.txt': 'a' })
-    await writeTree(copy, { 'a.txt': 'mine' })
+    await writeTree(localCopy, { 'a.txt': 'mine' })
     await writeTree(original, { 'a.txt': 'second' })
     await becomes({ 'a.txt': 'mine', 'a (2).txt': 'second' })
     await writeTree(original, { 'a (2).txt': 'another' })
@@ -410,7 +414,7 @@ describe('A followed folder', function () {
     const { conflicts, renamed } = stateOf(ben)
     assert.deepEqual(
       [conflicts, renamed],
-      [[{ path: join(copy, 'a.txt'), savedAs: join(copy, 'a (3).txt') }], []]
+      [[{ path: join(localCopy, 'a.txt'), savedAs: join(localCopy, 'a (3).txt') }], []]
     )
     await ben.node.follows.resolve({ path: 'a.txt', keep: 'theirs' })
     await becomes()
@@ -423,11 +427,11 @@ describe('A followed folder', function () {
     try {
       await writeTree(original, { [nameOf(7)]: 'changed' })
       await eventually(
-        async () => assert.equal(await readFile(join(copy, nameOf(7)), 'utf8'), 'changed'),
+        async () => assert.equal(await readFile(join(localCopy, nameOf(7)), 'utf8'), 'changed'),
         SOON
       )
-      const asksForOne = nodes.mock.calls.map(call => call.arguments[2] !== undefined)
-      assert.deepEqual(new Set(asksForOne), new Set([true]))
+      const requestsSingleNode = nodes.mock.calls.map(call => call.arguments[2] !== undefined)
+      assert.deepEqual(new Set(requestsSingleNode), new Set([true]))
     } finally {
       mock.restoreAll()
     }
@@ -439,34 +443,34 @@ describe('A followed folder', function () {
     return await share(files)
   }
 
-  it('continues in the folder that -o names after the author has shared it again', async () => {
+  it('continues in the folder given by -o after the author has shared it again', async () => {
     await follow({ 'a.txt': 'a', 'b.txt': 'b' })
-    await writeTree(copy, { 'b.txt': 'mine' })
+    await writeTree(localCopy, { 'b.txt': 'mine' })
     const target = await shareAgain({ 'a.txt': 'changed' })
-    assert.equal((await ben.node.follows.add({ target, output: copy })).path, copy)
+    assert.equal((await ben.node.follows.add({ target, output: localCopy })).path, localCopy)
     await becomes({ 'a.txt': 'changed', 'b.txt': 'mine' })
-    assert.deepEqual([stateOf(ben).conflicts, stateOf(ben).edited], [[], [join(copy, 'b.txt')]])
+    assert.deepEqual([stateOf(ben).conflicts, stateOf(ben).edited], [[], [join(localCopy, 'b.txt')]])
   })
 
-  it("is saved inside, not over, the author's other folder that -o names", async () => {
+  it('is saved in a subfolder if -o points to the local copy of another share of the same author', async () => {
     await follow({ 'a.txt': 'a' })
     await ben.node.follows.remove('Photos')
     original = join(nodes.folder, 'Music')
-    await ben.node.follows.add({ target: await share({ 'song.txt': 'song' }), output: copy })
+    await ben.node.follows.add({ target: await share({ 'song.txt': 'song' }), output: localCopy })
     await becomes()
-    assert.deepEqual(await filesIn(copy), { 'a.txt': 'a', 'Music/song.txt': 'song' })
+    assert.deepEqual(await filesIn(localCopy), { 'a.txt': 'a', 'Music/song.txt': 'song' })
   })
 
-  it('becomes up to date when it selects a part of a moved copy', async () => {
+  it('becomes up to date when only part of a moved local copy is selected', async () => {
     const target = await follow({ 'a.txt': 'a', 'b.jpg': 'b' })
     const output = join(nodes.folder, 'Holiday')
     await ben.node.follows.remove('Photos')
-    await rename(copy, output)
+    await rename(localCopy, output)
     await ben.node.follows.add({ target, output, only: ['*.txt'] })
     await becomes()
   })
 
-  it("does not take over an ended follow's files by its name once its downloads are cancelled", async () => {
+  it('does not adopt the files of an ended follow of the same name whose downloads were cancelled', async () => {
     await follow({ 'a.txt': 'a' })
     await ben.node.follows.remove('Photos')
     for (const { id } of ben.node.downloads()) await ben.node.cancel(id)
@@ -474,16 +478,16 @@ describe('A followed folder', function () {
     original = join(nodes.folder, 'other/Photos')
     await ben.node.follows.add({ target: await share({ 'b.txt': 'b' }) })
     await becomes()
-    assert.deepEqual(await filesIn(copy), { 'a.txt': 'a' })
+    assert.deepEqual(await filesIn(localCopy), { 'a.txt': 'a' })
   })
 
-  it('returns to its numbered folder, and does not take an outdated file elsewhere for an edit', async () => {
+  it('reuses its numbered folder, and does not overwrite outdated files in an unrelated local copy', async () => {
     await follow({ 'a.txt': 'a', 'b.txt': 'b' })
     const carried = join(nodes.folder, 'Photos from a disk', 'Photos')
-    await cp(copy, carried, { recursive: true })
+    await cp(localCopy, carried, { recursive: true })
     const target = await shareAgain({ 'a.txt': 'changed' })
     for (const _ of [1, 2]) {
-      assert.equal((await ben.node.follows.add({ target })).path, `${copy} (2)`)
+      assert.equal((await ben.node.follows.add({ target })).path, `${localCopy} (2)`)
       await becomes()
       await ben.node.follows.remove('Photos')
     }
@@ -491,12 +495,12 @@ describe('A followed folder', function () {
     await becomes({ 'a.txt': 'a', 'a (2).txt': 'changed', 'b.txt': 'b' })
   })
 
-  it('renumbers a kept file that is in the way of a folder, and keeps such files after keepDeleted ends', async () => {
+  it('renumbers a retained file whose name a new folder needs, and keeps retained files after keepDeleted is turned off', async () => {
     const target = await share({ a: 'a', b: 'b', c: 'c', d: 'd' })
-    copy = (await ben.node.follows.add({ target, keepDeleted: true })).path
+    localCopy = (await ben.node.follows.add({ target, keepDeleted: true })).path
     await becomes()
     for (const name of 'bc') await rm(join(original, name))
-    await reaches(ben, { state: 'up-to-date', extra: [join(copy, 'b'), join(copy, 'c')] })
+    await reaches(ben, { state: 'up-to-date', extra: [join(localCopy, 'b'), join(localCopy, 'c')] })
     await rm(join(original, 'a'))
     await writeTree(original, { 'a/in': 'in a', 'b/in': 'in b' })
     const expected = { 'a (2)': 'a', 'a/in': 'in a', 'b (2)': 'b', 'b/in': 'in b', c: 'c', d: 'd' }
@@ -506,7 +510,7 @@ describe('A followed folder', function () {
     await becomes(expected)
     assert.deepEqual(
       stateOf(ben).extra?.toSorted(),
-      ['a (2)', 'b (2)', 'c'].map(name => join(copy, name))
+      ['a (2)', 'b (2)', 'c'].map(name => join(localCopy, name))
     )
   })
 
@@ -519,12 +523,12 @@ describe('A followed folder', function () {
 
   it('lists the files that it saves under a portable name', async function () {
     requires(this, 'POSIX file names')
-    copy = (await ben.node.follows.add({ target: await share({ 'a:b.txt': 'a' }) })).path
+    localCopy = (await ben.node.follows.add({ target: await share({ 'a:b.txt': 'a' }) })).path
     await becomes({ 'a_b.txt': 'a' })
-    assert.deepEqual(stateOf(ben).renamed, [{ name: 'a:b.txt', path: join(copy, 'a_b.txt') }])
+    assert.deepEqual(stateOf(ben).renamed, [{ name: 'a:b.txt', path: join(localCopy, 'a_b.txt') }])
   })
 
-  it('is not stored when its caller gives up while the peer is listed', async () => {
+  it("is not stored if the caller aborts while the peer's files are being listed", async () => {
     await share({ 'sub/a.txt': 'a' })
     const caller = new AbortController()
     const adding = ben.node.follows.add({ target: `${ana.peerId}/Photos/sub` }, { signal: caller.signal })
@@ -533,17 +537,17 @@ describe('A followed folder', function () {
     assert.deepEqual(ben.node.follows.list(), [])
   })
 
-  it('notices an edit that keeps the size and the date', async () => {
+  it('detects a local edit that preserves the size and modification time', async () => {
     await writeTree(original, { 'a.txt': 'aaa' })
     await utimes(join(original, 'a.txt'), 1e9, 1e9)
     await follow({})
-    await writeFile(join(copy, 'a.txt'), 'own')
-    await utimes(join(copy, 'a.txt'), 1e9, 1e9)
+    await writeFile(join(localCopy, 'a.txt'), 'own')
+    await utimes(join(localCopy, 'a.txt'), 1e9, 1e9)
     await writeTree(original, { 'a.txt': 'new' })
     await becomes({ 'a.txt': 'own', 'a (2).txt': 'new' })
   })
 
-  it('can be a subfolder, or a part, and follows an outdated link', async () => {
+  it('can be a subfolder or a filtered selection, and can be added with an outdated link', async () => {
     const target = await share({ '2025/a.jpg': 'a', '2026/b.jpg': 'b', '2026/c.txt': 'c' })
     await eventually(
       () => ben.node.follows.add({ target: `${ana.peerId}/Photos/2026`, only: ['*.jpg'] }),
@@ -572,7 +576,7 @@ describe('A followed folder', function () {
     assert.equal(stateOf(carla).obstacle, 'author-unreachable')
   })
 
-  it('takes no version of a blocked author from another follower, and resumes after unblock', async () => {
+  it('accepts no version by a blocked author from another follower, and resumes after unblock', async () => {
     const target = await follow({ 'a.txt': 'a' })
     const carla = await nodes.start('carla', [ana, ben])
     await carla.node.follows.add({ target })
@@ -580,14 +584,14 @@ describe('A followed folder', function () {
     assert.partialDeepStrictEqual(stateOf(ben), { state: 'paused', obstacle: 'blocked' })
     await writeTree(original, { 'a.txt': 'spoiled' })
     await becomes(undefined, carla)
-    // The link of a follower does not name the author.
+    // A link created by a follower does not identify the author.
     const dora = await nodes.start('dora', [carla])
     await dora.node.access.block(ana.peerId)
     const { path } = await dora.node.follows.add({
       target: (await carla.node.link(stateOf(carla).path)).link
     })
     await reaches(dora, { state: 'paused', obstacle: 'blocked' })
-    assert.deepEqual([existsSync(path), await filesIn(copy)], [false, { 'a.txt': 'a' }])
+    assert.deepEqual([existsSync(path), await filesIn(localCopy)], [false, { 'a.txt': 'a' }])
     await ben.node.access.unblock(ana.peerId)
     await becomes()
   })
@@ -601,11 +605,11 @@ describe('A followed folder', function () {
     await eventually(async () => unfinished().length > 0, SOON)
     await ben.node.access.block(ana.peerId)
     await eventually(async () =>
-      assert.deepEqual([unfinished(), await filesIn(copy)], [[], { 'a.txt': 'a' }])
+      assert.deepEqual([unfinished(), await filesIn(localCopy)], [[], { 'a.txt': 'a' }])
     )
   })
 
-  it('gets the edits of an author that has lost a counter which was ahead of its clock', async () => {
+  it('receives the edits of an author that has lost a version counter which was ahead of its clock', async () => {
     const counter = join(nodes.folder, 'ana', 'data', 'version-seq.json')
     await writeFile(counter, String(Date.now() + 24 * 3_600_000))
     await follow({ 'a.txt': 'a' })
@@ -620,22 +624,22 @@ describe('A followed folder', function () {
     const target = await follow({ 'a.txt': 'secret' }, [ben.peerId])
     await writeTree(original, { 'b.txt': 'more' })
     await becomes()
-    const stranger = await nodes.start('stranger', [ana, ben])
-    const { path } = await stranger.node.follows.add({ target })
-    await reaches(stranger, { state: 'waiting', obstacle: 'not-shared' })
+    const outsider = await nodes.start('stranger', [ana, ben])
+    const { path } = await outsider.node.follows.add({ target })
+    await reaches(outsider, { state: 'waiting', obstacle: 'not-shared' })
     assert.deepEqual([existsSync(path), ben.node.entries()], [false, []])
-    await ana.node.setAudience(original, [stranger.peerId])
+    await ana.node.setAudience(original, [outsider.peerId])
     await reaches(ben, { obstacle: 'not-shared' })
   })
 
-  it('is refused for a file, a code, an own share and a folder that is taken', async () => {
+  it("is refused for a file, a code, the node's own share and an unusable output folder", async () => {
     const target = await follow({ 'a.txt': 'a' })
     await writeFile(join(nodes.folder, 'file'), '')
     const { link } = await ana.node.link(join(original, 'a.txt'))
     await assert.rejects(ben.node.follows.add({ target: link }), /only folders/)
     await assert.rejects(ben.node.follows.add({ target: '4821-apricot-fox-violin' }), /never changes/)
     await assert.rejects(ana.node.follows.add({ target }), /shared by this node/)
-    await assert.rejects(ben.node.follows.add({ target, output: join(copy, 'inside') }), /already used/)
+    await assert.rejects(ben.node.follows.add({ target, output: join(localCopy, 'inside') }), /already used/)
     await assert.rejects(ben.node.follows.add({ target, output: join(nodes.folder, 'file') }), /is a file/)
     await assert.rejects(
       ben.node.follows.add({ target, output: join(nodes.folder, 'ben/data/x') }),

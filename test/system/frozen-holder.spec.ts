@@ -7,7 +7,7 @@ import { requires } from '../support/platform.ts'
 describe('A folder result', function () {
   requires(this, 'POSIX signals')
 
-  it('offers another copy while the most complete one is at a frozen peer', async () => {
+  it('ranks a reachable holder first while the holder with the most files is unresponsive', async () => {
     await using net = await Testnet.start({ nodes: 3, isolation: 'process' })
     const [ana, ben, cleo] = net.nodes as [ProcessNode, ProcessNode, ProcessNode]
     for (const [node, count] of [

@@ -40,7 +40,7 @@ describe('groups', () => {
     ['memory', {}],
     ['TCP', TCP]
   ] as const)
-    it(`lets members search, fetch and sum over ${transport}, and keeps others out`, async () => {
+    it(`lets members search, fetch and sum over ${transport}, and refuses non-members`, async () => {
       await using net = await startGroup(3, 1, options)
       const [founder, member, outsider] = [net.node(0), net.node(1), net.node(2)]
       const { cid } = await shareText(founder, 'holiday.txt', 'x'.repeat(3_000_000))
@@ -66,7 +66,7 @@ describe('groups', () => {
       assert.deepEqual(await outsider.peers(), [])
     })
 
-  it('refuses to share or search while the node changes its network', async () => {
+  it('refuses to share or search while the node switches networks', async () => {
     await using net = await startGroup(2, 0)
     const node = net.node(1)
     const path = join(node.folder, 'for the family.txt')
@@ -93,7 +93,7 @@ describe('groups', () => {
     await node.share(path)
   })
 
-  it('refuses a share that waited for the same restart as a change of network', async () => {
+  it('refuses a share request that was queued behind the same restart as a network switch', async () => {
     await using net = await Testnet.start({ nodes: 1 })
     const { folder } = net.node(0)
     const [data, downloads, path] = [join(folder, 'own'), join(folder, 'got'), join(folder, 'secret.txt')]
@@ -107,7 +107,7 @@ describe('groups', () => {
     ])
   })
 
-  it('finds an invitation in a message, and never searches for one', async () => {
+  it('extracts an invitation from a message, and refuses to search for an invitation', async () => {
     await using net = await startGroup(2, 0)
     const { link } = await net.node(0).group.invite('m1')
     const quoted = link.replace(/.{60}/g, '$&\r\n> ')
@@ -118,7 +118,7 @@ describe('groups', () => {
       await assert.rejects(net.node(1).search(text), /secret invitation/)
   })
 
-  it('cuts off a removed member everywhere, tells it why, and admits it again with a new invitation', async () => {
+  it('disconnects a removed member from all members, notifies it, and readmits it with a new invitation', async () => {
     await using net = await startGroup(4, 3, TCP)
     const [founder, other, removed, offline] = [net.node(0), net.node(1), net.node(2), net.node(3)]
     await removed.connect(other.address)
@@ -142,7 +142,7 @@ describe('groups', () => {
     await other.connect(removed.address)
   })
 
-  it('reports a replaced invitation, and tells a founder how to remove the one that it uses', async () => {
+  it('reports a replaced invitation, and explains how a founder can remove the invitation that it joined with', async () => {
     await using net = await startGroup(1, 0)
     const founder = net.node(0)
     const { link } = await founder.group.invite('bea')
@@ -156,7 +156,7 @@ describe('groups', () => {
     assert.equal((await founder.status()).group?.isRemoved, false)
   })
 
-  it('refuses bad invitations without changing the folder, and never uses one as a query', async () => {
+  it('refuses invalid invitations without changing the data folder, and never uses an invitation as a query', async () => {
     await using net = await startGroup(2, 0)
     const [founder, node] = [net.node(0), net.node(1)]
     const { link } = await founder.group.invite('ana')
@@ -164,9 +164,13 @@ describe('groups', () => {
     await assert.rejects(founder.group.invite('ana'), /already has an invitation/)
     await assert.rejects(node.group.join(link.slice(0, -9)), /incomplete or damaged/)
     await assert.rejects(node.group.join('https://example.org'), /not an invitation/)
-    for (const asked of [() => node.search(link), () => node.addWant(link), () => node.get({ target: link })])
+    for (const request of [
+      () => node.search(link),
+      () => node.addWant(link),
+      () => node.get({ target: link })
+    ])
       await assert.rejects(
-        asked,
+        request,
         ({ message }: Error) => /secret invitation/.test(message) && !message.includes(link)
       )
     assert.equal((await founder.group.remove('ana')).wasRemoved, false)
@@ -234,7 +238,7 @@ describe('groups', () => {
     await eventually(() => readFile(join(path, 'two.txt')))
   })
 
-  it('stores replicas for members, and refuses to strand a last copy', async () => {
+  it('stores replicas for members, and refuses to leave with the last replica of a file unless forced', async () => {
     await using net = await startGroup(2, 1, { pledge: { size: 1_000_000, forAll: false, peers: [] } })
     const [author, holder] = [net.node(0), net.node(1)]
     const path = join(author.folder, 'thesis.txt')
@@ -260,7 +264,7 @@ describe('groups', () => {
     await eventually(async () => (await group.members())[2]?.confirmations?.confirmed === 1)
   })
 
-  it('refuses a removal that strands a put until it is restored, and stops counting that copy', async () => {
+  it('refuses to remove the holder of a last replica until the file is restored, then stops counting that replica', async () => {
     await using nodes = await SendNodes.create()
     const { node } = await nodes.start('ana', [], { dial: true })
     const ben = await nodes.start('ben', [], { dial: true, pledge: '1MB' })
@@ -300,7 +304,7 @@ describe('groups', () => {
     await eventually(() => readFile(join(path, 'two.txt')))
   })
 
-  it('stays locked through a switch', async () => {
+  it('keeps the data folder locked across a network switch', async () => {
     await using net = await startGroup(1, 0)
     const data = join(net.node(0).folder, 'data')
     await assert.rejects(openDataFolder(data), /another node/)

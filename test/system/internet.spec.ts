@@ -8,7 +8,7 @@ describe(`two homes without a public node${whyNoHomes ? ` (skipped: ${whyNoHomes
     if (whyNoHomes) this.skip()
   })
 
-  it('exchange a folder by code, while a third home with UDP blocked is told why it cannot', async () => {
+  it('exchange a folder by code, while send in a third home fails and reports that UDP is blocked', async () => {
     await using homes = await internetHomes('plain', 'plain', 'plain')
     homes.filter(2, 'meta l4proto udp', 'drop')
     const photos = join(homes.folder, 'photos')

@@ -12,14 +12,16 @@ async function newFile({ folder }: ProcessNode) {
   return path
 }
 
-/** Whether the guest can read a LAN share, use the pledge, and become a holder. */
+/**
+ * Returns whether the guest can read a LAN share of the owner, store a replica at the owner, and hold a replica for the owner.
+ */
 export async function rights(owner: ProcessNode, guest: ProcessNode) {
   const path = await newFile(owner)
   await owner.share(path, { to: 'lan' })
   const { link } = await eventually(() => owner.link(path), WITHIN)
-  const isKept = async (author: ProcessNode) =>
+  const isReplicated = async (author: ProcessNode) =>
     (await author.put({ path: await newFile(author), replicas: 1 })).state === 'safe'
-  // A timeout alone is no refusal.
+  // A timeout does not count as a refusal.
   const { reads } = await eventually(async () => {
     const error = await guest.get({ target: link, timeoutMs: 500 }).then(
       () => undefined,
@@ -28,7 +30,7 @@ export async function rights(owner: ProcessNode, guest: ProcessNode) {
     if (error !== undefined) assert.match(error.message, /not shared with you/)
     return { reads: error === undefined }
   })
-  return [reads, await isKept(guest), await isKept(owner)]
+  return [reads, await isReplicated(guest), await isReplicated(owner)]
 }
 
 export const warnings = async (node: ProcessNode) => (await node.status()).warnings.join('\n')

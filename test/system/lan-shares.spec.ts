@@ -12,14 +12,14 @@ describe(`a file that is shared with the LAN${ifLan}`, function () {
 
   skipWithoutLan()
 
-  it('is for who is on that LAN, and not for who comes from another 10.x network', async () => {
-    // Both are on one wire, but neither has an address in the network of the other, as if a router were between them.
+  it('is served to a peer on that LAN, but not to a peer on another 10.x network', async () => {
+    // Both hosts are on one link but in different subnets, as if a router were between them.
     const net = test.use(await LanNodes.create({ addresses: host => [`10.${77 + host}.0.1/24`] }))
     for (const host of [0, 1]) {
       await net.lan.ip(host, '-6', 'address', 'flush', 'dev', 'eth0')
       await net.lan.ip(host, 'route', 'add', `10.${78 - host}.0.0/24`, 'dev', 'eth0')
     }
-    const [owner, asker] = [await net.start(0), await net.start(1)]
+    const [owner, requester] = [await net.start(0), await net.start(1)]
     const path = join(owner.folder, 'plan.txt')
     await writeFile(path, 'for the LAN')
     const { id } = await owner.share(path, { to: 'lan' })
@@ -30,15 +30,15 @@ describe(`a file that is shared with the LAN${ifLan}`, function () {
     }
     const cid = await eventually(isHashed, { within: 30_000, what: 'the cid' })
     const target = `p2p:${cid}?name=plan.txt&p=${owner.address}`
-    await asker.connect(owner.address)
+    await requester.connect(owner.address)
     assert.equal((await owner.peers())[0]?.path, 'direct')
-    await failsWith(() => asker.get({ target, timeoutMs: 100 }), /not shared with you/)
-    // The asker comes home.
+    await failsWith(() => requester.get({ target, timeoutMs: 100 }), /not shared with you/)
+    // The requester moves to the owner's subnet.
     await net.lan.ip(1, 'route', 'delete', '10.77.0.0/24', 'dev', 'eth0')
     await net.lan.ip(1, 'address', 'add', '10.77.0.2/24', 'dev', 'eth0')
     await net.lan.ip(1, 'address', 'delete', '10.78.0.1/24', 'dev', 'eth0')
-    const isHome = async (): Promise<boolean> => (await owner.peers())[0]?.path === 'lan'
-    await eventually(isHome, { within: 30_000, what: 'a connection from the LAN' })
-    assert.equal((await asker.get({ target })).bytesDone, 11)
+    const isOnLan = async (): Promise<boolean> => (await owner.peers())[0]?.path === 'lan'
+    await eventually(isOnLan, { within: 30_000, what: 'a connection from the LAN' })
+    assert.equal((await requester.get({ target })).bytesDone, 11)
   })
 })

@@ -10,13 +10,13 @@ import {
 } from '../network/lan-nodes.ts'
 import { perTest } from '../support/per-test.ts'
 
-describe(`two nodes on a LAN, told of nobody${ifLan}`, function () {
+describe(`two nodes on a LAN without bootstrap peers${ifLan}`, function () {
   this.timeout(180_000)
   const test = perTest()
 
   skipWithoutLan()
 
-  it('find one another, and each other’s files', async () => {
+  it('discover each other and find each other’s files', async () => {
     const net = test.use(await LanNodes.create())
     const first = await net.start(0)
     const second = await net.start(1)
@@ -27,16 +27,16 @@ describe(`two nodes on a LAN, told of nobody${ifLan}`, function () {
     await Promise.all([finds(first, second), finds(second, first)])
   })
 
-  it('find one another on a link without any address but that of the link', async () => {
+  it('discover each other with only link-local addresses', async () => {
     const net = test.use(await LanNodes.create({ addresses: () => [] }))
     await meet(net, /^\/ip6(zone\/eth0\/ip6)?\/fe80:/)
   })
 
-  it('say goodbye when they stop (RFC 6762, section 10.1)', async () => {
+  it('send an mDNS goodbye when they stop (RFC 6762, section 10.1)', async () => {
     assert.equal((await crowdCost(2, 1)).goodbyes, 1)
   })
 
-  it('find one another when one of them starts while its cable is out', async () => {
+  it('discover each other after one of them starts with its cable unplugged', async () => {
     const net = test.use(await LanNodes.create())
     await net.lan.cable(1, 'down')
     const [first, second] = [await net.start(0), await net.start(1)]

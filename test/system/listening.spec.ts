@@ -11,13 +11,13 @@ import { perTest } from '../support/per-test.ts'
 
 const SCRIPT = fileURLToPath(new URL('../network/nodes-at-once.ts', import.meta.url))
 
-describe(`eight nodes that start at once on one machine${ifLan}`, function () {
+describe(`eight nodes that start concurrently on one machine${ifLan}`, function () {
   this.timeout(120_000)
   const test = perTest()
 
   skipWithoutLan()
 
-  it('can all be called, each on a port of its own', async () => {
+  it('each listen on a different port', async () => {
     const lan = test.use(await Lan.create({ hosts: 1 }))
     const command = [process.execPath, ...process.execArgv, SCRIPT, '8']
     const inside = ['netns', 'exec', lan.hosts[0]?.namespace as string, ...command]
@@ -31,16 +31,17 @@ describe(`eight nodes that start at once on one machine${ifLan}`, function () {
 })
 
 describe('a host that cannot listen', () => {
-  it('says on which address nobody can call, and why', async () => {
-    const deaf: string[] = []
-    const onDeaf = (address: unknown, { message }: Error): void => void deaf.push(`${address}: ${message}`)
+  it('reports the address that it could not bind, and the error', async () => {
+    const failures: string[] = []
+    const onDeaf = (address: unknown, { message }: Error): void =>
+      void failures.push(`${address}: ${message}`)
     const host = await createLibp2p({
-      // An address for documentation, which no machine has.
+      // An address reserved for documentation, so no machine has it.
       addresses: { listen: ['/ip4/192.0.2.1/tcp/4801'] },
       transports: [lanTcp({ anyPort: true, onDeaf })],
       transportManager: { faultTolerance: FaultTolerance.NO_FATAL }
     })
     await host.stop()
-    assert.match(deaf.join(), /^\/ip4\/192\.0\.2\.1\/tcp\/4801: .*EADDRNOTAVAIL/)
+    assert.match(failures.join(), /^\/ip4\/192\.0\.2\.1\/tcp\/4801: .*EADDRNOTAVAIL/)
   })
 })

@@ -44,9 +44,9 @@ if (!IS_WINE) {
   for (const file of examples.files) await import(pathToFileURL(file).href)
 }
 
-describe('the manuals of the library and of test networks', function () {
+describe('the examples in the library and test network manuals', function () {
   if (IS_WINE) requires(this, 'symbolic links')
-  it('show programs that print the documented output', async () => {
+  it('print the documented output', async () => {
     await using examples = await project(programs)
     const outputs = await blocks('reference/library.md', 'text')
     const flags = IS_BUILT ? [] : ['--conditions=p2pnode-source']
@@ -70,7 +70,7 @@ describe('the manuals of the library and of test networks', function () {
   })
 
   const hasTools = spawnSync('sh', ['-c', 'command -v curl && command -v jq']).status === 0
-  it(`show a shell script that sums over a network${hasTools ? '' : ' (skipped: needs sh, curl and jq)'}`, async function () {
+  it(`include a shell script that computes a sum over a network${hasTools ? '' : ' (skipped: needs sh, curl and jq)'}`, async function () {
     if (!hasTools) this.skip()
     await using folder = await project([])
     const [script] = (await blocks('teaching/testnet.md', 'sh')) as [string]
@@ -106,7 +106,7 @@ describe('the scripting reference', function () {
     const PATH = [join(ROOT, 'bin'), dirname(process.execPath), process.env.PATH].join(delimiter)
     const env = { ...process.env, PATH, P2PNODE_DATA: node.data }
     const recipe = run('sh', ['-ec', script], { cwd: folder.path, env })
-    // `events` prints nothing when it has subscribed.
+    // `events` does not signal that it has subscribed, so download files until the command runs.
     for (let i = 0; (await logged()).length === 0; i++) {
       assert.ok(i < 200, 'the command never ran')
       await download(`warm-up-${i}.txt`)

@@ -1,5 +1,5 @@
 /**
- * A member replaces her computer, from the page alone.
+ * A group member moves to a new computer, using only the web page.
  */
 import assert from 'node:assert/strict'
 import { readdir, readFile, rm } from 'node:fs/promises'
@@ -24,7 +24,7 @@ async function dropPhoto(page: Page, number: number): Promise<void> {
 }
 
 describe(`a new laptop${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}`, () => {
-  it('gets back the photos that were added after its backup, and deletes one', async function () {
+  it('recovers the photos that were added after the backup, and can delete one', async function () {
     if (chromium === undefined) return this.skip()
     this.timeout(180_000)
     await using resources = new AsyncDisposableStack()
@@ -78,7 +78,7 @@ describe(`a new laptop${chromium === undefined ? ' [skipped: no chromium in PATH
     await see(page, w.moved.missing)
     const { peerId, nickname } = laptop.node.status()
     assert.deepEqual([peerId, nickname], [ana.peerId, 'Ana'])
-    // Home explains the missing folder, so the page does not repeat the node's warnings about it.
+    // The Home view explains the missing folder, so the page does not repeat the node's warnings about it.
     await eventually(
       () => assert.match(laptop.node.status().warnings.join(), /Ben is not being updated/),
       SOON

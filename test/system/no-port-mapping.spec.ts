@@ -26,7 +26,8 @@ describe(`the setting port-mapping${whyNot === undefined ? '' : ` (skipped: ${wh
 
   const nft = async ({ namespace }: LanHost, command: string) =>
     (await run('ip', ['netns', 'exec', namespace, 'nft', command])).stdout
-  const hasAsked = async (host: LanHost) => /packets [1-9]/.test(await nft(host, 'list table inet count'))
+  const hasSentRequests = async (host: LanHost) =>
+    /packets [1-9]/.test(await nft(host, 'list table inet count'))
   const start = async (host: LanHost, options = {}) => {
     const folder = await mkdtemp(join(tmpdir(), 'p2pnode-mapping-'))
     test.use({ [Symbol.asyncDispose]: () => rm(folder, { recursive: true, force: true, maxRetries: 5 }) })
@@ -49,9 +50,9 @@ describe(`the setting port-mapping${whyNot === undefined ? '' : ` (skipped: ${wh
     const ana = await start(quiet, { portMapping: false })
     const ben = await start(usual)
     await eventually(async () => (await ben.peers()).some(({ peerId }) => peerId === ana.peerId), WITHIN)
-    await eventually(() => hasAsked(usual), WITHIN)
+    await eventually(() => hasSentRequests(usual), WITHIN)
     await sleep(ONE_ROUND_MS)
-    assert.equal(await hasAsked(quiet), false)
+    assert.equal(await hasSentRequests(quiet), false)
   })
 
   it('is on by default, shows the mapped port in the status, and can be saved', async () => {

@@ -1,6 +1,6 @@
 /**
- * p2pnode as a package: built from a clean clone as npm does it for a package from git, packed by npm, and run with nothing but what it
- * says it depends on. install.spec.ts has npm fetch all that from its registry.
+ * Tests p2pnode as a package: built from a clean clone as npm builds a git dependency, packed by npm, and run with only its
+ * declared dependencies. install.spec.ts has npm fetch them from the registry instead.
  */
 import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'
@@ -15,7 +15,7 @@ import { requires } from '../support/platform.ts'
 const run = promisify(execFile)
 const ROOT = resolve(import.meta.dirname, '../..')
 
-/** One on the PATH from version 20 to 23. */
+/** Returns the path of a Node.js executable of version 20 to 23 on PATH, if there is one. */
 async function oldNode(): Promise<string | undefined> {
   for (const node of process.env.PATH!.split(delimiter).map(folder => join(folder, 'node')))
     if (existsSync(node) && /^v2[0-3]\./.test((await run(node, ['--version'])).stdout)) return node
@@ -26,7 +26,7 @@ describe('the package', function () {
   requires(this, 'POSIX tools')
   const test = perTest()
 
-  it('has all that it needs, and works under Node 20, as a program and as a library', async function () {
+  it('runs with only its declared dependencies, as a program under Node 20 and as a library that requires Node 24.15', async function () {
     if (!existsSync(join(ROOT, '.git'))) {
       ;(this.test as { title: string }).title += ' [skipped: this is no git checkout]'
       this.skip()
@@ -36,7 +36,7 @@ describe('the package', function () {
     const clone = join(folder, 'clone')
     await run('git', ['clone', '--quiet', '--depth=1', `file://${ROOT}`, clone])
     await symlink(join(ROOT, 'node_modules'), join(clone, 'node_modules'))
-    // By this variable a package from git knows what it is.
+    // The prepare script detects an install from git by this variable.
     const env = { ...process.env, npm_package_resolved: `git+file://${ROOT}` }
     await run(process.execPath, ['scripts/prepare.mjs'], { cwd: clone, env })
     await run('npm', ['pack', '--ignore-scripts', '--pack-destination', folder], { cwd: clone })
@@ -49,16 +49,16 @@ describe('the package', function () {
     const tarball = join(folder, `${name}-${version}.tgz`)
     await run('tar', ['-xzf', tarball, '--strip-components=1', '-C', join(modules, 'p2pnode')])
     for (const needed of Object.keys({ ...dependencies, ...optionalDependencies })) {
-      const there = join(ROOT, 'node_modules', needed)
-      if (!existsSync(there)) continue
+      const source = join(ROOT, 'node_modules', needed)
+      if (!existsSync(source)) continue
       await mkdir(dirname(join(modules, needed)), { recursive: true })
-      await symlink(there, join(modules, needed))
+      await symlink(source, join(modules, needed))
     }
 
     await installed.works()
     await writeFile(join(folder, 'library.js'), "await import('p2pnode'); await import('p2pnode/testnet')")
     await run(process.execPath, ['library.js'], { cwd: folder })
-    // A real old Node also lacks modules and exports, which must not fail first.
+    // A real old Node.js also lacks some modules and exports, whose import must not fail before the version check.
     const old = [(await oldNode()) ?? [process.execPath, '--require', './old.cjs']].flat()
     for (const entry of ['p2pnode', 'p2pnode/testnet']) {
       const args = [...old.slice(1), '--input-type=module', '-e', `import '${entry}'`]

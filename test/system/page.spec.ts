@@ -1,5 +1,5 @@
 /**
- * The page in Chromium, as somebody uses it, on real nodes.
+ * End-to-end tests of the web page in Chromium, on real nodes.
  */
 import assert from 'node:assert/strict'
 import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
@@ -13,7 +13,7 @@ import { freePort } from '../support/free-port.ts'
 import { perTest } from '../support/per-test.ts'
 
 const WITHIN_MS = 30_000
-/** Names that a page must only ever show. `/` is in no name. */
+/** Names that the page must only display, never interpret. A name cannot contain `/`. */
 const HOSTILE = [
   'summer <img src=x onerror=alert(1)>.txt',
   'summer "><script>alert(1)<%2fscript>.html',
@@ -30,7 +30,7 @@ describe('the page', () => {
   const resources = new AsyncDisposableStack()
   let browser: Browser
   let sharer: ProcessNode
-  let getter: ProcessNode
+  let downloader: ProcessNode
 
   before(async function () {
     this.timeout(120_000)
@@ -42,7 +42,7 @@ describe('the page', () => {
     }
     browser = resources.use(await launchChromium(chromium))
     const net = resources.use(await Testnet.start({ nodes: 2, topology: line, isolation: 'process' }))
-    ;[sharer, getter] = net.nodes as [ProcessNode, ProcessNode]
+    ;[sharer, downloader] = net.nodes as [ProcessNode, ProcessNode]
   })
 
   after(() => resources.disposeAsync())
@@ -61,7 +61,7 @@ describe('the page', () => {
     return (objects[0] as unknown as { url: string }).url
   }
 
-  /** Whatever a script of others does ends the test. */
+  /** Opens a node's page. Dialogs and errors, e.g. from an injected script, are collected in `faults`. */
   const open = async (node: ProcessNode, locale = 'en-GB'): Promise<{ page: Page; faults: string[] }> => {
     const faults: string[] = []
     const page = test.use(await browser.newPage({ locale }))
@@ -88,7 +88,7 @@ describe('the page', () => {
         .click()
   }
 
-  /** Each file contains its name. */
+  /** Drops files on `target`. Each file's content is its name. */
   const drop = async (target: Locator, ...names: string[]): Promise<void> => {
     const dataTransfer = await target.page().evaluateHandle(`(() => {
       const dropped = new DataTransfer()
@@ -106,16 +106,16 @@ describe('the page', () => {
   const audienceOf = async (name: string): Promise<unknown> =>
     (await sharer.shares()).find(each => each.name === name)?.to
 
-  it('says what a search covered, finds more, and keeps a doubtful text out of the address', async () => {
+  it('shows the search coverage, finds more results, and keeps a possibly secret query out of the URL', async () => {
     const net = test.use(await Testnet.start({ nodes: 2, isolation: 'process', node: { cachedEntries: 1 } }))
-    const [owner, asker] = net.nodes as [ProcessNode, ProcessNode]
+    const [owner, searcher] = net.nodes as [ProcessNode, ProcessNode]
     const names = ['banana-waffle.txt', ...Array.from({ length: 70 }, (_, i) => `${i}/waltz.txt`)]
     await share(owner, 'Music', Object.fromEntries(names.map(name => [name, name])))
     await eventually(
-      async () => assert.equal((await asker.search('size:>1GB')).done.coverage.filesCovered, 71),
+      async () => assert.equal((await searcher.search('size:>1GB')).done.coverage.filesCovered, 71),
       { within: WITHIN_MS }
     )
-    const { page, faults } = await open(asker)
+    const { page, faults } = await open(searcher)
     await searchFor(page, 'waltz')
     await page.getByText('50 files found.').waitFor()
     await page.getByRole('button', { name: 'Find more' }).click()
@@ -128,16 +128,16 @@ describe('the page', () => {
     assert.deepEqual(faults, [])
   })
 
-  it('finds the files of a filter that are not on the first page', async () => {
+  it('finds files that match a filter but are not on the first page of results', async () => {
     const names = [
       'the last slow polka of the night.jpg',
       ...Array.from({ length: 70 }, (_, i) => `${i}/polka.txt`)
     ]
     await share(sharer, 'Dances', Object.fromEntries(names.map(name => [name, name])))
-    await eventually(async () => assert.equal((await getter.search('polka night')).hits.length, 1), {
+    await eventually(async () => assert.equal((await downloader.search('polka night')).hits.length, 1), {
       within: WITHIN_MS
     })
-    const { page, faults } = await open(getter)
+    const { page, faults } = await open(downloader)
     await searchFor(page, 'polka')
     await page.getByText('50 files found.').waitFor()
     await page.getByText('Pictures', { exact: true }).click()
@@ -148,9 +148,9 @@ describe('the page', () => {
     assert.deepEqual(faults, [])
   })
 
-  it('opens by its code alone, previews a file without keeping or sharing it, and fetches another', async () => {
+  it('requires a login code, previews a file without saving or sharing it, and downloads another', async () => {
     await share(sharer, 'Lakes', { 'lake.txt': 'cold and <b>clear</b>', 'shore.txt': 'warm' })
-    const { page, faults } = await open(getter)
+    const { page, faults } = await open(downloader)
     await page.getByText(/^node0 shares \d+ items? with you\.$/).waitFor()
     assert.ok(!page.url().includes('#'), page.url())
 
@@ -163,9 +163,12 @@ describe('the page', () => {
     await page.keyboard.press('Enter')
     await page.getByRole('button', { name: 'Get shore.txt' }).click()
     await page.getByText('You have it').first().waitFor()
-    assert.equal(await readFile(join(getter.folder, 'downloads/shore.txt'), 'utf8'), 'warm')
-    assert.deepEqual(await readdir(join(getter.folder, 'downloads')), ['shore.txt'])
-    assert.doesNotMatch(JSON.stringify([await getter.shares(), await getter.downloads()]), /lake\.txt/)
+    assert.equal(await readFile(join(downloader.folder, 'downloads/shore.txt'), 'utf8'), 'warm')
+    assert.deepEqual(await readdir(join(downloader.folder, 'downloads')), ['shore.txt'])
+    assert.doesNotMatch(
+      JSON.stringify([await downloader.shares(), await downloader.downloads()]),
+      /lake\.txt/
+    )
     assert.deepEqual(faults, [])
 
     const plain = test.use(await browser.newPage())
@@ -173,15 +176,15 @@ describe('the page', () => {
     await plain.getByText('p2pnode open').waitFor()
   }).timeout(120_000)
 
-  it('shows names and files of others as text, whatever they are', async () => {
+  it('renders hostile names and files from peers as inert text', async () => {
     const files = Object.fromEntries(HOSTILE.map((name, i) => [name, `<script>alert(${i})</script>`]))
     await share(sharer, 'Summer', { ...files, 'summer.svg': SCRIPT_IN_SVG })
-    const { page, faults } = await open(getter)
+    const { page, faults } = await open(downloader)
     await page.getByRole('searchbox').fill('summer')
     await page.keyboard.press('Enter')
     const rows = page.locator('.hit')
     await page.getByRole('button', { name: 'Contents of Summer' }).click()
-    // The folder is one, too.
+    // The folder has a row too.
     await eventually(async () => (await rows.count()) === HOSTILE.length + 2, {
       within: WITHIN_MS,
       what: 'all hits'
@@ -204,7 +207,7 @@ describe('the page', () => {
     assert.deepEqual(faults, [])
   }).timeout(120_000)
 
-  it('hands a folder over with a code, chosen without typing its path, and names what is left out', async () => {
+  it('sends a folder from the folder picker by code, and lists the files that were left out', async () => {
     const path = join(sharer.folder, 'mail')
     await mkdir(path)
     await writeFile(join(path, 'letter.txt'), 'dear friend')
@@ -222,7 +225,7 @@ describe('the page', () => {
     await sending.getByText('mail/.env was left out because it may contain credentials.').waitFor()
     const code = (await sending.locator('.spoken').textContent()) ?? ''
 
-    const { page: getting } = await open(getter)
+    const { page: getting } = await open(downloader)
     // The download ends before the page has the response that describes its start.
     await getting.route('**/downloads', async route => {
       if (route.request().method() !== 'POST') return await route.continue()
@@ -232,14 +235,14 @@ describe('the page', () => {
       await getting.getByRole('link', { name: 'Home' }).click()
       await route.fulfill({ response })
     })
-    // As somebody types it who has heard it.
+    // Types the code as a user would who has only heard it.
     await getting.getByRole('searchbox').fill(code.replaceAll('-', ' ').toUpperCase())
     await getting.keyboard.press('Enter')
     await getting.waitForResponse(response => response.request().method() === 'POST')
     await getting.waitForURL(/transfers/)
     await getting.getByText(/^Downloaded. 11 B/).waitFor()
     await sending.getByText('node1 received everything.').waitFor()
-    assert.equal(await readFile(join(getter.folder, 'downloads/mail/letter.txt'), 'utf8'), 'dear friend')
+    assert.equal(await readFile(join(downloader.folder, 'downloads/mail/letter.txt'), 'utf8'), 'dear friend')
   }).timeout(120_000)
 
   it('joins the bootstrap node of a pasted command to find the sender', async () => {
@@ -248,17 +251,17 @@ describe('the page', () => {
     const [data, downloads] = [join(sharer.folder, 'far-data'), join(sharer.folder, 'far-downloads')]
     await using sender = await createNode({ data, downloads, lan: false, listen: '127.0.0.1:0' })
     const [address] = sender.node.status().addresses
-    const { page } = await open(getter)
+    const { page } = await open(downloader)
     const signal = AbortSignal.timeout(WITHIN_MS)
     for await (const event of sender.node.send({ paths: [path] }, { signal })) {
       if (event.type !== 'code') continue
       await page.getByRole('searchbox').fill(`${event.command} --bootstrap ${address}`)
       await page.keyboard.press('Enter')
     }
-    assert.equal(await readFile(join(getter.folder, 'downloads/far.txt'), 'utf8'), 'from afar')
+    assert.equal(await readFile(join(downloader.folder, 'downloads/far.txt'), 'utf8'), 'from afar')
   })
 
-  it('asks before it shares a drop, lists each item, and keeps a withdrawn one withdrawn', async () => {
+  it('asks for the audience of dropped files, lists each file, and does not reshare an unshared file on a later drop', async () => {
     const { page } = await open(sharer)
     const questions: string[] = []
     page.removeAllListeners('dialog').on('dialog', dialog => {
@@ -281,7 +284,7 @@ describe('the page', () => {
     await drop(page.getByRole('dialog'), 'fish.txt', 'id_rsa')
     await shareWith(page, 'Everyone')
     await page.getByText('Who may see fish.txt and 1 more?').waitFor()
-    await eventually(async () => (await getter.search('fish')).hits.length === 1, { within: WITHIN_MS })
+    await eventually(async () => (await downloader.search('fish')).hits.length === 1, { within: WITHIN_MS })
     assert.deepEqual([await audienceOf('postcard.txt'), await audienceOf('payslip.txt')], ['lan', undefined])
     assert.match(questions.join(), /The copy made for sharing stays in .*dropped.payslip\.txt/)
     await shareWith(page, 'This network')
@@ -293,7 +296,7 @@ describe('the page', () => {
     await page.getByText('postcard.txt was left out: it does not exist').waitFor()
   }).timeout(120_000)
 
-  it('sends what is dropped on the send area, shares none of it, and deletes its copy', async () => {
+  it('sends a file dropped on the send area without sharing it, and deletes the temporary file afterwards', async () => {
     const { page } = await open(sharer, 'es-ES')
     await page.getByRole('button', { name: /^node0/ }).waitFor()
     await drop(page.getByRole('button', { name: 'Elegir un archivo' }), 'passport.txt')
@@ -301,8 +304,8 @@ describe('the page', () => {
     await page.getByText('Solo para quien tenga su código.').waitFor()
     const [listed] = (await sharer.cli('shares')).objects
     assert.partialDeepStrictEqual(listed, { sends: [{ name: 'passport.txt' }] })
-    assert.deepEqual((await getter.search('passport')).hits, [])
-    assert.equal(await readFile((await getter.get({ target })).path, 'utf8'), 'passport.txt')
+    assert.deepEqual((await downloader.search('passport')).hits, [])
+    assert.equal(await readFile((await downloader.get({ target })).path, 'utf8'), 'passport.txt')
     const isDeleted = async (): Promise<boolean> =>
       (await readdir(join(sharer.folder, 'downloads'))).every(name => name === 'dropped')
     await eventually(isDeleted, { within: WITHIN_MS })
@@ -319,17 +322,17 @@ describe('the page', () => {
     assert.equal(await audienceOf('Taxes'), undefined)
     await shareWith(page, 'Only node1')
     await page.getByLabel('Visible to: Taxes').waitFor()
-    assert.deepEqual(await audienceOf('Taxes'), [getter.peerId])
+    assert.deepEqual(await audienceOf('Taxes'), [downloader.peerId])
   }).timeout(120_000)
 
-  it('says when the node is gone, and goes on by itself when it is back', async () => {
+  it('reports that the node has stopped, and reconnects automatically when it restarts', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'p2pnode-page-'))
     test.use({ [Symbol.asyncDispose]: () => rm(folder, { recursive: true, force: true, maxRetries: 5 }) })
     const own = ['--data', join(folder, 'data'), '--downloads', join(folder, 'downloads')]
-    const alone = ['--listen', '/ip4/127.0.0.1/tcp/0', '--no-lan', '--no-dht', '--no-dial']
+    const isolated = ['--listen', '/ip4/127.0.0.1/tcp/0', '--no-lan', '--no-dht', '--no-dial']
     const api = ['--api', `127.0.0.1:${await freePort()}`]
     const begin = async (): Promise<ProgramRun> => {
-      const run = test.use(new ProgramRun(['start', '--json', '--name', 'ana', ...own, ...alone, ...api]))
+      const run = test.use(new ProgramRun(['start', '--json', '--name', 'ana', ...own, ...isolated, ...api]))
       await run.line(({ type }) => type === 'ready', WITHIN_MS)
       return run
     }

@@ -1,5 +1,5 @@
 /**
- * How a node asks for a port of its router: `miniupnpd`, and false routers on this machine.
+ * Tests port mapping against `miniupnpd` and against fake routers on this machine.
  */
 import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'
@@ -24,8 +24,8 @@ const ignore = (): void => {}
 const source = (name: string): string =>
   JSON.stringify(new URL(`../../src/adapters/libp2p/reach/router/${name}.ts`, import.meta.url).href)
 
-/** Maps the port on which it listens, prints the mapping, and releases it after the first connection. */
-const ask = (way: string): string => `
+/** Returns a script that maps its listening port, prints the mapping, and releases it after the first connection. */
+const mappingScript = (way: string): string => `
   const { ${way} } = await import(${source(way === 'findUpnp' ? 'upnp' : 'nat-pmp')})
   const { MappingKeeper } = await import(${source('mapping-keeper')})
   const keeper = new MappingKeeper(console.error, [${way}])
@@ -40,13 +40,14 @@ const ask = (way: string): string => `
   await keeper.refresh(home, 1, AbortSignal.timeout(15000))
   console.log(keeper.held.router.ip, keeper.held.port, keeper.held.hasUdp)`
 
-const CALL = `const [host, port] = process.argv.slice(1)
+const DIAL_SCRIPT = `const [host, port] = process.argv.slice(1)
   const s = require('node:net').connect({ port: Number(port), host })
   s.setTimeout(1500, () => s.destroy(new Error('silence'))).once('connect', () => s.setTimeout(0))
   s.on('data', d => process.stdout.write(d)).on('error', e => process.stdout.write(e.code ?? e.message))`
 
-async function call({ namespace }: LanHost, ...place: string[]): Promise<string> {
-  return (await run('ip', ['netns', 'exec', namespace, process.execPath, '-e', CALL, ...place])).stdout
+async function dial({ namespace }: LanHost, ...endpoint: string[]): Promise<string> {
+  return (await run('ip', ['netns', 'exec', namespace, process.execPath, '-e', DIAL_SCRIPT, ...endpoint]))
+    .stdout
 }
 
 describe(`a router that maps ports${whyNot === undefined ? '' : ` (skipped: ${whyNot})`}`, () => {
@@ -55,22 +56,30 @@ describe(`a router that maps ports${whyNot === undefined ? '' : ` (skipped: ${wh
   })
 
   for (const way of ['findNatPmp', 'findUpnp']) {
-    it(`hands one on, and takes it back, when asked with ${way}`, async () => {
+    it(`forwards a port and releases it again, using ${way}`, async () => {
       await using internet = await Internet.create({ homes: ['mapping'], servers: 1 })
       const [home, server] = [internet.homes[0], internet.servers[0]] as [LanHost, LanHost]
-      const script = ['--input-type=module', '--disable-warning=ExperimentalWarning', '-e', ask(way)]
-      const asking = run('ip', ['netns', 'exec', home.namespace, process.execPath, ...script])
-      const said = await Promise.race([once(asking.child.stdout as NodeJS.ReadableStream, 'data'), asking])
-      assert.equal(String(said), '11.2.0.1 4801 true\n')
-      assert.equal(await call(server, '11.2.0.1', '4801'), 'hello')
-      assert.match((await asking).stdout, /released/)
-      assert.equal(await call(server, '11.2.0.1', '4801'), 'silence')
+      const script = [
+        '--input-type=module',
+        '--disable-warning=ExperimentalWarning',
+        '-e',
+        mappingScript(way)
+      ]
+      const mapping = run('ip', ['netns', 'exec', home.namespace, process.execPath, ...script])
+      const output = await Promise.race([
+        once(mapping.child.stdout as NodeJS.ReadableStream, 'data'),
+        mapping
+      ])
+      assert.equal(String(output), '11.2.0.1 4801 true\n')
+      assert.equal(await dial(server, '11.2.0.1', '4801'), 'hello')
+      assert.match((await mapping).stdout, /released/)
+      assert.equal(await dial(server, '11.2.0.1', '4801'), 'silence')
     })
   }
 })
 
-/** Answers a search from `address` with that location. */
-async function answerSearches(stack: AsyncDisposableStack, address: string, location: string): Promise<void> {
+/** Responds to SSDP searches on `address` with `location`. */
+async function serveSsdp(stack: AsyncDisposableStack, address: string, location: string): Promise<void> {
   const socket = createSocket('udp4')
   const answer = `HTTP/1.1 200 OK\r\nLocation: ${location}\r\n\r\n`
   socket.on('message', (_, { port, address }) => socket.send(answer, port, address))
@@ -79,7 +88,7 @@ async function answerSearches(stack: AsyncDisposableStack, address: string, loca
   stack.defer(() => void socket.close())
 }
 
-/** @returns its URL */
+/** Starts an HTTP server on `address` and returns its URL. */
 async function serve(
   stack: AsyncDisposableStack,
   address: string,
@@ -94,18 +103,18 @@ async function serve(
   return `http://${address}:${(server.address() as AddressInfo).port}/`
 }
 
-const described = (control: string): string => `<?xml version="1.0"?><root><device><serviceList><service>
+const descriptionXml = (control: string): string => `<?xml version="1.0"?><root><device><serviceList><service>
   <serviceType>urn:schemas-upnp-org:service:WANIPConnection:1</serviceType><controlURL>${control}</controlURL>
   </service></serviceList></device></root>`
 
-describe(`who answers in place of a router${process.platform === 'linux' ? '' : ' (skipped: needs 127.0.7.1)'}`, () => {
+describe(`a hostile device that poses as a router${process.platform === 'linux' ? '' : ' (skipped: needs 127.0.7.1)'}`, () => {
   before(function () {
     if (process.platform !== 'linux') this.skip()
   })
 
   const cases: Record<string, (other: string) => RequestListener> = {
     'names another machine that is to be asked for ports': other => (_, response) =>
-      response.end(described(other)),
+      response.end(descriptionXml(other)),
     'leads on to another machine': other => (_, response) =>
       response.writeHead(302, { location: other }).end(),
     'never stops talking': () => (_, response) => {
@@ -118,33 +127,33 @@ describe(`who answers in place of a router${process.platform === 'linux' ? '' : 
     'says nothing': () => () => undefined
   }
   for (const [what, answer] of Object.entries(cases)) {
-    it(`gets nowhere when it ${what}`, async () => {
+    it(`is rejected, and no other host is contacted, when it ${what}`, async () => {
       await using stack = new AsyncDisposableStack()
-      const asked: string[] = []
+      const requested: string[] = []
       const other = await serve(stack, OTHER, ({ url = '' }, response) => {
-        asked.push(url)
+        requested.push(url)
         response.end()
       })
-      await answerSearches(stack, ROUTER, await serve(stack, ROUTER, answer(other)))
+      await serveSsdp(stack, ROUTER, await serve(stack, ROUTER, answer(other)))
       await assert.rejects(findUpnp(HOME, AbortSignal.timeout(30_000), ignore))
-      assert.deepEqual(asked, [])
+      assert.deepEqual(requested, [])
     })
   }
 
-  it('is not believed when its description lies elsewhere, nor when it is not the router', async () => {
+  it('is ignored if its description URL is on another host, or if it is not the gateway', async () => {
     await using stack = new AsyncDisposableStack()
-    const asked: string[] = []
+    const requested: string[] = []
     const other = await serve(stack, OTHER, ({ url = '' }, response) => {
-      asked.push(url)
-      response.end(described('/control'))
+      requested.push(url)
+      response.end(descriptionXml('/control'))
     })
-    await answerSearches(stack, ROUTER, other)
-    await answerSearches(stack, OTHER, other)
+    await serveSsdp(stack, ROUTER, other)
+    await serveSsdp(stack, OTHER, other)
     await assert.rejects(findUpnp(HOME, AbortSignal.timeout(30_000), ignore), /TimeoutError|timed out after/)
-    assert.deepEqual(asked, [])
+    assert.deepEqual(requested, [])
   })
 
-  it('is no router when its NAT-PMP answers are too short', async () => {
+  it('is ignored if its NAT-PMP responses are too short', async () => {
     await using stack = new AsyncDisposableStack()
     const socket = createSocket('udp4')
     socket.on('message', (_, { port, address }) => socket.send(Buffer.from([0, 128, 0, 0]), port, address))
@@ -163,10 +172,10 @@ class MockRouter {
   ip = '11.2.0.1'
   /** Clients by protocol and external port. */
   readonly table = new Map<string, string>()
-  /** The first of two WAN services is down, and reports its last address. */
+  /** Whether the first of two WAN services is down and still reports its last address. */
   hasDeadService = false
   isDown = false
-  /** The error code for a request to add a mapping. */
+  /** Returns the error code with which to refuse a new mapping, or undefined to accept it. */
   refuse: (request: { protocol: string; lease: string; key: string }) => number | undefined = () => undefined
 
   own(): string[] {
@@ -177,11 +186,11 @@ class MockRouter {
     const body = String(await request.toArray())
     if (this.isDown) response.destroy()
     else if (request.url === '/')
-      response.end((this.hasDeadService ? described('/dead') : '') + described('/live'))
-    else response.end(this.#answer(body, request.url === '/dead'))
+      response.end((this.hasDeadService ? descriptionXml('/dead') : '') + descriptionXml('/live'))
+    else response.end(this.#respond(body, request.url === '/dead'))
   }
 
-  #answer(body: string, isDead: boolean): string {
+  #respond(body: string, isDead: boolean): string {
     const value = (name: string): string => new RegExp(`<New${name}>([^<]*)`).exec(body)?.[1] ?? ''
     const protocol = value('Protocol')
     const key = `${protocol} ${value('ExternalPort')}`
@@ -219,12 +228,12 @@ describe(`port mapping${process.platform === 'linux' ? '' : ' (skipped: needs 12
     stack = new AsyncDisposableStack()
     router = new MockRouter()
     keeper = new MappingKeeper(ignore, [findUpnp])
-    await answerSearches(stack, ROUTER, await serve(stack, ROUTER, router.onRequest))
+    await serveSsdp(stack, ROUTER, await serve(stack, ROUTER, router.onRequest))
   })
   afterEach(() => stack.disposeAsync())
 
   for (const taken of BOTH) {
-    it(`keeps one other port for TCP and UDP when ${taken} is taken, and releases it`, async () => {
+    it(`maps one stable alternative port for TCP and UDP when ${taken} is taken, and releases it`, async () => {
       router.table.set(taken, OTHER)
       await refresh(0)
       const first = heldPorts()
@@ -236,7 +245,7 @@ describe(`port mapping${process.platform === 'linux' ? '' : ' (skipped: needs 12
     })
   }
 
-  it('releases the rest of a mapping whose port another device has taken, and leaves that one', async () => {
+  it("moves to a new port when another device takes its TCP port, and leaves that device's mapping alone", async () => {
     await refresh(0)
     router.table.set('TCP 4801', OTHER)
     await refresh(10)
@@ -244,7 +253,7 @@ describe(`port mapping${process.platform === 'linux' ? '' : ' (skipped: needs 12
     assert.equal(router.table.get('TCP 4801'), OTHER)
   })
 
-  it('keeps its port when the router reports a conflict with the mapping itself', async () => {
+  it("keeps its port when the router reports a conflict with the node's own mapping", async () => {
     router.refuse = ({ key }) => (router.table.has(key) ? 718 : undefined)
     await refresh(0)
     await refresh(10)

@@ -1,5 +1,5 @@
 /**
- * Commands and settings that can publish, run in this process with real nodes on loopback.
+ * Tests the commands and settings that can publish files, in this process with real nodes on loopback.
  */
 
 import assert from 'node:assert/strict'
@@ -52,13 +52,13 @@ describe('Publishing from the command line', function () {
       P2PNODE_NO_LAN: '1',
       ...variables
     }
-    const world = aWorld({ env, home, signal: interrupt.signal })
-    const ended = run(args, world)
+    const context = aWorld({ env, home, signal: interrupt.signal })
+    const ended = run(args, context)
     const stop = async (): Promise<void> => {
       interrupt.abort()
       await ended
     }
-    return { printed: world.printed, ended, [Symbol.asyncDispose]: stop }
+    return { printed: context.printed, ended, [Symbol.asyncDispose]: stop }
   }
 
   async function started(args: string[], variables?: Record<string, string>): Promise<Command> {
@@ -67,7 +67,7 @@ describe('Publishing from the command line', function () {
     return running
   }
 
-  /** Runs a command to its end. */
+  /** Runs a command to completion and returns its stdout and stderr. */
   async function output(...args: string[]): Promise<string> {
     const { ended, printed } = command(args)
     await ended
@@ -194,7 +194,7 @@ describe('Publishing from the command line', function () {
     assert.match(await output('share', moved, '--with-private', '--wait'), /pub2 +4 /)
   })
 
-  it('says what stays public after put, and withholds copies of what it decrypts', async () => {
+  it('reports which content stays public after put, and withholds duplicates of decrypted downloads', async () => {
     const [listed, put] = [await nodes.write('listed', 'listed'), await nodes.write('put', 'put')]
     await using _node = await started(['start', '--config', await nodes.write('l.yaml', 'share: [listed]')])
     await output('scan')
@@ -223,7 +223,7 @@ describe('Publishing from the command line', function () {
     assert.match(await output('scan'), /not shared: .*inbox.copy: it was received privately/)
   })
 
-  it('says what is still shared after Ctrl-C', async () => {
+  it('reports that a path is still shared after Ctrl-C', async () => {
     await using _node = await started(['start'])
     for (const args of [['share', '--wait'], ['put']]) {
       const path = await nodes.write(`slow-${args[0]}`, 'slow')
@@ -239,7 +239,7 @@ describe('Publishing from the command line', function () {
     }
   })
 
-  it('says that a restricted share stays restricted at start, and that a cid is blocked', async () => {
+  it('reports that a restricted share stays restricted at start, and that a cid is blocked', async () => {
     const earlier = await nodes.start(user)
     const { path } = await earlier.node.share(await nodes.write('few', 'few'), { to: [other.peerId] })
     await earlier.stop()

@@ -1,5 +1,5 @@
 /**
- * What the README tells a newcomer to type, typed.
+ * Runs the commands and examples in the README as written.
  */
 import assert from 'node:assert/strict'
 import { type ChildProcess, spawn } from 'node:child_process'
@@ -14,7 +14,7 @@ import { requires } from '../support/platform.ts'
 
 const ROOT = resolve(import.meta.dirname, '../..')
 
-/** Fenced blocks of one language, in order. */
+/** Returns a page's fenced code blocks of one language, in order. */
 async function blocks(language: string, page = 'README.md'): Promise<string[]> {
   const text = await readFile(join(ROOT, page), 'utf8')
   return [...text.matchAll(/^```(\w+)\n([\s\S]*?)^```$/gm)]
@@ -39,7 +39,7 @@ describe('the README', function () {
 
   afterEach(async () => {
     for (const { child } of shells) {
-      // The whole group: the shell, npm and the node.
+      // Kills the process group: the shell, npm and the node.
       if (child.exitCode === null && child.signalCode === null)
         process.kill(-(child.pid as number), 'SIGTERM')
     }
@@ -47,7 +47,7 @@ describe('the README', function () {
     await rm(folder, { recursive: true, force: true, maxRetries: 5 })
   })
 
-  /** Runs a block as pasted, but in folders and on ports of its own. */
+  /** Runs a code block as if it were pasted into a shell, but with temporary folders and ports. */
   function paste(script: string, env: Record<string, string> = {}): Shell {
     const own = { P2PNODE_API: '127.0.0.1:0', P2PNODE_LISTEN: '/ip4/127.0.0.1/tcp/0', P2PNODE_LAN: '0' }
     const child = spawn('sh', ['-ec', script.replaceAll('/tmp/p2p', folder)], {
@@ -63,20 +63,20 @@ describe('the README', function () {
     return shell
   }
 
-  /** Waits until `shell` says `pattern`; gives its first group. */
-  async function says(shell: Shell, pattern: RegExp): Promise<string> {
-    const hasSaid = (): boolean => pattern.test(shell.output())
-    await eventually(hasSaid, { within: 30_000, what: `${pattern}` })
+  /** Waits until the output of `shell` matches `pattern`, and returns the first capture group. */
+  async function waitForOutput(shell: Shell, pattern: RegExp): Promise<string> {
+    const isPrinted = (): boolean => pattern.test(shell.output())
+    await eventually(isPrinted, { within: 30_000, what: `${pattern}` })
     return pattern.exec(shell.output())?.[1] ?? ''
   }
 
-  async function ends(shell: Shell): Promise<number> {
+  async function exitCodeOf(shell: Shell): Promise<number> {
     if (shell.child.exitCode === null) await once(shell.child, 'exit')
     return shell.child.exitCode as number
   }
 
   /** Runs a printed command, with its placeholder filled in. It opens no browser, and a further node gets its own data folder. */
-  async function follow(hint: string): Promise<void> {
+  async function runHint(hint: string): Promise<void> {
     const command = hint
       .replace('ROW', '1')
       .replace(/FOLDER|PATH/, join(folder, 'Photos'))
@@ -84,43 +84,47 @@ describe('the README', function () {
     const shell = paste(command.replaceAll(folder, '/tmp/p2p'), {
       P2PNODE_DATA: join(folder, `other-${shells.length}`)
     })
-    if (hint.includes('--bootstrap')) await says(shell, /join it/)
-    else assert.equal(await ends(shell), 0, `${command}: ${shell.output()}`)
+    if (hint.includes('--bootstrap')) await waitForOutput(shell, /join it/)
+    else assert.equal(await exitCodeOf(shell), 0, `${command}: ${shell.output()}`)
   }
 
-  it('has no other blocks than those that are run here', async () => {
+  it('contains only the code blocks that are tested here', async () => {
     const [run, test, ...more] = await blocks('sh')
     // Windows PowerShell 5.1 has no `&&`.
     assert.deepEqual([run, test], ['npm ci\nnpm start', 'npm ci\nnpm test'])
     assert.deepEqual([more.length, (await blocks('console')).length, (await blocks('ts')).length], [3, 1, 2])
   })
 
-  it('has its second command run by the gate', async () => {
+  it('has a test command that the CI script runs', async () => {
     const gate = await readFile(join(ROOT, '.ci/run'), 'utf8')
     assert.ok(gate.includes((await blocks('sh'))[1]!.replace('\n', ' && ')))
   })
 
-  it('shows how to hand a file to somebody, with no node running', async () => {
+  it('shows how to send a file without a running node', async () => {
     const send = (await blocks('sh'))[4]!
     const port = await freePort()
     const sending = paste(send, {
       P2PNODE_DATA: join(folder, 'ana'),
       P2PNODE_LISTEN: `/ip4/127.0.0.1/tcp/${port}`
     })
-    const command = await says(sending, /^(p2pnode get .*)$/m)
+    const command = await waitForOutput(sending, /^(p2pnode get .*)$/m)
     const getting = paste(`bin/${command}`, {
       P2PNODE_DATA: join(folder, 'bob'),
       P2PNODE_DOWNLOADS: join(folder, 'got'),
       P2PNODE_BOOTSTRAP: `127.0.0.1:${port}`
     })
-    assert.deepEqual([await ends(getting), await ends(sending)], [0, 0], getting.output() + sending.output())
+    assert.deepEqual(
+      [await exitCodeOf(getting), await exitCodeOf(sending)],
+      [0, 0],
+      getting.output() + sending.output()
+    )
     assert.deepEqual(await readFile(join(folder, 'got/README.md')), await readFile(join(ROOT, 'README.md')))
   }).timeout(120_000)
 
   it('starts a node with its first command', async () => {
-    // `npm ci` would remove this test's dependencies; the gate runs it on a clean checkout.
+    // `npm ci` would remove this test's dependencies. CI runs it on a clean checkout.
     const start = (await blocks('sh'))[0]!.replace('npm ci\n', '')
-    await says(paste(start, { P2PNODE_DATA: join(folder, 'ana') }), /join it\s+\S+ --bootstrap/)
+    await waitForOutput(paste(start, { P2PNODE_DATA: join(folder, 'ana') }), /join it\s+\S+ --bootstrap/)
   }).timeout(120_000)
 
   it('shares, searches and gets between two nodes, with the printed output and hints', async function () {
@@ -134,10 +138,10 @@ describe('the README', function () {
         .trim()
     try {
       const started = paste(start!.replaceAll('4811', String(await freePort())))
-      assert.equal(await ends(started), 0, started.output())
+      assert.equal(await exitCodeOf(started), 0, started.output())
       let printed = started.output()
       for (const [, command, output] of (await blocks('console'))[0]!.matchAll(/^\$ (.*)\n([^$]*)/gm)) {
-        // Search results have another layout in a pipe.
+        // Search results have a different layout when they are piped.
         const atTerminal = `script -qec 'stty cols 80; ${command}' /dev/null`
         const shell = paste(command!.includes(' search ') ? atTerminal : `${command} 2>&1`)
         assert.deepEqual(
@@ -154,10 +158,10 @@ describe('the README', function () {
         printed
       )
       await mkdir(join(folder, 'Photos'))
-      for (const hint of hints) if (!/ stop\b/.test(hint)) await follow(hint)
+      for (const hint of hints) if (!/ stop\b/.test(hint)) await runHint(hint)
       assert.deepEqual(await readFile(join(folder, 'LICENSE')), await readFile(join(ROOT, 'LICENSE')))
     } finally {
-      assert.equal(await ends(paste(stop!)), 0)
+      assert.equal(await exitCodeOf(paste(stop!)), 0)
     }
   }).timeout(120_000)
 
@@ -165,20 +169,20 @@ describe('the README', function () {
     const spec = join(ROOT, 'test', `readme-${process.pid}.spec.ts`)
     await writeFile(spec, (await blocks('ts'))[0]!)
     const shell = paste(`npx mocha "${spec}"`)
-    assert.equal(await ends(shell).finally(() => rm(spec)), 0, shell.output())
-    await says(shell, /1 passing/)
+    assert.equal(await exitCodeOf(shell).finally(() => rm(spec)), 0, shell.output())
+    await waitForOutput(shell, /1 passing/)
   }).timeout(120_000)
 
-  it('leads to a ring of three that adds up, from any of them', async () => {
+  it('leads to a tutorial whose ring of three nodes gives the same sum from each node', async () => {
     const [ring] = (await blocks('sh', 'docs/teaching/sums.md')) as [string]
     const shell = paste(ring, { PATH: `${join(ROOT, 'bin')}:${process.env.PATH}` })
-    assert.equal(await ends(shell), 0, shell.output())
+    assert.equal(await exitCodeOf(shell), 0, shell.output())
     assert.deepEqual(shell.output().match(/^108\.75$/gm)?.length, 3, shell.output())
     assert.match(shell.output(), /^12D3\w+ +1 +100$/m)
     assert.match(shell.output(), /3 nodes in /)
   }).timeout(120_000)
 
-  it('shows a library that works as written', async () => {
+  it('shows a library example that works as written', async () => {
     const program = (await blocks('ts'))[1]!
     const script = join(ROOT, 'test', `readme-${process.pid}.ts`)
     await writeFile(
@@ -188,7 +192,7 @@ describe('the README', function () {
     try {
       await mkdir(folder, { recursive: true })
       const shell = paste(`node --conditions=p2pnode-source ${script}`)
-      assert.equal(await ends(shell), 0, shell.output())
+      assert.equal(await exitCodeOf(shell), 0, shell.output())
     } finally {
       await rm(script)
     }

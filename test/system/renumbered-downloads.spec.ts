@@ -23,7 +23,7 @@ async function shareAlbum(stack: AsyncDisposableStack, count: number, size: numb
 describe('Downloads on a disk with unusual inode numbers', function () {
   this.timeout(120_000)
 
-  it('are served from a pool after their author has left', async function () {
+  it('are served from a mergerfs pool after their author goes offline', async function () {
     requires(this, 'root and mergerfs')
     await using stack = new AsyncDisposableStack()
     const downloads = await mountPool(stack)
@@ -52,7 +52,7 @@ describe('Downloads on a disk with unusual inode numbers', function () {
     }
     await eventually(isSettled, SOON)
     const paths = [...files.keys()].map(name => join(path, name))
-    // A file whose date is less than two seconds old gets its stamp only at the next check.
+    // A file modified less than two seconds ago gets its stamp only at the next check.
     const { mtimeMs } = await stat(paths[7]!)
     await eventually(() => Date.now() > mtimeMs + 3_000, SOON)
 

@@ -59,7 +59,7 @@ describe('A share on an exFAT disk that is plugged in again', function () {
     assert.ok(read < 24e6, `${read} bytes were read`)
   })
 
-  it('gives no file the content of another with the same size and date', async () => {
+  it('does not confuse files that have the same size and modification time', async () => {
     await using stack = new AsyncDisposableStack()
     const { nodes, folder, paths, cids } = await shareAndReplug(stack, 50_000, () => DATE_S)
     const renamed = join(folder, 'renamed.wav')

@@ -64,7 +64,7 @@ describe(`a selection on the page${chromium === undefined ? ' [skipped: no chrom
     assert.deepEqual(await saved('Films'), ['1.bin', '3.bin'])
   })
 
-  it('arrives completely although the page is closed at once', async () => {
+  it('is downloaded completely even if the page is closed immediately', async () => {
     const page = await openPage(browser, ben, faults)
     await page.goto(`${ben.api}/#/browse?at=${ana.peerId}&path=Files`)
     await page.getByLabel('Select note 0.txt').check()

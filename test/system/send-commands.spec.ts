@@ -1,5 +1,5 @@
 /**
- * Commands with codes that share a data folder or write to a pipe, with no node running.
+ * Tests `send`, `get` and `cat` without a running node, when they share a data folder or write to a pipe.
  */
 
 import assert from 'node:assert/strict'
@@ -11,7 +11,7 @@ import { getSent, receiverOf, send } from '../network/send-nodes.ts'
 import { requires } from '../support/platform.ts'
 import { codeOf, type SendCommands, SOON_MS, sendCommands } from '../support/send-commands.ts'
 
-describe('commands with codes and no running node', function () {
+describe('send, get and cat with a code and no running node', function () {
   this.timeout(SOON_MS)
   let commands: SendCommands
   before(async () => {
@@ -19,7 +19,7 @@ describe('commands with codes and no running node', function () {
   })
   after(() => commands[Symbol.asyncDispose]())
 
-  it('outlive the command that started first', async function () {
+  it('keep running after the first command on the same data folder exits', async function () {
     requires(this, 'POSIX file names')
     const { nodes, hub, run } = commands
     const photos = await Promise.all(
@@ -42,7 +42,7 @@ describe('commands with codes and no running node', function () {
     await incoming.ended
   })
 
-  it('confirm a printed file only when the pipe took it, and keep no copy', async function () {
+  it('confirm a printed file only after the pipe has accepted it, and leave no local copy', async function () {
     requires(this, 'a POSIX shell')
     const { nodes, hub, run } = commands
     const sent = await send(hub, [await nodes.write('note', 'dear bob')])

@@ -1,5 +1,5 @@
 /**
- * `send --web`: a machine that has no p2pnode gets files with what every phone has.
+ * Tests `send --web`, which lets a device without p2pnode download files in a browser.
  */
 import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'
@@ -14,7 +14,7 @@ import { perTest } from '../support/per-test.ts'
 const SOON_MS = 60_000
 const run = promisify(execFile)
 
-describe(`send to a phone in the LAN${ifLan}`, function () {
+describe(`send to a phone on the LAN${ifLan}`, function () {
   this.timeout(120_000)
   const test = perTest()
   let folder: string
@@ -38,7 +38,7 @@ describe(`send to a phone in the LAN${ifLan}`, function () {
     return { sending, url: (await sending.line<{ url: string }>(({ type }) => type === 'web', SOON_MS)).url }
   }
 
-  /** Status and body. */
+  /** Requests `url` with curl from the phone's host, and returns the status and body. */
   const phone = async (url: string, ...args: string[]): Promise<[status: string, body: Buffer]> => {
     const [command = '', ...prefix] = on(1)
     const path = join(folder, 'answer')
@@ -47,7 +47,7 @@ describe(`send to a phone in the LAN${ifLan}`, function () {
     return [stdout, await readFile(path)]
   }
 
-  it('shows a page there, gives the file to nobody without the address, and reports it as sent', async () => {
+  it('serves a download page, serves the file only at its secret URL, and reports it as sent', async () => {
     const path = join(folder, 'lake <b>.jpg')
     const content = Buffer.alloc(5 * 1024 * 1024 + 7, 'lake')
     await writeFile(path, content)
@@ -64,12 +64,12 @@ describe(`send to a phone in the LAN${ifLan}`, function () {
     assert.deepEqual([status, end], ['206', content.subarray(5242880)], 'its end alone is not all of it')
     assert.ok(content.equals((await phone(file))[1]))
     await sending.line(
-      ({ receivers: [who] = [] }: { receivers?: { hasAll: boolean }[] }) => who?.hasAll === true,
+      ({ receivers: [receiver] = [] }: { receivers?: { hasAll: boolean }[] }) => receiver?.hasAll === true,
       SOON_MS
     )
   })
 
-  it('makes one archive of a folder', async () => {
+  it('serves a folder as one ZIP archive, with range requests', async () => {
     const summer = join(folder, 'Summer')
     await mkdir(join(summer, 'Iceland'), { recursive: true })
     await writeFile(join(summer, 'Iceland', 'lago frío.txt'), 'cold')

@@ -1,5 +1,5 @@
 /**
- * `send` on one machine and `get` on another, with no node running before: each in a network namespace of its own.
+ * Runs `send` and `get` in separate network namespaces, without a running node.
  */
 import assert from 'node:assert/strict'
 import { existsSync } from 'node:fs'
@@ -57,7 +57,7 @@ describe(`send and get on two machines of a LAN${ifLan}`, function () {
     assert.deepEqual([last.type, last.receivers[0].hasAll], ['done', true])
   })
 
-  it('keep what has come when `get` is interrupted, and go on with the same code', async () => {
+  it('keep the received data when `get` is interrupted, and resume with the same code', async () => {
     const path = join(folder, 'film')
     const content = Buffer.alloc(8 * 1024 * 1024, 'f')
     await writeFile(path, content)
@@ -74,7 +74,7 @@ describe(`send and get on two machines of a LAN${ifLan}`, function () {
     assert.equal((await first.end('SIGINT')).code, EXIT.interrupted)
     assert.equal(existsSync(join(folder, 'got/film')), false)
     await sending.line(
-      ({ receivers: [who] = [] }: { receivers?: { isThere: boolean }[] }) => who?.isThere === false,
+      ({ receivers: [receiver] = [] }: { receivers?: { isThere: boolean }[] }) => receiver?.isThere === false,
       SOON_MS
     )
     const second = run(1, 'get', code, '--json')

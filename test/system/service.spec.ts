@@ -1,5 +1,5 @@
 /**
- * `service`, with a systemd of its own.
+ * Tests `p2pnode service` against a private systemd instance.
  */
 
 import assert from 'node:assert/strict'
@@ -38,7 +38,7 @@ p service remove
 p service status
 `
 
-/** The page's switch, on a node that was started by hand. */
+/** Toggles the service through the API that the web page uses, on a node that was started manually. */
 const SWITCH_SCRIPT = `
 p() { ${process.execPath} ${ROOT}/bin/p2pnode "$@" > "$HOME/out" 2>&1 || cat "$HOME/out"; }
 data=$HOME/.local/share/p2pnode
@@ -83,7 +83,7 @@ describe('p2pnode service', function () {
   async function withSystemd(test: Mocha.Context, script: string): Promise<string> {
     await writeFile(join(home, 'script.sh'), script)
     const args = [join(ROOT, 'test/support/user-systemd.sh'), join(home, 'script.sh'), home]
-    // Nothing of whoever runs the tests: neither their P2PNODE_ variables nor their session.
+    // Inherits neither the P2PNODE_ variables nor the session of the user who runs the tests.
     const { PATH, P2PNODE_BUILT } = process.env
     const env = { PATH, ...(P2PNODE_BUILT && { P2PNODE_BUILT }) }
     const { code, out } = await new Promise<{ code: number; out: string }>(done => {
@@ -94,7 +94,7 @@ describe('p2pnode service', function () {
     return test.skip()
   }
 
-  it('is switched on the page, keeps the flags of the running node, and is removed without the data', async function () {
+  it('is toggled through the API, keeps the flags of the running node, and leaves the data folder when uninstalled', async function () {
     const [on, off] = [true, false].map(on => JSON.stringify({ available: true, on }))
     assert.deepEqual((await withSystemd(this, SWITCH_SCRIPT)).split('\n'), [
       ...[off, on, 'p2pnode.desktop p2pnode.service p2pnode.service', off, '', on],
@@ -102,7 +102,7 @@ describe('p2pnode service', function () {
     ])
   })
 
-  it('installs a node that comes back after a crash, and not after stop or a wrong flag', async function () {
+  it('installs a node that restarts after a crash, but not after stop or an invalid flag', async function () {
     const out = await withSystemd(this, SCRIPT)
     const log = await readFile(join(home, 'systemd.log'), 'utf8')
     assert.doesNotMatch(log, /p2pnode\.service:\d+:/, 'what systemd says of a line of the unit')

@@ -5,7 +5,15 @@ import { join } from 'node:path'
 import { ProgramRun, runCli } from '../../src/testnet/index.ts'
 
 const READY_MS = 60_000
-const ALONE = ['--listen', '127.0.0.1:0', '--api', '127.0.0.1:0', '--no-lan', '--no-dht', '--no-dial']
+const ISOLATED_FLAGS = [
+  '--listen',
+  '127.0.0.1:0',
+  '--api',
+  '127.0.0.1:0',
+  '--no-lan',
+  '--no-dht',
+  '--no-dial'
+]
 
 describe('p2pnode start', () => {
   it('reports that it is ready, refuses a second node, and keeps its identity after kill -9', async () => {
@@ -15,7 +23,14 @@ describe('p2pnode start', () => {
     const data = ['--data', join(folder, 'data')]
     const start = () =>
       resources.use(
-        new ProgramRun(['start', '--json', ...data, '--downloads', join(folder, 'downloads'), ...ALONE])
+        new ProgramRun([
+          'start',
+          '--json',
+          ...data,
+          '--downloads',
+          join(folder, 'downloads'),
+          ...ISOLATED_FLAGS
+        ])
       )
     const ready = (run: ProgramRun) => run.line<{ peerId: string }>(({ type }) => type === 'ready', READY_MS)
 

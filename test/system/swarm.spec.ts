@@ -1,5 +1,5 @@
 /**
- * Downloaders of the same content, and transfers over slow lines.
+ * Tests concurrent downloaders of the same content, and transfers over slow links.
  */
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
@@ -35,7 +35,7 @@ describe('transfers between real nodes', () => {
   const traffic = async (node: BackupNode, what: string) => (await node.stats()).traffic?.[what] ?? 0
   const bytesDone = async (node: BackupNode) => (await node.downloads())[0]?.bytesDone ?? 0
 
-  describe('in a crowd', () => {
+  describe('in a swarm', () => {
     for (const [what, files, bytes] of [
       ['small', 60, 100_000],
       ['large', 2, 3 * MIB]
@@ -44,17 +44,17 @@ describe('transfers between real nodes', () => {
         await writeAlbum(files, bytes)
         const seed = await net.start('seed', { rates: { upload: 2 * MIB } })
         const { link } = await publish(seed, 'album')
-        const crowd: BackupNode[] = []
+        const downloaders: BackupNode[] = []
         for (const name of ['a', 'b', 'c', 'd'])
-          crowd.push(await net.start(name, { dial: true, maxNeighbours: 1 }, [seed]))
-        await Promise.all(crowd.map(node => node.get({ target: link })))
+          downloaders.push(await net.start(name, { dial: true, maxNeighbours: 1 }, [seed]))
+        await Promise.all(downloaders.map(node => node.get({ target: link })))
         assert.deepEqual(await net.read('d/downloads/album'), await net.read('album'))
         const copies = (await traffic(seed, `sent ${FILE}`)) / (files * bytes)
         assert.ok(copies < 3, `${copies} copies for 4 downloaders`)
       })
 
-    /** Ben has a part of the album, and its source has gone. */
-    async function strand(reshare: boolean) {
+    /** Leaves Ben with part of the album and no source, then has Cem try to download it from Ben. */
+    async function downloadFromPartialSource(reshare: boolean) {
       await writeAlbum(30, 200_000)
       const seed = await net.start('seed')
       const { cid, link } = await publish(seed, 'album')
@@ -69,8 +69,8 @@ describe('transfers between real nodes', () => {
       return { ben, cem }
     }
 
-    it('serve a partial folder with its dates, and give up together when nobody has the rest', async () => {
-      const { ben, cem } = await strand(true)
+    it('serve a partial folder with its modification times, and fail when no peer has the rest', async () => {
+      const { ben, cem } = await downloadFromPartialSource(true)
       await eventually(async () => (await bytesDone(cem)) === (await bytesDone(ben)), WITHIN)
       const photos = async (name: string) =>
         Object.keys(await net.read(`${name}/downloads`)).filter(path => path.endsWith('.jpg'))
@@ -79,30 +79,30 @@ describe('transfers between real nodes', () => {
       assert.deepEqual((await stat(net.path(`cem/downloads/${photo}`))).mtime, SUMMER)
     })
 
-    it('serve nothing of it with --no-reshare', async () => {
-      const { cem } = await strand(false)
+    it('do not serve a partial folder with --no-reshare', async () => {
+      const { cem } = await downloadFromPartialSource(false)
       assert.equal((await cem.downloads())[0]?.size, null)
     })
   })
 
-  describe('over a slow line', () => {
+  describe('over a slow link', () => {
     async function connectSlowly(bytesPerSecond: number, content: Uint8Array, holdAfter?: number) {
       const ana = await net.start('ana')
       await net.write('film.bin', content)
       const { cid } = await publish(ana, 'film.bin')
-      const line = test.use(await SlowLine.open(ana.address, bytesPerSecond))
-      const ben = await net.start('ben', {}, [{ ...ana, address: `${line.address}/p2p/${ana.peerId}` }])
+      const slowLink = test.use(await SlowLine.open(ana.address, bytesPerSecond))
+      const ben = await net.start('ben', {}, [{ ...ana, address: `${slowLink.address}/p2p/${ana.peerId}` }])
       await eventually(async () => (await ben.search('film')).hits.length > 0, WITHIN)
-      if (holdAfter !== undefined) line.hold(holdAfter)
+      if (holdAfter !== undefined) slowLink.hold(holdAfter)
       const getting = ben
         .get({ target: cid })
         .then(async ({ path }) => assert.ok((await readFile(path)).equals(content)))
       getting.catch(() => undefined)
       const received = () => traffic(ben, `received ${FILE}`)
-      return { ana, ben, line, getting, received }
+      return { ana, ben, line: slowLink, getting, received }
     }
 
-    it('keep file data out of the way of other messages, and show a rate before the first block', async () => {
+    it('do not delay other messages behind file data, and show a rate before the first block', async () => {
       const { ana, ben, received } = await connectSlowly(60_000, randomBytes(3 * MIB))
       await eventually(async () => (await received()) > 60_000, WITHIN)
       const [download] = await ben.downloads()
@@ -116,14 +116,16 @@ describe('transfers between real nodes', () => {
     })
 
     it('replace a stalled connection, resume in the middle of a block, and keep receiving announcements', async () => {
-      const { ana, ben, line, getting, received } = await connectSlowly(
-        500_000,
-        randomBytes(2 * MIB),
-        800_000
-      )
+      const {
+        ana,
+        ben,
+        line: slowLink,
+        getting,
+        received
+      } = await connectSlowly(500_000, randomBytes(2 * MIB), 800_000)
       await eventually(async () => (await received()) > 600_000, WITHIN)
-      line.freeze()
-      line.release()
+      slowLink.freeze()
+      slowLink.release()
       await getting
       assert.ok((await received()) < 2.1 * MIB, `${await received()} bytes`)
       await net.write('later.txt')

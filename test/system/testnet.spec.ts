@@ -9,7 +9,7 @@ describe('Testnet', () => {
   const test = perTest()
 
   for (const isolation of ['memory', 'process'] as const) {
-    it(`keeps a partition against dials and a restart, heals it, and aborts a get (${isolation})`, async () => {
+    it(`enforces a partition across dials and a restart, heals it, and aborts a get (${isolation})`, async () => {
       const net = test.use(await Testnet.start({ nodes: 2, isolation, node: { downloadRate: '8KiB' } }))
       const { address } = net.node(0)
       await net.node(0).kill()
@@ -30,7 +30,7 @@ describe('Testnet', () => {
     })
   }
 
-  it('replaces a partition, hides earlier files during it, and heals a node that was stopped', async () => {
+  it('replaces a partition, hides files shared before it, and reconnects a node that was stopped during heal', async () => {
     const net = test.use(await Testnet.start({ nodes: 3, node: { dial: true } }))
     const sizes = (): Promise<number[]> =>
       Promise.all(net.nodes.map(async node => (await node.status()).neighbours))
@@ -75,7 +75,7 @@ describe('Testnet', () => {
     )
   })
 
-  it('knows the files of a distant peer again after it is unblocked', async () => {
+  it('relearns the files of a distant peer after it is unblocked', async () => {
     const net = test.use(await Testnet.start({ nodes: 3, topology: line }))
     const { cid } = await net.shareFile(0, 'note.txt')
     await net.known(cid)
@@ -85,7 +85,7 @@ describe('Testnet', () => {
     await net.known(cid)
   })
 
-  it('reports what a failed wait expected and saw', async () => {
+  it('reports the expected and actual state when a wait times out', async () => {
     const net = test.use(await Testnet.start({ nodes: 3, topology: line }))
     await net.node(1).block(net.node(2).peerId)
     await eventually(async () => (await net.node(2).status()).neighbours === 0)

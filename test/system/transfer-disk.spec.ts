@@ -20,7 +20,7 @@ import {
 const MIB = 1024 * 1024
 const FULL = new NodeError({ code: 'disk', message: 'the disk is full' })
 
-/** A disk that takes so many blocks and no more, and what was done with it. */
+/** A disk that is full after `freeBlocks` block writes, and that counts opens and block reads. */
 class SickDisk {
   room = 4
   opened = 0
@@ -56,7 +56,7 @@ class SickDisk {
   }
 }
 
-function begin({ downloads }: Getter, target: string): Promise<Download | undefined> {
+function startDownload({ downloads }: Getter, target: string): Promise<Download | undefined> {
   const events = downloads.get({ target: readPasted(target) }, { signal: AbortSignal.timeout(30_000) })
   return Array.fromAsync(events).then(all => all.at(-1))
 }
@@ -72,7 +72,7 @@ describe('a download whose disk is full', () => {
 
   afterEach(() => disk.stop())
 
-  it('fails when no waiting helps, such as for a file too large for the file system', async () => {
+  it('fails on a permanent error, such as a file that is too large for the file system', async () => {
     await using seed = await startSeed([served(file)])
     const { files } = disk
     const tooLarge = diskError(Object.assign(new Error(), { code: 'EFBIG' }), 'write', '/film')
@@ -80,76 +80,78 @@ describe('a download whose disk is full', () => {
       ...(await files.open(options)),
       write: () => Promise.reject(tooLarge)
     })
-    await using getter = await startGetter([seed], { files: { ...files, open } })
-    await assert.rejects(begin(getter, target), {
+    await using downloader = await startGetter([seed], { files: { ...files, open } })
+    await assert.rejects(startDownload(downloader, target), {
       reason: 'file-too-large',
       message: 'cannot write /film: the file system does not allow files of this size'
     })
-    assert.equal(getter.downloads.list()[0]?.state, 'failed')
+    assert.equal(downloader.downloads.list()[0]?.state, 'failed')
   })
 
-  it('goes on by itself when there is room', async () => {
+  it('resumes automatically when space is freed', async () => {
     await using seed = await startSeed([served(file)])
-    await using getter = await startGetter([seed], { files: disk.files })
-    const done = begin(getter, target)
-    await skipPauses(getter, () => disk.opened >= 4)
-    const { state, error, bytesDone } = getter.downloads.list()[0] as Download
+    await using downloader = await startGetter([seed], { files: disk.files })
+    const done = startDownload(downloader, target)
+    await skipPauses(downloader, () => disk.opened >= 4)
+    const { state, error, bytesDone } = downloader.downloads.list()[0] as Download
     assert.ok(state !== 'failed' && (error === null || error === FULL.message), `${state}: ${error}`)
     assert.ok(bytesDone >= 3 * MIB, `${bytesDone}`)
     disk.room = Number.POSITIVE_INFINITY
-    await skipPauses(getter)
+    await skipPauses(downloader)
     assert.ok((await readFile((await done)?.path as string)).equals(file.bytes))
   })
 
-  it('says so at once when it was full before the first byte, waits, and goes on when there is room', async () => {
+  it('reports the error immediately if the disk is full from the start, and resumes when space is freed', async () => {
     disk.room = 0
     await using seed = await startSeed([served(file)])
-    await using getter = await startGetter([seed], { files: disk.files })
-    await assert.rejects(begin(getter, target), { message: FULL.message })
-    const isDone = () => getter.downloads.list()[0]?.state === 'done'
-    await skipPauses(getter, () => disk.opened >= 3)
+    await using downloader = await startGetter([seed], { files: disk.files })
+    await assert.rejects(startDownload(downloader, target), { message: FULL.message })
+    const isDone = () => downloader.downloads.list()[0]?.state === 'done'
+    await skipPauses(downloader, () => disk.opened >= 3)
     assert.ok(!isDone())
     disk.room = Number.POSITIVE_INFINITY
-    await skipPauses(getter, isDone)
+    await skipPauses(downloader, isDone)
   })
 
-  it('starts when its disk is replaced by one with room', async () => {
+  it('starts when its disk is replaced by one with enough free space', async () => {
     await using seed = await startSeed([served(file)])
     let mounted = { id: 1, freeBytes: MIB }
     disk.room = Number.POSITIVE_INFINITY
-    await using getter = await startGetter([seed], { files: { ...disk.files, diskOf: async () => mounted } })
-    await assert.rejects(begin(getter, target), { reason: 'disk-full' })
+    await using downloader = await startGetter([seed], {
+      files: { ...disk.files, diskOf: async () => mounted }
+    })
+    await assert.rejects(startDownload(downloader, target), { reason: 'disk-full' })
     mounted = { id: 2, freeBytes: 100 * MIB }
-    await eventually(() => getter.downloads.list()[0]?.state === 'done', { within: 30_000 })
+    await eventually(() => downloader.downloads.list()[0]?.state === 'done', { within: 30_000 })
   })
 
-  it('hashes again what somebody has written to meanwhile', async () => {
+  it('verifies its blocks again if the part file was modified while it was paused', async () => {
     await using seed = await startSeed([served(file)])
-    await using getter = await startGetter([seed], { files: disk.files })
-    const done = begin(getter, target)
-    const isWaiting = () => getter.downloads.list()[0]?.state === 'paused'
+    await using downloader = await startGetter([seed], { files: disk.files })
+    const done = startDownload(downloader, target)
+    const isWaiting = () => downloader.downloads.list()[0]?.state === 'paused'
     await eventually(isWaiting, { what: 'it waits for the disk' })
-    const folder = join(getter.folder, 'files')
+    const folder = join(downloader.folder, 'files')
     const [part] = await readdir(folder)
     const handle = await open(join(folder, part as string), 'r+')
     for (let block = 0; block < 13; block++) await handle.write('spoilt', block * MIB)
     await handle.close()
     assert.ok(isWaiting())
     disk.room = Number.POSITIVE_INFINITY
-    await skipPauses(getter)
+    await skipPauses(downloader)
     assert.ok((await readFile((await done)?.path as string)).equals(file.bytes))
     assert.ok(disk.blocksRead >= 4, `${disk.blocksRead}`)
   })
 
-  it('goes on at once when the disk has taken another download', async () => {
+  it('resumes immediately when another download to the same disk succeeds', async () => {
     const other = content(1_000, 2)
     await using seed = await startSeed([served(file), served(other)])
-    await using getter = await startGetter([seed], { files: disk.files })
-    const done = begin(getter, target)
-    const isWaiting = () => getter.downloads.list()[0]?.state === 'paused'
+    await using downloader = await startGetter([seed], { files: disk.files })
+    const done = startDownload(downloader, target)
+    const isWaiting = () => downloader.downloads.list()[0]?.state === 'paused'
     await eventually(isWaiting, { what: 'it waits for the disk' })
     disk.room = Number.POSITIVE_INFINITY
-    await begin(getter, other.manifest.root)
+    await startDownload(downloader, other.manifest.root)
     assert.ok((await readFile((await done)?.path as string)).equals(file.bytes))
   })
 })

@@ -10,8 +10,8 @@ import { MAX_BLOCKS_PER_REQUEST } from '../../src/wire/limits.ts'
 import { assertSame, begun, fetched, folderOf, numbered, servedFolder } from '../network/transfer-folders.ts'
 import { BlockGate, served, skipPauses, startGetter, startSeed } from '../network/transfer-hosts.ts'
 
-describe('a folder that is fetched, on the disk', () => {
-  it('writes nothing any more when the disk takes nothing', async () => {
+describe('a folder download on disk', () => {
+  it('pauses and stops writing when the disk is full', async () => {
     const files = numbered(500, 100)
     const folder = folderOf(files)
     await using seed = await startSeed([
@@ -24,21 +24,21 @@ describe('a folder that is fetched, on the disk', () => {
       if (++calls === 2) return files.map(() => new NodeError({ code: 'disk', message: 'the disk is full' }))
       return await disk.place(files)
     }
-    await using getter = await startGetter([seed], { files: { ...disk, place } })
-    const getting = fetched(getter, folder.cid).catch(error => error)
-    const isPaused = () => getter.downloads.list()[0]?.state === 'paused'
+    await using downloader = await startGetter([seed], { files: { ...disk, place } })
+    const getting = fetched(downloader, folder.cid).catch(error => error)
+    const isPaused = () => downloader.downloads.list()[0]?.state === 'paused'
     await eventually(isPaused, { what: 'it waits for the disk' })
-    const [{ id, error }] = getter.downloads.list() as [Download]
+    const [{ id, error }] = downloader.downloads.list() as [Download]
     assert.equal(error, 'the disk is full')
     const before = calls
-    await getter.downloads.cancel(id)
+    await downloader.downloads.cancel(id)
     assert.match((await getting).message, /was cancelled/)
     assert.equal(calls, before)
     assert.ok(before < 500 / MAX_BLOCKS_PER_REQUEST - 1, `${before}`)
     await disk.stop()
   })
 
-  it('goes on by itself when the disk takes something again', async () => {
+  it('resumes automatically when the disk accepts writes again', async () => {
     const files = { ...numbered(40, 1_000), ...numbered(3, 1_500_000) }
     const folder = folderOf(files)
     await using seed = await startSeed([
@@ -57,16 +57,16 @@ describe('a folder that is fetched, on the disk', () => {
       tries++
       return await disk.openFolder(path)
     }
-    await using getter = await startGetter([seed], { files: { ...disk, place, openFolder } })
-    const getting = fetched(getter, folder.cid)
-    await skipPauses(getter, () => tries >= 4)
+    await using downloader = await startGetter([seed], { files: { ...disk, place, openFolder } })
+    const getting = fetched(downloader, folder.cid)
+    await skipPauses(downloader, () => tries >= 4)
     isFull = false
-    await skipPauses(getter)
+    await skipPauses(downloader)
     await assertSame((await getting).path, files)
     await disk.stop()
   })
 
-  it('leaves no part of a file behind when it is cancelled after a pause', async () => {
+  it('leaves no part files behind when it is cancelled after a pause', async () => {
     const files = numbered(3, 4_000_000)
     const folder = folderOf(files)
     const gate = new BlockGate(1)
@@ -74,14 +74,14 @@ describe('a folder that is fetched, on the disk', () => {
       servedFolder(folder),
       ...Object.values(files).map(file => gate.guard(served(file)))
     ])
-    await using getter = await startGetter([seed])
-    const getting = fetched(getter, folder.cid).catch(() => undefined)
-    await begun(getter)
-    const [{ id }] = getter.downloads.list() as [Download]
-    await getter.downloads.pause(id)
-    const place = join(getter.folder, 'files', folder.cid)
+    await using downloader = await startGetter([seed])
+    const getting = fetched(downloader, folder.cid).catch(() => undefined)
+    await begun(downloader)
+    const [{ id }] = downloader.downloads.list() as [Download]
+    await downloader.downloads.pause(id)
+    const place = join(downloader.folder, 'files', folder.cid)
     assert.ok((await readdir(place)).some(name => name.endsWith('.part')))
-    await getter.downloads.cancel(id)
+    await downloader.downloads.cancel(id)
     assert.deepEqual(
       (await readdir(place)).filter(name => name.endsWith('.part')),
       []
@@ -89,7 +89,7 @@ describe('a folder that is fetched, on the disk', () => {
     await getting
   })
 
-  it('leaves no part of a file behind that a killed run had already put in its place', async () => {
+  it('removes the leftover part file of a file that a killed run had already completed', async () => {
     const files = numbered(2, 3_000_000)
     const folder = folderOf(files)
     const gate = new BlockGate(1)
@@ -97,16 +97,16 @@ describe('a folder that is fetched, on the disk', () => {
       servedFolder(folder),
       ...Object.values(files).map(file => gate.guard(served(file)))
     ])
-    await using getter = await startGetter([seed])
-    const getting = fetched(getter, folder.cid)
-    await begun(getter)
-    const [{ id }] = getter.downloads.list() as [Download]
-    await getter.downloads.pause(id)
-    const place = join(getter.folder, 'files', folder.cid)
+    await using downloader = await startGetter([seed])
+    const getting = fetched(downloader, folder.cid)
+    await begun(downloader)
+    const [{ id }] = downloader.downloads.list() as [Download]
+    await downloader.downloads.pause(id)
+    const place = join(downloader.folder, 'files', folder.cid)
     await writeFile(join(place, '1.bin'), files['1.bin']?.bytes as Uint8Array)
     await writeFile(partPath(join(place, '1.bin'), id), 'what is left')
     gate.open()
-    await getter.downloads.resume(id)
+    await downloader.downloads.resume(id)
     await getting
     assert.deepEqual((await readdir(place)).sort(), ['1.bin', '2.bin'])
   })

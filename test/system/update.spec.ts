@@ -1,5 +1,5 @@
 /**
- * `get --update`, and the reuse of what is here already.
+ * Tests `get --update` and the reuse of data that exists locally.
  */
 
 import assert from 'node:assert/strict'
@@ -28,7 +28,7 @@ describe('a new version of a download', () => {
 
   type Files = Record<string, string | Uint8Array>
 
-  /** Shares a file or folder called `name`, in place of its previous version. @returns its link */
+  /** Shares a file or folder called `name`, replacing its previous version, and returns its link. */
   async function publish(name: string, content: Files | Uint8Array | string, by = ana, to?: string[]) {
     const root = `${by.peerId}/${to ? 'restricted' : 'public'}/${name}`
     for (const old of await readdir(net.path(root)).catch(() => []))
@@ -81,7 +81,7 @@ describe('a new version of a download', () => {
       /replaced .*changed\nremoved .*gone\n1 added, 1 replaced, 1 removed\nold files are kept in .*p2pnode-trash/
     )
     assert.match((await update(next)).err, /already up to date/)
-    // The trash is in no send, although a send includes hidden files.
+    // A send excludes the trash, although it includes hidden files.
     for await (const event of ben.api.send(
       { paths: [net.path('ben/downloads/album')] },
       { signal: AbortSignal.timeout(30_000) }
@@ -127,7 +127,7 @@ describe('a new version of a download', () => {
     assert.match(err, /so far: 1 replaced, 1 removed; the old files are in .*\.p2pnode-trash/)
   })
 
-  it('measures a deletion against the files that are on disk', async () => {
+  it('compares the number of deletions with the files that are actually on disk', async () => {
     const files = Array.from({ length: 50 }, (_, i) => [`part${Math.floor(i / 20)}/${i}`, `${i}`] as const)
     await ben.get({ target: await publish('album', Object.fromEntries(files)) })
     await rm(net.path('ben/downloads/album/part0'), { recursive: true })
@@ -135,7 +135,7 @@ describe('a new version of a download', () => {
     assert.match(err, /would remove 20 of 30 files/)
   })
 
-  it('tidies up after a plain get has saved the new version beside the old one', async () => {
+  it('removes the duplicate after a plain get has saved the new version beside the old one', async () => {
     await ben.get({ target: await publish('album', { 'a.txt': 'a1' }) })
     const next = await publish('album', { 'a.txt': 'a2' })
     await ben.get({ target: next })
@@ -150,7 +150,7 @@ describe('a new version of a download', () => {
     assert.deepEqual((await saved()).files, next)
   })
 
-  it('does not write through a symlink, and says so', async function () {
+  it('does not write through a symlink, and reports the skipped file', async function () {
     requires(this, 'symbolic links')
     await ben.get({ target: await publish('album', { 'sub/a': 'a1', 'sub/b': 'b1', c: 'c' }) })
     await net.write('elsewhere/a', 'a1')
@@ -202,7 +202,7 @@ describe('a new version of a download', () => {
     assert.deepEqual((await saved('mine')).files, { a: 'a2' })
   })
 
-  it('touches only matching files with --only, and the others later', async () => {
+  it('updates only matching files with --only, and the remaining files in a later full update', async () => {
     await ben.get({ target: await publish('album', { 'a.jpg': 'a1', 'b.txt': 'b1' }) })
     const next = await publish('album', { 'a.jpg': 'a2' })
     await update(next, '--only', '*.jpg')
@@ -211,7 +211,7 @@ describe('a new version of a download', () => {
     assert.deepEqual((await saved()).files, { 'a.jpg': 'a2' })
   })
 
-  it('accepts a conflict that was settled by renaming, and keeps a private mode', async function () {
+  it('accepts a conflict that the user resolved by renaming, and preserves the file mode 0600', async function () {
     requires(this, 'POSIX file modes')
     await ben.get({ target: await publish('album', { 'a.txt': 'a1' }) })
     const path = await net.write('ben/downloads/album/a.txt', 'mine')
@@ -222,7 +222,7 @@ describe('a new version of a download', () => {
     assert.deepEqual([(await saved()).files, (await stat(path)).mode & 0o777], [{ 'a.txt': 'a3' }, 0o600])
   })
 
-  it('does not keep waiting for a version that nobody has', async () => {
+  it('times out and removes the download if the version has no provider', async () => {
     const gone = await publish('album', { a: 'a1' })
     await ana.kill()
     assert.equal((await update(gone, '--timeout', '1s')).code, 4)
@@ -230,7 +230,7 @@ describe('a new version of a download', () => {
   })
 
   for (const kind of ['file', 'folder'])
-    it(`still knows a ${kind} after many updates without a change, and lists one of them`, async () => {
+    it(`still tracks a ${kind} after many updates without a change, and lists at most two downloads`, async () => {
       const version = (text: string) => (kind === 'file' ? publish('a', text) : publish('album', { a: text }))
       const first = await version('one')
       for (let i = 0; i < 11; i++) await ben.get({ target: first, update: true })
@@ -291,7 +291,7 @@ describe('a new version of a download', () => {
     }
   }
   for (const [what, prepare] of Object.entries(PRIVATE))
-    it(`reuses nothing of ${what}`, async () => {
+    it(`reuses no blocks of ${what}`, async () => {
       await mkdir(net.path('ben/downloads'), { recursive: true })
       const secret = randomBytes(2 * MIB)
       await prepare(secret)
