@@ -14,7 +14,7 @@ import { parseTarget } from '../../../src/typed/parse-target.ts'
 
 const isCode = (text: string): boolean => parseTarget(text).kind === 'code'
 
-describe('a code', () => {
+describe('a send code', () => {
   it('has four digits and three words, of which the last two are the secret', () => {
     const random = seededRandom(7)
     const codes = Array.from({ length: 300 }, () => newCode(random))
@@ -29,7 +29,7 @@ describe('a code', () => {
     assert.deepEqual([address, secret], ['4821-apricot', 'fox-violin'])
   })
 
-  it('has its address hashed as SPEC.md says', () => {
+  it('has its address hashed as specified in SPEC.md', () => {
     const digest = sha256(Buffer.from('p2pnode/send/1 4821-apricot'))
     assert.equal(addressCid({ address: '4821-apricot' }), cidText('raw', digest))
   })
@@ -49,13 +49,13 @@ describe('a code', () => {
     'letters swapped': '4821-apricot-fox-voilin'
   }
   for (const [what, text] of Object.entries(typed)) {
-    it(`is read with ${what}`, () => {
+    it(`is parsed with ${what}`, () => {
       assert.ok(isCode(text))
       assert.equal(formatCode(readCode(text)), EXAMPLE_CODE)
     })
   }
 
-  it('is read from a keyboard with y and z swapped, and with a dash in yo-yo', () => {
+  it('is parsed with y and z swapped by the keyboard layout, and with a dash in yo-yo', () => {
     assert.equal(readCode('0007-oyone-cozote-zozo').secret, 'coyote-yoyo')
     assert.equal(readCode('0007-ozone-Yo-Yo-fox').secret, 'yoyo-fox')
   })
@@ -70,7 +70,7 @@ describe('a code', () => {
     assert.equal(readCode('0000-fox-leukemia-obituary').secret, 'leukemia-obituary')
   })
 
-  it('is corrected from one typo in any word to that word, or not at all', () => {
+  it('with one typo is corrected to the intended word or rejected, never miscorrected', () => {
     for (const word of WORDS.filter((_, i) => i % 40 === 0)) {
       const swapped = `${word[1]}${word[0]}${word.slice(2)}`
       for (const typo of [word.slice(1), `${word}x`, `q${word.slice(1)}`, swapped]) {
@@ -83,18 +83,18 @@ describe('a code', () => {
     }
   })
 
-  it('is refused with the reason', () => {
+  it('is rejected with a specific error message if it is invalid', () => {
     for (const text of ['482-apricot-fox-violin', '4821-apricot-fox', '4821-apricot-fox-violin-fox-fox'])
       assert.throws(() => readCode(text), /4 digits and 3 words, such as 4821-apricot-fox-violin/)
     assert.throws(() => readCode('4821-apricot-fox-philharmonic'), /"philharmonic" is not a valid code word/)
   })
 
-  it('forgives a swap of two letters only when nothing else differs', () => {
+  it('tolerates two swapped letters only if nothing else differs', () => {
     assert.equal(readCode('4821-apricot-ofx-officex').secret, 'fox-office')
     assert.throws(() => readCode('4821-apricot-violin-ofanythingx'), CodeError)
   })
 
-  it('is not taken for a row, a cid, a link or a path', () => {
+  it('is not confused with a row number, a cid, a link or a path', () => {
     const others = [
       '7',
       '4821',

@@ -30,11 +30,11 @@ const POINTS = {
   neutral: new Uint8Array(32)
 }
 
-describe('CPace gives what its draft says', () => {
+describe('CPace matches the draft’s test vectors', () => {
   const { ya, yb, sid } = VECTORS
   const [Ya, Yb] = [hex(VECTORS.Ya), hex(VECTORS.Yb)]
 
-  it('for lengths and parts', () => {
+  it('for length-prefixed concatenation', () => {
     const parts = ['1234', '5', '', '678'].map(part => Buffer.from(part))
     assert.equal(lvCat(...parts).toString('hex'), '043132333401350003363738')
     assert.equal(lvCat(new Uint8Array(128)).subarray(0, 3).toString('hex'), '800100')
@@ -45,7 +45,7 @@ describe('CPace gives what its draft says', () => {
     assert.deepEqual([shareOf(ya, VECTORS), shareOf(yb, VECTORS)].map(toHex), [VECTORS.Ya, VECTORS.Yb])
   })
 
-  it('for the secret point and the key, on both sides', () => {
+  it('for the shared point and the session key, on both sides', () => {
     assert.deepEqual([multiplyVerified(ya, Yb), multiplyVerified(yb, Ya)].map(toHex), [VECTORS.K, VECTORS.K])
     const parties = [
       { share: Ya, data: Buffer.from('ADa') },
@@ -55,7 +55,7 @@ describe('CPace gives what its draft says', () => {
     assert.equal(toHex(sessionKey(yb, Ya, sid, parties)), VECTORS.ISK)
   })
 
-  it('for points that are right, and for those with which a run must end', () => {
+  it('for valid points, and for invalid points that must abort the exchange', () => {
     const { s, X, sX, invalid, neutral } = POINTS
     assert.equal(toHex(multiplyVerified(s, X)), sX)
     for (const point of [invalid, neutral, X.subarray(1)])
@@ -63,8 +63,8 @@ describe('CPace gives what its draft says', () => {
   })
 })
 
-describe('a scalar', () => {
-  it('is below 2^252, whatever chance gives', () => {
+describe('a sampled scalar', () => {
+  it('is below 2^252, even if all random bits are set', () => {
     const scalar = sampleScalar({ next: () => 0, bytes: length => new Uint8Array(length).fill(0xff) })
     assert.equal(toHex(scalar), `${'ff'.repeat(31)}0f`)
   })

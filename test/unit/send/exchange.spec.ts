@@ -11,13 +11,13 @@ function guard({ self = 'ann', keep = false, secret = SECRET } = {}): CodeGuard 
   return new CodeGuard({ secret, self, keep, endsAt: HOUR, random }, 0)
 }
 
-function asking(asker: PeerKey, sender = 'ann', secret = SECRET): ExchangeInitiator {
+function initiator(asker: PeerKey, sender = 'ann', secret = SECRET): ExchangeInitiator {
   return new ExchangeInitiator(secret, { asker, sender }, random)
 }
 
-/** What a whole run comes to, as both see it. */
+/** Runs a complete exchange. Returns the sender's refusal, or whether the requester accepted its proof. */
 function run(sender: CodeGuard, asker: PeerKey, secret = SECRET, now = 0): string {
-  const side = asking(asker, 'ann', secret)
+  const side = initiator(asker, 'ann', secret)
   const share = sender.onAsk(asker, side.ask, now)
   if (typeof share === 'string') return share
   const tag = sender.onTag(asker, side.prove(share))
@@ -25,8 +25,8 @@ function run(sender: CodeGuard, asker: PeerKey, secret = SECRET, now = 0): strin
   return side.isProof(tag) ? 'proved' : 'no proof'
 }
 
-describe('asker and sender', () => {
-  it('prove to one another that they know the code, and what is sent is for that peer alone', () => {
+describe('the code exchange', () => {
+  it('proves to both sides that the other knows the code, and authorises only that requester', () => {
     const sender = guard()
     assert.equal(sender.isFor('bob'), false)
     assert.equal(run(sender, 'bob'), 'proved')
@@ -36,50 +36,50 @@ describe('asker and sender', () => {
     )
   })
 
-  it('find no proof in what somebody else answers, or says again', () => {
-    const side = asking('bob')
+  it('rejects an impostor’s response and a replayed proof', () => {
+    const side = initiator('bob')
     const eve = guard({ secret: 'fox-fox' })
     const share = eve.onAsk('bob', side.ask, 0) as Uint8Array
     assert.equal(eve.onTag('bob', side.prove(share)), 'wrong')
     assert.equal(side.isProof(new Uint8Array(64)), false)
     const sender = guard()
-    const first = asking('bob')
+    const first = initiator('bob')
     const tag = sender.onTag('bob', first.prove(sender.onAsk('bob', first.ask, 0) as Uint8Array))
-    const second = asking('bob')
+    const second = initiator('bob')
     second.prove(sender.onAsk('bob', second.ask, 0) as Uint8Array)
     assert.equal(second.isProof(tag as Uint8Array), false)
   })
 
-  it('see somebody who passes all between them on as one who does not know the code', () => {
+  it('treats a man in the middle as a peer with the wrong code', () => {
     const sender = guard()
-    // Bob is connected to mallory, and takes her for the sender; ann takes her for the asker.
-    const bob = asking('bob', 'mallory')
+    // Bob is connected to Mallory and takes her for the sender, while Ann takes her for the requester.
+    const bob = initiator('bob', 'mallory')
     const share = sender.onAsk('mallory', bob.ask, 0) as Uint8Array
     assert.equal(sender.onTag('mallory', bob.prove(share)), 'wrong')
     assert.deepEqual([sender.isFor('mallory'), sender.wrong], [false, 1])
   })
 
-  it('are no one node that talks to itself', () => {
+  it('rejects the sender’s own tag when it is reflected', () => {
     const sender = guard()
-    const own = asking('ann', 'ann')
+    const own = initiator('ann', 'ann')
     const share = sender.onAsk('ann', own.ask, 0) as Uint8Array
-    // The tag of the sender is not that of an asker.
+    // The sender's tag is not valid as a requester's tag.
     const tag = sender.onTag('ann', own.prove(share)) as Uint8Array
     assert.equal(sender.onAsk('ann', own.ask, 0) instanceof Uint8Array, true)
     assert.equal(sender.onTag('ann', tag), 'wrong')
   })
 })
 
-describe('a code', () => {
-  it('is over after five wrong tags, also for who knows it', () => {
+describe('a send code', () => {
+  it('is revoked after five wrong tags, even for a peer that knows it', () => {
     const sender = guard()
     for (let i = 0; i < MAX_WRONG_TAGS; i++) assert.equal(run(sender, `eve${i}`, `fox-${i}`), 'wrong')
     assert.deepEqual([sender.isGuessed, run(sender, 'bob')], [true, 'over'])
   })
 
-  it('gives 100 peers that guess at once five tries together @slow', () => {
+  it('allows 100 concurrent guessers five attempts in total @slow', () => {
     const sender = guard()
-    const sides = Array.from({ length: 100 }, (_, i) => asking(`eve${i}`, 'ann', `fox-${i}`))
+    const sides = Array.from({ length: 100 }, (_, i) => initiator(`eve${i}`, 'ann', `fox-${i}`))
     const shares = sides.map((side, i) => sender.onAsk(`eve${i}`, side.ask, 0))
     const tried = shares.flatMap((share, i) => (typeof share === 'string' ? [] : [i]))
     assert.equal(tried.length, MAX_WRONG_TAGS)
@@ -90,16 +90,16 @@ describe('a code', () => {
     assert.equal(run(sender, 'eve100'), 'over')
   })
 
-  it('takes a try back of who goes without a tag, and counts no tag without a try', () => {
+  it('releases the attempt of a peer that leaves without a tag, and ignores a tag without an attempt', () => {
     const sender = guard()
-    for (let i = 0; i < MAX_WRONG_TAGS; i++) sender.onAsk(`eve${i}`, asking(`eve${i}`).ask, 0)
+    for (let i = 0; i < MAX_WRONG_TAGS; i++) sender.onAsk(`eve${i}`, initiator(`eve${i}`).ask, 0)
     assert.equal(run(sender, 'bob'), 'busy')
     assert.equal(sender.onTag('mallory', new Uint8Array(64)), 'busy')
     sender.onGone('eve3')
     assert.deepEqual([run(sender, 'bob'), sender.wrong], ['proved', 0])
   })
 
-  it('is used by the first, who may come back', () => {
+  it('is bound to the first peer that uses it, which may use it again', () => {
     const sender = guard()
     assert.deepEqual(
       [run(sender, 'bob'), run(sender, 'carl'), run(sender, 'bob')],
@@ -107,15 +107,15 @@ describe('a code', () => {
     )
   })
 
-  it('is for the quicker one of two that know it', () => {
+  it('goes to the faster of two peers that know it', () => {
     const sender = guard()
-    const [bob, carl] = [asking('bob'), asking('carl')]
+    const [bob, carl] = [initiator('bob'), initiator('carl')]
     const shares = [sender.onAsk('bob', bob.ask, 0), sender.onAsk('carl', carl.ask, 0)] as Uint8Array[]
     assert.ok(sender.onTag('carl', carl.prove(shares[1]!)) instanceof Uint8Array)
     assert.equal(sender.onTag('bob', bob.prove(shares[0]!)), 'used')
   })
 
-  it('is for several when it is kept, and ends with its time', () => {
+  it('serves several peers with `keep`, until it expires', () => {
     const sender = guard({ keep: true })
     assert.deepEqual(
       ['bob', 'carl'].map(peer => run(sender, peer)),
@@ -124,23 +124,23 @@ describe('a code', () => {
     assert.equal(run(sender, 'dora', SECRET, HOUR), 'over')
   })
 
-  it('is asked for only so often @slow', () => {
+  it('is rate-limited @slow', () => {
     const sender = guard()
-    const { ask } = asking('eve')
-    const answers = Array.from({ length: 25 }, () => {
-      const answer = sender.onAsk('eve', ask, 0)
+    const { ask } = initiator('eve')
+    const responses = Array.from({ length: 25 }, () => {
+      const response = sender.onAsk('eve', ask, 0)
       sender.onGone('eve')
-      return answer
+      return response
     })
-    assert.equal(answers.filter(answer => answer === 'busy').length, 5)
+    assert.equal(responses.filter(response => response === 'busy').length, 5)
     assert.equal(run(sender, 'bob', SECRET, 1_000), 'proved')
   })
 
-  it('is not hurt by a share that is none', () => {
+  it('stays usable after an invalid share is rejected', () => {
     const sender = guard()
-    const ask = { ...asking('eve').ask, share: new Uint8Array(32) }
+    const ask = { ...initiator('eve').ask, share: new Uint8Array(32) }
     assert.throws(() => sender.onAsk('eve', ask, 0), CpaceError)
-    assert.throws(() => asking('bob').prove(new Uint8Array(32)), CpaceError)
+    assert.throws(() => initiator('bob').prove(new Uint8Array(32)), CpaceError)
     assert.equal(run(sender, 'eve'), 'proved')
   })
 })

@@ -15,9 +15,9 @@ describe('classifyReceipt', () => {
     ['an older receiver of empty folders', { hasEmptyFolders: true }, 'no-empty-folders']
   ]
   for (const [name, given, verdict] of cases) {
-    it(`judges ${name} as ${verdict}`, () => {
-      const facts = { bytes: 10, all: true, size: 10, hasEmptyFolders: false, hasStarted: true, ...given }
-      assert.equal(classifyReceipt(facts, facts), verdict)
+    it(`classifies ${name} as ${verdict}`, () => {
+      const receipt = { bytes: 10, all: true, size: 10, hasEmptyFolders: false, hasStarted: true, ...given }
+      assert.equal(classifyReceipt(receipt, receipt), verdict)
     })
   }
 })

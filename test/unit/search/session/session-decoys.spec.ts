@@ -4,7 +4,7 @@ import { asks, done, facts, hitOf, report, SELF, type SessionStep, session, some
 
 describe('SearchSession: decoys', () => {
   const withIndex = { ...facts(), hasIndex: true }
-  const triesOf = ({ commands }: SessionStep) =>
+  const decoysOf = ({ commands }: SessionStep) =>
     commands.flatMap(command =>
       command.kind === 'decoy' ? [{ peer: command.peer, way: command.way, stage: command.stage }] : []
     )
@@ -13,26 +13,26 @@ describe('SearchSession: decoys', () => {
   const mallory = { peer: 'mallory', way: 'probe' as const, stage: 'neighbours' as const }
   const holder = { peer: 'stranger', way: 'index' as const, stage: 'index' as const }
 
-  it('hold rows of a stranger back, and number them when they are shown', () => {
+  it('hold back an untested peer’s rows, which are numbered only when shown', () => {
     const search = session()
     search.begin(withIndex)
     assert.deepEqual(shownOf(search.onIndexHits([hitOf('x', 'stranger')], 10, 100)), [])
     assert.deepEqual(shownOf(search.hits([hitOf('a', 'ann')], 10, 120)), ['a'])
-    assert.deepEqual(triesOf(search.tick(100 + DECOY_DELAY_MS - 1)), [])
-    assert.deepEqual(triesOf(search.tick(100 + DECOY_DELAY_MS)), [holder])
+    assert.deepEqual(decoysOf(search.tick(100 + DECOY_DELAY_MS - 1)), [])
+    assert.deepEqual(decoysOf(search.tick(100 + DECOY_DELAY_MS)), [holder])
     const [hit] = search.onDecoyAnswered(holder, 0, 480).events
     assert.ok(hit?.type === 'hit')
     assert.deepEqual([hit.cid, hit.row, hit.stage, hit.elapsedMs], ['x', 2, 'index', 480])
   })
 
-  it('go to neighbours and holders alike when no more hits will come, and one answer marks a liar', () => {
+  it('go to both neighbours and holders once no more hits can arrive, and a decoy hit marks a liar', () => {
     const search = session()
     search.begin(withIndex)
     search.hits([hitOf('x', 'mallory')], 100, 100)
     search.tick(200)
     search.onIndexHits([hitOf('y', 'stranger')], 100, 250)
-    assert.deepEqual(triesOf(search.onIndexEnded(3, 300)), [mallory, holder])
-    assert.deepEqual(triesOf(search.onDecoyAnswered(mallory, 5, 350)), [])
+    assert.deepEqual(decoysOf(search.onIndexEnded(3, 300)), [mallory, holder])
+    assert.deepEqual(decoysOf(search.onDecoyAnswered(mallory, 5, 350)), [])
     const end = done(search.onDecoyAnswered(holder, 0, 400))
     assert.deepEqual(
       end?.stages.slice(1).map(({ hits, droppedHits }) => [hits, droppedHits]),
@@ -43,7 +43,7 @@ describe('SearchSession: decoys', () => {
     )
   })
 
-  it('keep a search open until they are answered, and no longer than a second', () => {
+  it('keep a search open until they are answered, for at most a second', () => {
     const search = session()
     search.begin(withIndex)
     search.onIndexHits([hitOf('x', 'stranger')], 10, 100)
@@ -55,7 +55,7 @@ describe('SearchSession: decoys', () => {
     assert.equal(done(end)?.hits, 1)
   })
 
-  it('keep inventions from ending a search, and let a flood follow where there was nothing else', () => {
+  it('prevent fake hits from ending a search, so that a flood follows if there are no real hits', () => {
     const search = session()
     search.begin(withIndex)
     for (let i = 0; i < 8; i++) search.hits(some(5, `liar ${i}`), 10, 50)
@@ -63,7 +63,7 @@ describe('SearchSession: decoys', () => {
     search.onIndexEnded(1, 100)
     const steps = [search.tick(200)]
     for (const step of steps) {
-      for (const ask of triesOf(step)) steps.push(search.onDecoyAnswered(ask, 5, 250))
+      for (const decoy of decoysOf(step)) steps.push(search.onDecoyAnswered(decoy, 5, 250))
     }
     assert.deepEqual(steps.flatMap(shownOf), [])
     assert.deepEqual(
@@ -73,12 +73,12 @@ describe('SearchSession: decoys', () => {
     assert.equal(search.lies, 40)
   })
 
-  it('are spared where enough is known without', () => {
+  it('are skipped if there are enough trusted hits', () => {
     const search = session()
     search.begin(facts(some(12, SELF)))
     search.hits([hitOf('x', 'mallory')], 10, 100)
     const end = search.tick(200)
-    assert.deepEqual(triesOf(end), [])
+    assert.deepEqual(decoysOf(end), [])
     assert.equal(shownOf(end).at(-1), 'x')
     assert.equal(done(end)?.hits, 13)
   })
@@ -87,21 +87,21 @@ describe('SearchSession: decoys', () => {
     const search = session({ strategy: 'flood' })
     search.begin(facts())
     assert.deepEqual(shownOf(search.hits([hitOf('x', 'mallory')], 10, 100)), ['x'])
-    assert.deepEqual(triesOf(search.ended(report, 9_000)), [])
+    assert.deepEqual(decoysOf(search.ended(report, 9_000)), [])
   })
 
-  it('are not sent when a cid is looked for', () => {
+  it('are not sent in a search by cid', () => {
     const search = session({ isByCid: true })
     search.begin(withIndex)
     assert.deepEqual(shownOf(search.hits([hitOf('x', 'mallory')], 10, 100)), ['x'])
-    assert.deepEqual(triesOf(search.tick(1_000)), [])
+    assert.deepEqual(decoysOf(search.tick(1_000)), [])
   })
 
-  it('are not waited for when time is over: what is left is shown', () => {
+  it('are abandoned at the search timeout, when the held hits are shown', () => {
     const search = session({ timeoutMs: 900 })
     search.begin(withIndex)
     search.onIndexHits([hitOf('x', 'stranger')], 10, 100)
-    assert.deepEqual(triesOf(search.tick(100 + DECOY_DELAY_MS)), [holder])
+    assert.deepEqual(decoysOf(search.tick(100 + DECOY_DELAY_MS)), [holder])
     const end = search.tick(900)
     assert.deepEqual(shownOf(end), ['x'])
     assert.deepEqual(
@@ -111,11 +111,11 @@ describe('SearchSession: decoys', () => {
     )
   })
 
-  it('that cannot be sent leave the rows for the end, and are no reason for a flood', () => {
+  it('that cannot be sent defer the rows to the end, without triggering a flood', () => {
     const search = session()
     search.begin(facts())
     search.hits([hitOf('x', 'mallory')], 10, 100)
-    assert.deepEqual(triesOf(search.tick(200)), [mallory])
+    assert.deepEqual(decoysOf(search.tick(200)), [mallory])
     const end = search.onDecoyAnswered(mallory, null, 200)
     assert.deepEqual([asks(end), shownOf(end), done(end)?.hits], [[], ['x'], 1])
   })
@@ -125,7 +125,7 @@ describe('SearchSession: drops', () => {
   const stagesOf = (step: SessionStep) =>
     Object.fromEntries((done(step)?.stages ?? []).map(report => [report.stage, report]))
 
-  it('tells which hits it did not show, and why', () => {
+  it('reports the hits that it did not show, by reason', () => {
     const search = session({ limit: 4 })
     search.begin({ ...facts([hitOf('a')]), hasIndex: true })
     search.hits([hitOf('a'), hitOf('b', 'bob')], 10, 5)
@@ -142,12 +142,12 @@ describe('SearchSession: drops', () => {
     assert.deepEqual(index?.droppedHits, { limit: 1, repeated: 1 })
   })
 
-  it('counts what the catalogue has beyond the limit', () => {
+  it('counts catalog hits beyond the limit', () => {
     const { catalogue } = stagesOf(session({ limit: 2 }).begin(facts(some(7, SELF))))
     assert.deepEqual(catalogue?.droppedHits, { limit: 5 })
   })
 
-  it('tells of providers for which a row has no room, and of those that deny', () => {
+  it('counts providers that exceed a row’s capacity, and providers that deny', () => {
     const search = session()
     search.begin({ ...facts(), canConfirm: true })
     for (let i = 0; i < 32; i++) search.hits([hitOf('a', 'ann', { provider: `p${i}` })], 10, 5)
@@ -156,7 +156,7 @@ describe('SearchSession: drops', () => {
     assert.deepEqual(stagesOf(search.tick(200)).neighbours?.droppedHits, { 'row-full': 1, denied: 1 })
   })
 
-  it('counts the hits of a stranger that are left for the next page', () => {
+  it('counts an untested peer’s hits that are left for the next page', () => {
     const search = session({ limit: 2 })
     search.begin(facts())
     search.hits(some(5, 'stranger'), 10, 5)

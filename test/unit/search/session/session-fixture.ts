@@ -1,5 +1,5 @@
 /**
- * The session of a search in a large network, and what it is told and tells. Small networks: node/search/search-coverage.spec.ts.
+ * Fixtures for a search session in a large network. For small networks, see node/search/search-coverage.spec.ts.
  */
 import {
   type Hit,
@@ -38,12 +38,12 @@ export function hitOf(
 export const some = (count: number, from: string): Hit[] =>
   Array.from({ length: count }, (_, i) => hitOf(`${from}-${i}`, from))
 
-/** Deliverers that were tried a moment ago, and are believed. What becomes of the others: hit-trust.spec.ts. */
-const TRIED = ['ann', 'bob', 'teller', 'holder', 'a', 'b', 'c', 'd', 'e']
+/** Senders that have just passed a decoy test and are trusted. Untested senders are covered in hit-trust.spec.ts. */
+const TESTED_PEERS = ['ann', 'bob', 'teller', 'holder', 'a', 'b', 'c', 'd', 'e']
 
 export function optionsOf(given: Partial<SearchSessionOptions> = {}): SearchSessionOptions {
   const reputation = new Reputation(0)
-  for (const peer of TRIED) reputation.note(peer, 'passed', 0)
+  for (const peer of TESTED_PEERS) reputation.note(peer, 'passed', 0)
   const query = { text: 'x', wholeText: 'x', strategy: 'auto' as const, ttl: 7, wide: false }
   const page = { limit: 50, timeoutMs: 10_000 }
   return {
@@ -57,7 +57,7 @@ export function optionsOf(given: Partial<SearchSessionOptions> = {}): SearchSess
   }
 }
 
-/** No head is known. */
+/** A network view in which no catalog head is known. */
 export const SURROUNDINGS: NetworkView = {
   census: () => ({ own: { files: 0, listing: 'whole' }, providers: [], isJoining: false, hasHorizon: false }),
   neighbours: () => [],
@@ -72,30 +72,30 @@ export const SURROUNDINGS: NetworkView = {
   hasIndex: false
 }
 
-/** What the catalog holds, and the surroundings. */
+/** Builds the input of `begin`: the catalog hits and the neighbours. */
 export const facts = (hits: Hit[] = [], neighbours = 3, rttMs: number | null = 10) => ({
   hits,
   neighbours: () => Array.from({ length: neighbours }, (_, i) => ({ peer: `n${i}`, rttMs, hasLibrary: true }))
 })
 
-/** Reads the catalog at once, and takes hits and reports as those of the latest query. */
+/** A session that reads the catalog immediately, and attributes hits and reports to its latest query. */
 class DrivenSession extends SearchSession {
-  readonly #around: NetworkView
+  readonly #network: NetworkView
   #query!: OpenQuery
 
-  constructor(options: SearchSessionOptions, around = { ...SURROUNDINGS }) {
-    super(options, around, new SearchProgress(), 0)
-    this.#around = around
+  constructor(options: SearchSessionOptions, network = { ...SURROUNDINGS }) {
+    super(options, network, new SearchProgress(), 0)
+    this.#network = network
   }
 
-  begin({ hits, cursor, ...around }: Partial<NetworkView> & { hits: Hit[]; cursor?: string }): SessionStep {
-    Object.assign(this.#around, around)
+  begin({ hits, cursor, ...network }: Partial<NetworkView> & { hits: Hit[]; cursor?: string }): SessionStep {
+    Object.assign(this.#network, network)
     this.start(0)
-    return this.#noted(this.onRead({ hits, cursor }, 0))
+    return this.#trackQuery(this.onRead({ hits, cursor }, 0))
   }
 
   override tick(now: number): SessionStep {
-    return this.#noted(super.tick(now))
+    return this.#trackQuery(super.tick(now))
   }
 
   asked(cost: { queries: number; bytes: number }): void {
@@ -110,7 +110,7 @@ class DrivenSession extends SearchSession {
     return this.onEnded(this.#query, report, now)
   }
 
-  #noted(step: SessionStep): SessionStep {
+  #trackQuery(step: SessionStep): SessionStep {
     this.#query = step.commands.findLast(command => command.kind === 'ask')?.query ?? this.#query
     return step
   }

@@ -4,7 +4,7 @@ import { SearchSession } from '../../../../src/search/session/session.ts'
 import type { NetworkView, OpenQuery } from '../../../../src/search/session/session-steps.ts'
 import { done, optionsOf, type SessionStep, SURROUNDINGS, some } from './session-fixture.ts'
 
-const AROUND: NetworkView = {
+const SWEEP_NETWORK: NetworkView = {
   ...SURROUNDINGS,
   neighbours: () => [{ peer: 'n0', rttMs: 10, hasLibrary: true, wantsSweeps: true }]
 }
@@ -14,12 +14,12 @@ const floodOf = ({ commands }: SessionStep) =>
 
 function page(
   given: Partial<SearchSessionOptions> = {},
-  around: Partial<NetworkView> = {},
+  network: Partial<NetworkView> = {},
   progress = new SearchProgress()
 ) {
   const session = new SearchSession(
     optionsOf({ wide: true, ...given }),
-    { ...AROUND, ...around },
+    { ...SWEEP_NETWORK, ...network },
     progress,
     0
   )
@@ -32,18 +32,18 @@ describe('SearchSession: sweeps', () => {
   it('replace the flood only in a large network, with seven hops and without a trace', () => {
     const { ttl, budget, report, receipts } = page().flood.ask
     assert.deepEqual([ttl, budget, report, receipts?.sweep !== undefined], [7, 0, false, true])
-    const released = () => [{ peer: 'n0', rttMs: 10, hasLibrary: true }]
+    const legacyNeighbours = () => [{ peer: 'n0', rttMs: 10, hasLibrary: true }]
     for (const { flood } of [
       page({ trace: true }),
       page({ ttl: 4 }),
       page({}, { isLarge: false }),
       page({}, { mayFlood: () => false }),
-      page({}, { neighbours: released })
+      page({}, { neighbours: legacyNeighbours })
     ])
       assert.deepEqual([flood.ask.report, flood.ask.receipts?.sweep], [true, undefined])
   })
 
-  it('end a second after the last hit, and not before every hop has had its time', () => {
+  it('end a second after the last hit, but not before the wait for all hops has passed', () => {
     const { session, flood } = page()
     session.onAsked(flood, { queries: 1, bytes: 50 })
     session.onHits(flood, { hits: some(1, 'ann'), bytes: 90, receipts: [] }, 100)
@@ -53,7 +53,7 @@ describe('SearchSession: sweeps', () => {
     assert.equal(done(session.tick(3_200))?.hits, 2)
   })
 
-  it('are the gap busy when no link has the rate, and are retried by the next page', () => {
+  it('report a busy gap if no link has rate left, and are retried by the next page', () => {
     const { session, flood, progress } = page()
     session.onAsked(flood, { queries: 0, bytes: 0 })
     assert.deepEqual(
@@ -64,11 +64,14 @@ describe('SearchSession: sweeps', () => {
     assert.notEqual(page({}, {}, progress).flood.ask.receipts?.sweep, undefined)
   })
 
-  it('name a provider that sent no receipt, but do not remember it as absent', () => {
+  it('report a provider that sent no receipt as a gap, but do not remember it as absent', () => {
     const far = { peer: 'far', nickname: 'far', seq: 1, files: 9_000, listing: 'whole', hops: 3 } as const
     const providers = [{ ...far, isReleased: false, via: 'n0', cacheStamp: undefined }]
     const absences = new MissingProviders()
-    const { session, flood } = page({ absences }, { census: () => ({ ...AROUND.census(), providers }) })
+    const { session, flood } = page(
+      { absences },
+      { census: () => ({ ...SWEEP_NETWORK.census(), providers }) }
+    )
     session.onAsked(flood, { queries: 1, bytes: 50 })
     assert.deepEqual(
       done(session.tick(2_300))?.gaps.map(({ reason, count }) => [reason, count]),

@@ -3,7 +3,7 @@ import type { Hit } from '../../../../src/search/index.ts'
 import { asks, done, facts, hitOf, report, SELF, type SessionStep, session, some } from './session-fixture.ts'
 
 describe('SearchSession: stages', () => {
-  it('shows what it knows at once, then asks the neighbours with ttl 1', () => {
+  it('shows catalog hits immediately, then queries the neighbours with ttl 1', () => {
     const step = session().begin(facts([hitOf('a', SELF), hitOf('b')]))
     assert.deepEqual(
       step.events.map(event => event.type === 'hit' && [event.row, event.cid, event.stage, event.elapsedMs]),
@@ -15,7 +15,7 @@ describe('SearchSession: stages', () => {
     assert.deepEqual(asks(step), [{ ttl: 1, budget: 512, report: false, ownOnly: false }])
   })
 
-  it('is done after the neighbours when something was found', () => {
+  it('ends after the neighbour stage if there are hits', () => {
     const search = session()
     search.begin(facts([hitOf('a')]))
     search.asked({ queries: 3, bytes: 90 })
@@ -56,7 +56,7 @@ describe('SearchSession: stages', () => {
     })
   })
 
-  it('floods at once with wide although there are results, as far as ttl says', () => {
+  it('floods immediately with the given ttl in a wide search, even if there are hits', () => {
     const search = session({ wide: true, ttl: 3 })
     assert.deepEqual(asks(search.begin(facts(some(40, SELF)))).at(-1), {
       ttl: 3,
@@ -66,18 +66,18 @@ describe('SearchSession: stages', () => {
     })
   })
 
-  it('does not flood with ttl 1, which the probe was', () => {
+  it('does not flood with ttl 1, which the probe already covered', () => {
     const search = session({ ttl: 1 })
     search.begin(facts())
     assert.equal(done(search.tick(200))?.hits, 0)
   })
 
-  it('floods at once when that is the strategy', () => {
+  it('floods immediately with the flood strategy', () => {
     const step = session({ strategy: 'flood', ttl: 4 }).begin(facts([hitOf('a', SELF)]))
     assert.deepEqual(asks(step), [{ ttl: 4, budget: 4_096, report: true, ownOnly: true }])
   })
 
-  it('asks only the index with the strategy index, and does not flood', () => {
+  it('queries only the index with the index strategy, and does not flood', () => {
     const search = session({ strategy: 'index' })
     assert.deepEqual(search.begin({ ...facts(), hasIndex: true }).commands, [{ kind: 'lookup' }])
     assert.deepEqual(
@@ -86,11 +86,11 @@ describe('SearchSession: stages', () => {
     )
   })
 
-  it('ends after the catalogue with the strategy index when there is none', () => {
+  it('ends after the catalog with the index strategy if there is no index', () => {
     assert.equal(done(session({ strategy: 'index' }).begin(facts()))?.stages.length, 1)
   })
 
-  it('asks nobody when there is nobody', () => {
+  it('sends no query if there are no neighbours', () => {
     const step = session().begin(facts([], 0))
     assert.deepEqual(step.commands, [])
     assert.deepEqual(done(step)?.hits, 0)
@@ -119,7 +119,7 @@ describe('SearchSession: the word index', () => {
   })
   const looksUp = (step: SessionStep): boolean => step.commands.some(({ kind }) => kind === 'lookup')
 
-  it('is asked at once, beside the neighbours, when nothing is known', () => {
+  it('is queried immediately, along with the neighbours, if the catalog has no hits', () => {
     const step = session().begin(withIndex())
     assert.deepEqual(
       step.commands.map(({ kind }) => kind),
@@ -127,7 +127,7 @@ describe('SearchSession: the word index', () => {
     )
   })
 
-  it('is asked after 150 ms when something is known', () => {
+  it('is queried after 150 ms if the catalog has hits', () => {
     const search = session()
     assert.equal(looksUp(search.begin(withIndex([hitOf('a')]))), false)
     assert.equal(looksUp(search.tick(149)), false)
@@ -135,11 +135,11 @@ describe('SearchSession: the word index', () => {
     assert.equal(looksUp(search.tick(151)), false)
   })
 
-  it('is asked at once when there are no neighbours', () => {
+  it('is queried immediately if there are no neighbours', () => {
     assert.equal(looksUp(session().begin(withIndex([hitOf('a')], 0))), true)
   })
 
-  it('is not asked when the neighbours were enough', () => {
+  it('is not queried if the neighbours returned enough hits', () => {
     const search = session()
     search.begin(withIndex(some(10, SELF)))
     for (const from of ['a', 'b', 'c', 'd']) search.hits(some(5, from), 10, 20)
@@ -147,7 +147,7 @@ describe('SearchSession: the word index', () => {
     assert.equal(looksUp(search.tick(200)), false)
   })
 
-  it('has its own hits and costs', () => {
+  it('reports its hits and costs as a separate stage', () => {
     const search = session()
     search.begin(withIndex())
     search.stages.charge('index', 2, 100)
@@ -162,7 +162,7 @@ describe('SearchSession: the word index', () => {
     ])
   })
 
-  it('is believed when two holders have nothing: no flood', () => {
+  it('is trusted when two holders have no hits, so no flood follows', () => {
     const search = session()
     search.begin(withIndex())
     search.onIndexEnded(2, 100)
@@ -171,7 +171,7 @@ describe('SearchSession: the word index', () => {
     assert.equal(done(end)?.hits, 0)
   })
 
-  it('leaves time to neighbours that are slower than the probe', () => {
+  it('lookup keeps the search open for neighbours that respond after the probe deadline', () => {
     const search = session()
     search.begin(withIndex())
     search.tick(200)
@@ -183,7 +183,7 @@ describe('SearchSession: the word index', () => {
   })
 
   for (const holders of [0, 1]) {
-    it(`is not believed when ${holders} holders answered: a flood follows`, () => {
+    it(`is not trusted when ${holders} holders responded, so a flood follows`, () => {
       const search = session()
       search.begin(withIndex())
       search.tick(200)
@@ -194,13 +194,13 @@ describe('SearchSession: the word index', () => {
     })
   }
 
-  it('is also asked in a wide search', () => {
+  it('is also queried in a wide search', () => {
     const search = session({ wide: true })
     search.begin(withIndex(some(40, SELF)))
     assert.equal(looksUp(search.tick(150)), true)
   })
 
-  it('counts 5 results of one holder towards enough', () => {
+  it('counts at most 5 hits per holder towards ending the search', () => {
     const search = session({ limit: 50 })
     search.begin(withIndex())
     for (const from of ['a', 'b', 'c', 'd', 'e']) search.onIndexHits(some(8, from), 10, 5)
@@ -212,7 +212,7 @@ describe('SearchSession: the word index', () => {
 })
 
 describe('SearchSession: rows', () => {
-  it('gives a cid one row and tells when its providers change', () => {
+  it('gives each cid one row, and emits an update when its providers change', () => {
     const search = session()
     search.begin(facts([hitOf('a', 'ann')]))
     const [updated] = search.hits([hitOf('a', 'bob')], 10, 5).events
@@ -236,7 +236,7 @@ describe('SearchSession: rows', () => {
     ])
   })
 
-  it('ends at the limit, and says that there may be more', () => {
+  it('ends at the limit, and reports that there may be more', () => {
     const search = session({ limit: 3 })
     search.begin(facts())
     const step = search.hits(some(5, 'ann'), 10, 5)
@@ -245,7 +245,7 @@ describe('SearchSession: rows', () => {
     assert.equal(search.hasMore, true)
   })
 
-  it('says so when the catalogue had too many to look at them all', () => {
+  it('reports truncation if the catalog has more hits than were read', () => {
     const step = session().begin({ ...facts(), hits: some(60, 'ann'), cursor: 'rest' })
     const end = done(step)
     assert.equal(end?.truncated, true)
@@ -261,13 +261,13 @@ describe('SearchSession: rows', () => {
   })
 })
 
-describe('SearchSession: enough', () => {
-  it('is 30 results of this node', () => {
+describe('SearchSession: the threshold for ending early', () => {
+  it('is 30 hits from this node’s own files', () => {
     assert.equal(done(session().begin(facts(some(29, SELF)))), undefined)
     assert.equal(done(session().begin(facts(some(30, SELF))))?.hits, 30)
   })
 
-  it('counts 5 results of each deliverer', () => {
+  it('counts at most 5 hits per sender', () => {
     const peers = ['a', 'b', 'c', 'd', 'e', 'f']
     const search = session({ limit: 50 })
     search.begin(facts())
@@ -279,7 +279,7 @@ describe('SearchSession: enough', () => {
     assert.equal(search.isDone, true)
   })
 
-  it('is more for those who ask for more', () => {
+  it('rises with the requested limit', () => {
     assert.equal(done(session({ limit: 100 }).begin(facts(some(60, SELF)))), undefined)
   })
 })

@@ -31,7 +31,7 @@ describe('StoreSearch', () => {
   for (const { name, self, names, expected } of cases) {
     it(`shows a file ${name}`, () => {
       const store = new MemoryEntryStore()
-      // Later ones are newer: what is newest has no say.
+      // Later entries are newer, which must not affect the choice.
       let modified = NOW
       for (const [provider, paths] of Object.entries(names))
         store.putPage(

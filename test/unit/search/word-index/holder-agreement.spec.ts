@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { HolderAgreement } from '../../../../src/search/word-index/index.ts'
 
-describe('agreement of holders', () => {
-  it('is what a second one tells, each result once', () => {
+describe('HolderAgreement', () => {
+  it('counts a result once, when a second holder returns it', () => {
     const agreement = new HolderAgreement<string>()
     assert.equal(agreement.note('ana', ['a', 'b']), 0)
     assert.equal(agreement.note('bob', ['b', 'c']), 1)
@@ -10,14 +10,14 @@ describe('agreement of holders', () => {
     assert.equal(agreement.note('ana', ['d']), 0)
   })
 
-  it('is not what one tells twice', () => {
+  it('does not count a result that the same holder returns twice', () => {
     const agreement = new HolderAgreement<string>()
     assert.equal(agreement.note('eve', ['a', 'a']), 0)
     assert.equal(agreement.note('eve', ['a']), 0)
     assert.equal(agreement.note('ana', ['a', 'a']), 1)
   })
 
-  it('does not count what liars tell, also when it shows later that they lie', () => {
+  it('ignores results from liars, even if they are exposed later', () => {
     const liars = new Set(['mallory'])
     const agreement = new HolderAgreement<string>(peer => liars.has(peer))
     assert.equal(agreement.note('ann', ['a']), 0)

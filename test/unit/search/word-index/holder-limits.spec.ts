@@ -20,7 +20,7 @@ import type { StoreVerdict } from '../../../../src/wire/index-message.ts'
 const HOUR = 60 * 60_000
 const ANY_RATE = { perSecond: 1e9, burst: 1e9 }
 
-/** `count` different files; `bytes`: what each takes in memory, without what is around it. */
+/** Returns `count` distinct files, each taking `bytes` of memory excluding record overhead. */
 function files(count: number, prefix: string, bytes = 100): Entry[] {
   return Array.from({ length: count }, (_, i) => {
     const name = `blue ${prefix} ${i}.txt`
@@ -28,7 +28,7 @@ function files(count: number, prefix: string, bytes = 100): Entry[] {
   })
 }
 
-/** With the limits of a node, except that it stores as fast as it is told. */
+/** Creates a holder with a node's default limits, except that the store rate is unlimited. */
 function newHolder(given: Partial<HolderLimits> = { storeRate: ANY_RATE }) {
   const holder = new IndexHolder<string, string, Entry>({
     store: new MemoryRecordStore({
@@ -40,7 +40,7 @@ function newHolder(given: Partial<HolderLimits> = { storeRate: ANY_RATE }) {
     limits: given,
     rankOf: () => 0
   })
-  /** How many got each verdict. */
+  /** Stores the items, and returns the number of items per verdict. */
   const put = (from: string, items: Entry[], key = 'k'): Partial<Record<StoreVerdict, number>> => {
     const verdicts = holder.put({ from, key, items, lifeMs: HOUR }, 0)
     assert.ok(verdicts !== 'over-rate')
@@ -55,8 +55,8 @@ function newHolder(given: Partial<HolderLimits> = { storeRate: ANY_RATE }) {
   return { holder, put, find }
 }
 
-describe('IndexHolder: what it keeps at most', () => {
-  it('is 2,000 records of one provider, under whatever words', () => {
+describe('IndexHolder: storage limits', () => {
+  it('allow 2,000 records per provider, across all words', () => {
     const { holder, put } = newHolder()
     assert.deepEqual(put('ann', files(MAX_RECORDS_PER_PROVIDER - 1, 'a')), { stored: 1_999 })
     assert.deepEqual(put('ann', files(3, 'b'), 'other'), { stored: 1, refused: 2 })
@@ -64,7 +64,7 @@ describe('IndexHolder: what it keeps at most', () => {
     assert.equal(holder.drops.get('full-provider'), 2)
   })
 
-  it('is 5,000 records of one word, and others of other words', () => {
+  it('allow 5,000 records per word, without affecting other words', () => {
     const { holder, put } = newHolder()
     for (const from of ['ann', 'bob']) assert.deepEqual(put(from, files(2_000, from)), { stored: 2_000 })
     assert.deepEqual(put('cleo', files(1_001, 'c')), { stored: 1_000, full: 1 })
@@ -73,7 +73,7 @@ describe('IndexHolder: what it keeps at most', () => {
     assert.equal(holder.drops.get('full-word'), 1)
   })
 
-  it('is 50,000 records in all, of which one makes room that is taken back @slow', () => {
+  it('allow 50,000 records in total, and a withdrawal frees a slot @slow', () => {
     const { holder, put } = newHolder()
     const part = files(1_000, 'a')
     for (let i = 0; i < MAX_RECORDS / 1_000; i++)
@@ -85,7 +85,7 @@ describe('IndexHolder: what it keeps at most', () => {
     assert.equal(holder.drops.get('full-store'), 3)
   })
 
-  it('is 15 MB, and one record that begins below', () => {
+  it('allow 15 MB, exceeded by at most one record', () => {
     const { holder, put } = newHolder()
     const bytes = 10_000
     const { stored = 0, full = 0 } = put('ann', files(1_600, 'large', bytes))
@@ -97,8 +97,8 @@ describe('IndexHolder: what it keeps at most', () => {
   })
 })
 
-describe('IndexHolder: what it says at most', () => {
-  it('is 200 files in one answer, which is full', () => {
+describe('IndexHolder: the full flag', () => {
+  it('is set when a response is capped at 200 files', () => {
     const { put, find } = newHolder()
     put('ann', files(MAX_FOUND - 1, 'a'))
     const few = find()
@@ -110,7 +110,7 @@ describe('IndexHolder: what it says at most', () => {
     assert.deepEqual([many.hits.length, many.full], [MAX_FOUND, true])
   })
 
-  it('is that a word is full until it has lost more than a tenth of its records', () => {
+  it('stays set until a word has lost more than a tenth of its records', () => {
     const { holder, put, find } = newHolder({ perKey: 10 })
     const items = files(11, 'a')
     const isFull = (): boolean => {
@@ -125,7 +125,7 @@ describe('IndexHolder: what it says at most', () => {
     assert.ok(!isFull(), 'of eight')
   })
 
-  it('is that a word of which something had no place in the whole is full until there is some again', () => {
+  it('is set for a word refused by the total limit, until capacity is free again', () => {
     const { holder, put, find } = newHolder({ records: 20 })
     const items = files(20, 'a')
     put('ann', items, 'other')
@@ -136,7 +136,7 @@ describe('IndexHolder: what it says at most', () => {
     assert.deepEqual(find(), { hits: [], full: false }, 'of 17')
   })
 
-  it('is the last 4,096 words that something was refused of', () => {
+  it('is remembered for the last 4,096 words with refused records', () => {
     const { put, find } = newHolder({ records: 1 })
     put('ann', files(1, 'a'), 'other')
     put('ann', files(1, 'b'))
@@ -146,7 +146,7 @@ describe('IndexHolder: what it says at most', () => {
     assert.deepEqual(find(), { hits: [], full: false })
   })
 
-  it('is not said again when the records are over', () => {
+  it('is cleared when the records expire', () => {
     const { holder, put, find } = newHolder({ perKey: 10 })
     put('ann', files(11, 'a'))
     holder.expire(HOUR)
@@ -155,7 +155,7 @@ describe('IndexHolder: what it says at most', () => {
 })
 
 describe('IndexHolder: rates', () => {
-  it('counts every record that came over the rate, one for a request without any', () => {
+  it('count each record above the rate as a drop, and a request without records as one', () => {
     const { holder } = newHolder({})
     const put = (count: number) =>
       holder.put({ from: 'ann', key: 'k', items: files(count, 'a'), lifeMs: 1 }, 0)
@@ -166,11 +166,11 @@ describe('IndexHolder: rates', () => {
     assert.equal(holder.drops.get('store-over-rate'), 8)
   })
 
-  it('are remembered of 4,096 peers: the one that was silent longest begins anew', () => {
+  it('are tracked for 4,096 peers, evicting the least recently active', () => {
     const { find } = newHolder()
     for (const peer of ['ann', 'bob']) for (let i = 0; i < FIND_RATE.burst; i++) find(peer, 0, 0)
     for (let i = 0; i < MAX_RATED_PEERS - 2; i++) find(`peer ${i}`, 0, 0)
-    // Ann asks again, and so Bob is the one that makes room for the next one.
+    // Ann sends another request, so Bob is evicted for the next peer.
     assert.equal(find('ann', 0, 0), 'over-rate')
     find('one more', 0, 0)
     assert.equal(find('ann', 0, 0), 'over-rate')

@@ -28,7 +28,7 @@ function newStore(): MemoryRecordStore<string, string, Entry> {
   })
 }
 
-/** `rank`: known servers nearer to a key than the holder. */
+/** `rank` is the number of known servers that are closer to a key than the holder. */
 function newHolder(given: Partial<HolderLimits> = {}, rank = 0) {
   const store = newStore()
   const flooders: string[] = []
@@ -49,7 +49,7 @@ function newHolder(given: Partial<HolderLimits> = {}, rank = 0) {
 }
 
 describe('IndexHolder', () => {
-  it('tells the records that fit the whole query, each cid once with its providers', () => {
+  it('returns records that match the entire query, each cid once with its providers', () => {
     const { put, find } = newHolder()
     put('ann', [entry('blue whale.txt'), entry('blue sky.txt')])
     put('bob', [entry('blue whale song.txt', 'cid of blue whale.txt')])
@@ -62,7 +62,7 @@ describe('IndexHolder', () => {
     assert.equal(find('blue -sky size:<1kB').hits.length, 1)
   })
 
-  it('keeps eight providers of a cid, and says enough to the ninth', () => {
+  it('stores eight providers per cid, and responds `enough` to the ninth', () => {
     const { put, find, holder } = newHolder()
     for (let i = 0; i < 8; i++) assert.deepEqual(put(`p${i}`, [entry('blue.txt')]), ['stored'])
     assert.deepEqual(put('p8', [entry('blue.txt')]), ['enough'])
@@ -77,7 +77,7 @@ describe('IndexHolder', () => {
     { name: 'bytes', limits: { bytes: 600 }, drop: 'full-store' }
   ]
   for (const { name, limits: given, drop } of limits) {
-    it(`is full when there is no more room for ${name}, and still renews`, () => {
+    it(`responds \`full\` at its limit for ${name}, but still renews records`, () => {
       const { put, holder, store } = newHolder(given)
       assert.deepEqual(put('ann', many(4)), ['stored', 'stored', 'stored', 'full'])
       assert.deepEqual(put('ann', many(3), { now: 1_000 }), ['stored', 'stored', 'stored'])
@@ -86,7 +86,7 @@ describe('IndexHolder', () => {
     })
   }
 
-  it('says with its answers that a word is full, until it has room again', () => {
+  it('flags a word as full in its responses until it has capacity again', () => {
     const { put, find, holder } = newHolder({ perKey: 10 })
     put('ann', many(8))
     assert.equal(find('blue').full, false)
@@ -96,7 +96,7 @@ describe('IndexHolder', () => {
     assert.equal(find('blue').full, false)
   })
 
-  it('lets one provider have its part only', () => {
+  it('enforces the per-provider limit', () => {
     const { put, holder } = newHolder({ perProvider: 2 })
     put('ann', [entry('a.txt')], { key: 'other' })
     assert.deepEqual(put('ann', many(2)), ['stored', 'refused'])
@@ -104,14 +104,14 @@ describe('IndexHolder', () => {
     assert.equal(holder.drops.get('full-provider'), 1)
   })
 
-  it('refuses records for which many servers are nearer', () => {
+  it('refuses records if too many servers are closer to the key', () => {
     const { put, store, holder } = newHolder({}, MAX_HOLDER_RANK)
     assert.deepEqual(put('ann', many(2)), ['refused', 'refused'])
     assert.equal(store.count, 0)
     assert.equal(holder.drops.get('far'), 2)
   })
 
-  it('forgets a record when its life is over, after two hours at most', () => {
+  it('expires a record at the end of its lifetime, which is capped at two hours', () => {
     const { put, holder, store } = newHolder()
     put('ann', many(1), { lifeMs: 20 * MINUTE })
     put('bob', many(1, 'sky'), { lifeMs: 50 * HOUR })
@@ -128,7 +128,7 @@ describe('IndexHolder', () => {
     assert.equal(holder.expire(29 * MINUTE), 0)
   })
 
-  it('removes what its provider takes back, and nothing of others', () => {
+  it('removes only the withdrawing provider’s records', () => {
     const { put, holder, store } = newHolder()
     put('ann', many(3))
     put('ann', many(1), { key: 'other' })
@@ -140,7 +140,7 @@ describe('IndexHolder', () => {
     assert.equal(store.countOf('bob'), 3)
   })
 
-  it('answers 60 finds at once and 10 a second of one peer', () => {
+  it('limits each peer to a burst of 60 finds and 10 per second', () => {
     const { holder } = newHolder()
     const query = parseQuery('blue', 0)
     const answered = (now: number) =>
@@ -153,7 +153,7 @@ describe('IndexHolder', () => {
     assert.equal(holder.drops.get('find-over-rate'), 130)
   })
 
-  it('takes 500 records at once and 20 a second of one peer', () => {
+  it('limits each peer to a burst of 500 records and 20 per second', () => {
     const { put } = newHolder()
     for (let i = 0; i < 10; i++) assert.notEqual(put('ann', many(50, `${i}`)), 'over-rate')
     assert.equal(put('ann', many(1)), 'over-rate')
@@ -161,7 +161,7 @@ describe('IndexHolder', () => {
     assert.notEqual(put('ann', many(20), { now: 1_000 }), 'over-rate')
   })
 
-  it('says who asks or stores four times as much as it may for ten seconds, and nobody who only comes in bursts', () => {
+  it('reports peers that find or store at four times the rate over ten seconds, but tolerates bursts', () => {
     const { put, find, holder, flooders } = newHolder()
     for (let i = 0; i < 560; i += 20) put('honest', many(20, `${i}`))
     for (let i = 0; i < 400; i++) holder.find({ from: 'honest', key: 'k' }, i)
@@ -173,7 +173,7 @@ describe('IndexHolder', () => {
     assert.deepEqual(find('blue', { from: 'other' }).hits.length > 0, true)
   })
 
-  it('refuses what has not the word that it is stored under', () => {
+  it('refuses a record that does not contain the word it is stored under', () => {
     const { holder } = newHolder()
     const put = {
       from: 'ann',
@@ -186,10 +186,10 @@ describe('IndexHolder', () => {
     assert.equal(holder.drops.get('other-word'), 1)
   })
 
-  it('charges for taking back, so that nobody makes it work for nothing', () => {
+  it('rate-limits withdrawals, even those that remove nothing', () => {
     const { holder } = newHolder()
-    const taken = Array.from({ length: 600 }, () => holder.withdraw({ from: 'ann' }, 0))
-    assert.equal(taken.filter(records => records === 'over-rate').length, 100)
+    const results = Array.from({ length: 600 }, () => holder.withdraw({ from: 'ann' }, 0))
+    assert.equal(results.filter(records => records === 'over-rate').length, 100)
   })
 })
 
@@ -203,7 +203,7 @@ describe('MemoryRecordStore', () => {
     lifeMs: fc.nat({ max: 100 })
   })
 
-  it('counts what it holds, whatever came and went', () => {
+  it('keeps correct counts after any sequence of puts, removals and expiry', () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), fc.nat({ max: 120 }), (steps, end) => {
         const store = newStore()
@@ -234,7 +234,7 @@ describe('MemoryRecordStore', () => {
     )
   })
 
-  it('tells those renewed last first, and no more than it is asked for', () => {
+  it('returns the most recently renewed records first, up to the limit', () => {
     const store = newStore()
     for (const item of many(5)) store.put('k', { provider: 'ann', item, expiresAt: 1 })
     store.put('k', { provider: 'ann', item: many(1)[0] as Entry, expiresAt: 2 })

@@ -16,7 +16,7 @@ export type Command = PublishCommand<number, string, Item>
 
 export const item = (...words: string[]): Item => ({ id: words.join(' '), words })
 
-/** A publisher whose holders are the peers 1 to 5, or those that a test says. */
+/** Drives an `IndexPublisher` against simulated holders, by default peers 1 to 5. */
 export class Press {
   now = 0
   holders = [1, 2, 3, 4, 5]
@@ -46,10 +46,10 @@ export class Press {
     this.publisher.change([], items, this.now)
   }
 
-  /** Ticks once a second. */
-  run(ms: number, facts = FACTS): void {
+  /** Advances time by `ms`, ticking once a second. */
+  run(ms: number, conditions = FACTS): void {
     for (const end = this.now + ms; this.now < end; this.now += 1_000) {
-      this.#perform(this.publisher.tick(this.now, facts))
+      this.#perform(this.publisher.tick(this.now, conditions))
     }
   }
 

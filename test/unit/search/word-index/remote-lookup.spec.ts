@@ -34,11 +34,11 @@ const answer = (given: { found?: number; full?: boolean }) => ({
   ...given
 })
 
-const askedFor = (servers: VirtualServers, key: number): number[] =>
+const queriedFor = (servers: VirtualServers, key: number): number[] =>
   servers.asked.filter(each => each.key === key).map(({ peer }) => peer)
 
 describe('RemoteLookup', () => {
-  it('asks for the rarest word only, when its holders have room', () => {
+  it('queries only the rarest word if its holders are not full', () => {
     const servers = new VirtualServers(500)
     for (const peer of servers.nearest(WORD, 3)) servers.set(peer, answer({ found: 2 }))
     const search = lookup(servers)
@@ -47,7 +47,7 @@ describe('RemoteLookup', () => {
     assert.ok(servers.asked.every(({ key }) => key === WORD))
   })
 
-  it('asks two more when the nearest three tell nothing that can be relied on', () => {
+  it('queries two more servers if the closest three return no usable hits', () => {
     const servers = new VirtualServers(200)
     const search = new RemoteLookup({
       keys: [WORD],
@@ -61,40 +61,40 @@ describe('RemoteLookup', () => {
     assert.equal(search.holders, 3)
   })
 
-  it('asks for the pair when there are more records than were kept of the rarest', () => {
+  it('queries the word pair if the rarest word is full', () => {
     const servers = new VirtualServers(60)
     for (const peer of servers.nearest(WORD, 3)) servers.set(peer, answer({ found: 2, full: true }))
     for (const peer of servers.nearest(PAIR, 3)) servers.set(peer, answer({ found: 1 }))
     const search = lookup(servers, KEYS.slice(0, 2), servers.peers)
     run(servers, search)
-    const ofPair = askedFor(servers, PAIR)
+    const ofPair = queriedFor(servers, PAIR)
     for (const peer of servers.nearest(PAIR, 3)) assert.ok(ofPair.includes(peer))
-    // Nobody who has nothing under the pair knows whether the file is under the other word.
+    // An empty result for the pair is inconclusive, because the file may be stored under the other word.
     assert.equal(search.holders, 0)
   })
 
-  it('asks for the other word at last: what has room there is under no pair', () => {
+  it('queries the other word last, because a word that is not full has no pairs', () => {
     const servers = new VirtualServers(60)
     for (const peer of servers.nearest(WORD, 3)) servers.set(peer, answer({ found: 2, full: true }))
     const search = lookup(servers, KEYS, servers.peers)
     run(servers, search)
-    const ofNext = askedFor(servers, NEXT)
+    const ofNext = queriedFor(servers, NEXT)
     for (const peer of servers.nearest(NEXT, 3)) assert.ok(ofNext.includes(peer))
-    assert.ok(askedFor(servers, PAIR).length > 0)
+    assert.ok(queriedFor(servers, PAIR).length > 0)
     assert.equal(search.holders, 3)
   })
 
-  it('takes nothing under the pair for an answer when the other word is full, too', () => {
+  it('accepts an empty result for the pair as conclusive if both words are full', () => {
     const servers = new VirtualServers(60)
     for (const key of [WORD, NEXT])
       for (const peer of servers.nearest(key, 5)) servers.set(peer, answer({ found: 2, full: true }))
     const search = lookup(servers, KEYS, servers.peers)
     run(servers, search)
-    assert.ok(askedFor(servers, NEXT).length > 0)
+    assert.ok(queriedFor(servers, NEXT).length > 0)
     assert.equal(search.holders, 3)
   })
 
-  it('has no holders when all of them leave something out: what is missing may be there', () => {
+  it('counts no holders if all of them are full, because they may have omitted a match', () => {
     const servers = new VirtualServers(20)
     for (const peer of servers.peers) servers.set(peer, answer({ full: true }))
     const search = lookup(servers)
@@ -102,7 +102,7 @@ describe('RemoteLookup', () => {
     assert.equal(search.holders, 0)
   })
 
-  it('believes those that leave nothing out beside one that does', () => {
+  it('counts the holders that are not full, even if another holder is', () => {
     const servers = new VirtualServers(60)
     servers.set(servers.nearest(WORD, 1)[0] as number, answer({ found: 2, full: true }))
     const search = lookup(servers, [WORD])
@@ -115,7 +115,7 @@ describe('RemoteLookup', () => {
     { name: 'there is one word only', keys: [WORD], hasEnough: false }
   ]
   for (const { name, keys, hasEnough } of single) {
-    it(`asks for nothing else when ${name}`, () => {
+    it(`queries no further key when ${name}`, () => {
       const servers = new VirtualServers(500)
       for (const peer of servers.nearest(WORD, 3)) servers.set(peer, answer({ found: 2, full: true }))
       run(servers, lookup(servers, keys, servers.peers.slice(0, 10), hasEnough))
@@ -123,7 +123,7 @@ describe('RemoteLookup', () => {
     })
   }
 
-  it('makes 24 requests in all, whoever answers what', () => {
+  it('makes at most 24 requests in total, whatever the servers respond', () => {
     const servers = new VirtualServers(500)
     let invented = 1
     for (const peer of servers.peers) {
@@ -135,7 +135,7 @@ describe('RemoteLookup', () => {
     assert.equal(servers.asked.length, 24)
   })
 
-  it('has no holders when nobody answers: the index could not be asked', () => {
+  it('counts no holders if no server responds', () => {
     const servers = new VirtualServers(20)
     for (const peer of servers.peers) servers.set(peer, { kind: 'silent' })
     const search = lookup(servers)
@@ -152,7 +152,7 @@ describe('lookupKeys', () => {
     { words: ['live', 'concert', '2024'], keys: ['live', 'live concert', 'concert'] }
   ]
   for (const { words, keys } of cases) {
-    it(`of ${words.length} words: ${keys.join(', ') || 'none'}`, () => {
+    it(`returns for ${words.length} words: ${keys.join(', ') || 'none'}`, () => {
       assert.deepEqual(
         lookupKeys(words, some => some.join(' ')),
         keys

@@ -7,17 +7,17 @@ const table = (self = 0): ServerTable<number, number> =>
   new ServerTable({ self, space, sharedBits: sharedBits(self) })
 const knows = (known: ServerTable<number, number>, peer: number) => [...known.peers()].includes(peer)
 const proven = { isProven: true }
-const named = { isProven: false }
-/** Numbers whose first bit differs from that of 0. */
+const referred = { isProven: false }
+/** Returns peer ids whose top bit is set, which fall in the farthest bucket from id 0. */
 const far = (count: number, from = 0): number[] =>
   Array.from({ length: count }, (_, i) => (0x8000_0000 + from + i) >>> 0)
 
 describe('ServerTable', () => {
-  it('gives the nearest, nearest first', () => {
-    const places = fc.uniqueArray(fc.nat({ max: 0xffff_ffff }), { maxLength: 60 })
+  it('returns the closest peers, closest first', () => {
+    const peerIds = fc.uniqueArray(fc.nat({ max: 0xffff_ffff }), { maxLength: 60 })
     fc.assert(
       fc.property(
-        places,
+        peerIds,
         fc.nat({ max: 0xffff_ffff }),
         fc.integer({ min: 1, max: 10 }),
         (peers, key, count) => {
@@ -30,13 +30,13 @@ describe('ServerTable', () => {
     )
   })
 
-  it('does not know itself', () => {
+  it('does not add its own node', () => {
     const known = table(7)
     known.add(7, proven)
     assert.equal(known.size, 0)
   })
 
-  it('keeps those that are known for long when a bucket is full', () => {
+  it('keeps the oldest peers when a bucket is full', () => {
     const known = table()
     for (const peer of far(BUCKET_PEERS)) known.add(peer, proven)
     known.add(0xffff_ffff, proven)
@@ -45,19 +45,19 @@ describe('ServerTable', () => {
     assert.equal(known.size, BUCKET_PEERS + 1)
   })
 
-  it('gives the place of one that was only named to one that spoke', () => {
+  it('replaces an unproven peer with a proven one when a bucket is full', () => {
     const known = table()
-    for (const peer of far(BUCKET_PEERS)) known.add(peer, named)
-    known.add(0xffff_ffff, named)
+    for (const peer of far(BUCKET_PEERS)) known.add(peer, referred)
+    known.add(0xffff_ffff, referred)
     assert.equal(knows(known, 0xffff_ffff), false)
     known.add(0xffff_ffff, proven)
     assert.equal(knows(known, 0xffff_ffff), true)
     assert.equal(known.size, BUCKET_PEERS)
   })
 
-  it('forgets one that was named after one failure, one that spoke after two in a row', () => {
+  it('removes an unproven peer after one failure, and a proven peer after two in a row', () => {
     const known = table()
-    known.add(1, named)
+    known.add(1, referred)
     known.add(2, proven)
     known.onFailed(1)
     known.onFailed(2)
@@ -70,16 +70,16 @@ describe('ServerTable', () => {
     known.onFailed(3)
   })
 
-  it('does not take one back that failed because somebody names it, only when it speaks', () => {
+  it('readmits a failed peer only on direct contact, not on a referral', () => {
     const known = table()
     known.onFailed(5)
-    known.add(5, named)
+    known.add(5, referred)
     assert.deepEqual([knows(known, 5), known.isSuspect(5)], [false, true])
     known.add(5, proven)
     assert.deepEqual([knows(known, 5), known.isSuspect(5)], [true, false])
   })
 
-  it('remembers the last 512 that failed', () => {
+  it('remembers the last 512 failed peers', () => {
     const known = table()
     for (let peer = 1; peer <= MAX_SUSPECTS; peer++) known.onFailed(peer)
     assert.ok(known.isSuspect(1))
@@ -88,24 +88,24 @@ describe('ServerTable', () => {
       [1, 2, MAX_SUSPECTS + 1].map(peer => known.isSuspect(peer)),
       [false, true, true]
     )
-    known.add(1, named)
+    known.add(1, referred)
     assert.ok(knows(known, 1))
   })
 
-  it('gives the place of one that did not answer the last time to one that speaks, if there is none that was only named', () => {
+  it('replaces a peer whose last request failed with a proven one, if the bucket has no unproven peer', () => {
     const known = table()
     for (const peer of far(BUCKET_PEERS)) known.add(peer, proven)
     const [silent] = far(1, 7) as [number]
     known.onFailed(silent)
-    known.add(0xffff_ffff, named)
+    known.add(0xffff_ffff, referred)
     assert.deepEqual([knows(known, silent), knows(known, 0xffff_ffff)], [true, false])
     known.add(0xffff_ffff, proven)
     assert.deepEqual([knows(known, silent), knows(known, 0xffff_ffff)], [false, true])
   })
 
-  it('is bounded whoever is named', () => {
+  it('stays bounded however many peers are referred', () => {
     const known = table()
-    for (let i = 1; i < 20_000; i++) known.add((i * 2_654_435_761) >>> 0, named)
+    for (let i = 1; i < 20_000; i++) known.add((i * 2_654_435_761) >>> 0, referred)
     assert.ok(known.size <= 32 * BUCKET_PEERS)
     known.remove([...known.peers()][0] as number)
   })

@@ -1,5 +1,5 @@
 /**
- * Servers of the index in virtual time: places are numbers of 32 bits, each server knows its neighbourhood and some others.
+ * Index servers in virtual time. Positions are 32-bit numbers, and each server knows its closest peers and some random ones.
  */
 import { seededRandom } from '../../../../src/base/random.ts'
 import type { IndexSpace } from '../../../../src/search/word-index/index.ts'
@@ -16,16 +16,16 @@ export function sortedBy(key: number, peers: readonly number[]): number[] {
   return [...peers].sort((a, b) => space.compare(key, a, b))
 }
 
-/** How often a machine is looked at when nothing happens: all its waits are multiples. */
+/** The interval at which an idle machine is polled, in ms. All its timeouts are multiples of this. */
 const TICK_MS = 50
 
-/** What a server does with a request: an answer after `afterMs`, an error, or nothing at all. */
+/** How a server handles a request: it responds or fails after `afterMs`, or stays silent. */
 export type Behaviour =
   | { kind: 'answer'; afterMs: number; found?: number; full?: boolean; closer?: number[] }
   | { kind: 'error'; afterMs: number }
   | { kind: 'silent' }
 
-/** A walk, a lookup or whatever else asks. */
+/** A state machine that sends requests, such as a walk or a lookup. */
 export interface Machine {
   readonly isDone: boolean
   next(now: number): Array<{ peer: number; key?: number; timeoutMs: number }>
@@ -55,15 +55,15 @@ export class VirtualServers {
     return sortedBy(key, this.peers).slice(0, count)
   }
 
-  /** What a server knows of the way to a key. */
+  /** Returns the eight peers closest to `key` that the server knows. */
   closer(peer: number, key: number): number[] {
-    const known = this.#known.get(peer) ?? this.#meet(peer)
+    const known = this.#known.get(peer) ?? this.#buildTable(peer)
     this.#known.set(peer, known)
     return sortedBy(key, known).slice(0, 8)
   }
 
-  /** A server's neighbourhood, and some of everywhere. */
-  #meet(peer: number): number[] {
+  /** Builds a server's routing table: its 20 closest peers and up to 40 random ones. */
+  #buildTable(peer: number): number[] {
     const random = seededRandom(peer)
     const near = sortedBy(peer, this.peers).slice(1, 21)
     const far = Array.from({ length: 40 }, () => {
@@ -72,13 +72,14 @@ export class VirtualServers {
     return [...new Set([...near, ...far])]
   }
 
-  /** Runs a machine to its end. Gives the time that it took. */
+  /** Runs a machine until it is done. Returns the elapsed virtual time, in ms. */
   run(machine: Machine, key: number): number {
     const events: Array<{ at: number; happen: () => void }> = []
     const startedAt = this.now
-    for (let turns = 0; !machine.isDone; turns++) {
-      if (turns > 1_000) throw new Error('it does not end')
-      for (const ask of machine.next(this.now)) this.#answer(machine, ask.peer, ask.key ?? key, events)
+    for (let steps = 0; !machine.isDone; steps++) {
+      if (steps > 1_000) throw new Error('it does not end')
+      for (const request of machine.next(this.now))
+        this.#respond(machine, request.peer, request.key ?? key, events)
       if (machine.isDone) break
       events.sort((a, b) => a.at - b.at)
       const next = events[0]
@@ -92,7 +93,7 @@ export class VirtualServers {
     return this.now - startedAt
   }
 
-  #answer(
+  #respond(
     machine: Machine,
     peer: number,
     key: number,

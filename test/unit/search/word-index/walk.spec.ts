@@ -42,7 +42,7 @@ const run = (servers: VirtualServers, walk: IndexWalk<number, number>): number =
 const found = (count: number) => ({ kind: 'answer' as const, afterMs: 50, found: count })
 
 describe('IndexWalk', () => {
-  it('finds the nearest of 2,000 servers from any ten, in a dozen requests', () => {
+  it('finds the closest of 2,000 servers from any ten, in at most 16 requests', () => {
     for (let seed = 1; seed <= 8; seed++) {
       const servers = new VirtualServers(2_000, { seed })
       for (const peer of servers.nearest(KEY, 3)) servers.set(peer, found(1))
@@ -53,14 +53,14 @@ describe('IndexWalk', () => {
     }
   })
 
-  it('asks two more when the nearest three had nothing', () => {
+  it('queries two more servers if the closest three have no hits', () => {
     const servers = new VirtualServers(200)
     const walk = walkTo(servers, { known: servers.peers })
     run(servers, walk)
     assert.deepEqual(new Set(servers.asked.map(({ peer }) => peer)), new Set(servers.nearest(KEY, 5)))
   })
 
-  it('asks no more than three when one of them had something', () => {
+  it('queries only three servers if one of them has hits', () => {
     const servers = new VirtualServers(200)
     servers.set(servers.nearest(KEY, 2)[1], found(1))
     const walk = walkTo(servers, { known: servers.peers })
@@ -68,7 +68,7 @@ describe('IndexWalk', () => {
     assert.equal(walk.requests, 3)
   })
 
-  it('has at most three requests under way', () => {
+  it('has at most three requests in flight', () => {
     const servers = new VirtualServers(200)
     const walk = walkTo(servers, { known: servers.peers, closest: 5 })
     assert.equal(walk.next(0).length, 3)
@@ -77,7 +77,7 @@ describe('IndexWalk', () => {
     assert.equal(walk.next(2).length, 1)
   })
 
-  it('asks another one beside a server that is silent for a while, and takes its late answer', () => {
+  it('hedges a slow request with another server, and still accepts the late response', () => {
     const servers = new VirtualServers(200)
     const [slow, ...others] = servers.nearest(KEY, 4) as [number, number, number, number]
     const walk = walkTo(servers, { known: servers.peers })
@@ -100,7 +100,7 @@ describe('IndexWalk', () => {
     assert.deepEqual(walk.holders, servers.nearest(KEY, 3))
   })
 
-  it('goes past servers that left, as far as it must', () => {
+  it('continues past unresponsive servers until it has enough holders', () => {
     const servers = new VirtualServers(500)
     const nearest = servers.nearest(KEY, 6)
     for (const peer of nearest.slice(0, 3)) servers.set(peer, { kind: 'silent' })
@@ -110,7 +110,7 @@ describe('IndexWalk', () => {
     assert.ok(tookMs <= 2 * 1_500 + 1_000, `${tookMs} ms`)
   })
 
-  it('waits for those who are late when nobody else answers', () => {
+  it('waits for late responses if no server responds in time', () => {
     const servers = new VirtualServers(3)
     for (const peer of servers.peers) servers.set(peer, { kind: 'answer', afterMs: 900, found: 1 })
     const walk = walkTo(servers, { known: servers.peers, timeoutMs: () => 300 })
@@ -118,7 +118,7 @@ describe('IndexWalk', () => {
     assert.equal(walk.holders.length, 3)
   })
 
-  it('ends when everybody is dead', () => {
+  it('ends when all servers fail', () => {
     const servers = new VirtualServers(5)
     for (const peer of servers.peers) servers.set(peer, { kind: 'error', afterMs: 10 })
     const walk = walkTo(servers)
@@ -126,13 +126,13 @@ describe('IndexWalk', () => {
     assert.deepEqual(walk.holders, [])
   })
 
-  it('ends at once when nobody is known', () => {
+  it('ends immediately if no server is known', () => {
     const walk = walkTo(new VirtualServers(1), { known: [] })
     assert.deepEqual(walk.next(0), [])
     assert.equal(walk.isDone, true)
   })
 
-  it('takes one holder of each group: the owner of a subnet is not all of them', () => {
+  it('picks one holder per group, so that a single subnet cannot supply them all', () => {
     const servers = new VirtualServers(300)
     const nearest = servers.nearest(KEY, 8)
     const owned = new Set(nearest.slice(0, 6))
@@ -144,7 +144,7 @@ describe('IndexWalk', () => {
     assert.deepEqual(walk.holders, [nearest[0], ...nearest.slice(6, 8)])
   })
 
-  it('asks the next one of a group when the nearest of it is gone', () => {
+  it('queries the next server of a group if the closest one fails', () => {
     const servers = new VirtualServers(300)
     const nearest = servers.nearest(KEY, 4)
     servers.set(nearest[0], { kind: 'error', afterMs: 5 })
@@ -156,17 +156,17 @@ describe('IndexWalk', () => {
     assert.equal(walk.holders[0], nearest[1])
   })
 
-  it('is led astray by liars for 24 requests at most', () => {
+  it('stops after 24 requests if servers keep returning fake peers', () => {
     const servers = new VirtualServers(100)
     let invented = 1
-    const inventions = () => Array.from({ length: 100 }, () => (KEY ^ invented++) >>> 0)
-    for (const peer of servers.peers) servers.set(peer, { kind: 'answer', afterMs: 10, closer: inventions() })
+    const fakePeers = () => Array.from({ length: 100 }, () => (KEY ^ invented++) >>> 0)
+    for (const peer of servers.peers) servers.set(peer, { kind: 'answer', afterMs: 10, closer: fakePeers() })
     const walk = walkTo(servers)
     run(servers, walk)
     assert.equal(walk.requests, 24)
   })
 
-  it('believes eight names of one answer', () => {
+  it('accepts at most eight closer peers per response', () => {
     const servers = new VirtualServers(100)
     const walk = walkTo(servers, { known: [servers.peers[0] as number], closest: 50, maxRequests: 60 })
     walk.next(0)
@@ -177,7 +177,7 @@ describe('IndexWalk', () => {
     assert.equal(walk.requests, 1 + 8)
   })
 
-  it('remembers the 64 nearest that it heard of, in whatever order', () => {
+  it('keeps the 64 closest candidates, regardless of input order', () => {
     const servers = new VirtualServers(100)
     for (const peer of servers.peers) servers.set(peer, { kind: 'error', afterMs: 10 })
     const walk = walkTo(servers, { known: servers.peers, maxRequests: 1_000 })
@@ -188,7 +188,7 @@ describe('IndexWalk', () => {
     )
   })
 
-  it('forgets nobody that it has asked, though 64 nearer ones are named', () => {
+  it('keeps the servers that it has queried, even if 64 closer ones are added', () => {
     const servers = new VirtualServers(100)
     const sorted = servers.nearest(KEY, 100)
     const farthest = sorted.slice(-3)
@@ -199,7 +199,7 @@ describe('IndexWalk', () => {
     assert.deepEqual(walk.queried, farthest)
   })
 
-  it('is not moved by answers that it did not ask for', () => {
+  it('ignores unsolicited responses', () => {
     const servers = new VirtualServers(100)
     const walk = walkTo(servers)
     walk.next(0)
@@ -208,7 +208,7 @@ describe('IndexWalk', () => {
     assert.equal(walk.queried.length, 0)
   })
 
-  it('always ends, asks nobody twice, and never more than its limit', () => {
+  it('always ends, queries no server twice, and stays within its request limit', () => {
     const behaviour = fc.oneof(
       fc.record({
         kind: fc.constant('answer' as const),
@@ -233,9 +233,9 @@ describe('IndexWalk', () => {
             timeoutMs: peer => (peer % 2 ? 300 : 1_500)
           })
           run(servers, walk)
-          const asked = servers.asked.map(({ peer }) => peer)
-          assert.equal(new Set(asked).size, asked.length)
-          assert.ok(asked.length <= 24)
+          const queried = servers.asked.map(({ peer }) => peer)
+          assert.equal(new Set(queried).size, queried.length)
+          assert.ok(queried.length <= 24)
           assert.deepEqual(walk.next(servers.now + 60_000), [])
         }
       ),

@@ -21,11 +21,11 @@ const HOUR = 60 * MINUTE
 const never = () => 0
 
 describe('indexWords', () => {
-  it('are distinct, of two characters at least, and tell something', () => {
+  it('returns distinct words of at least two characters, without stop words', () => {
     assert.deepEqual(indexWords('Music/The Best of É/the-best_of 7.mp3'), ['music', 'best'])
   })
 
-  /** One name in each of ten scripts, and a word of it as somebody would type it. */
+  /** A file name in each of ten scripts, and one of its words as a user would type it. */
   const scripts: Array<[script: string, name: string, typed: string]> = [
     ['Latin', 'Ärger im Büro.pdf', 'arger'],
     ['Greek', 'Αθήνα χάρτης.png', 'αθηνα'],
@@ -39,7 +39,7 @@ describe('indexWords', () => {
     ['Hangul', '한국어 노래.mp3', '한국']
   ]
   for (const [script, name, typed] of scripts) {
-    it(`of a name in ${script} are those that a query for it is looked up by`, () => {
+    it(`includes the lookup word of a query for a name in ${script}`, () => {
       const query = parseQuery(typed, 0)
       const [word = ''] = lookupWords(query, never)
       assert.ok(indexWords(`share/${name}`).includes(word), `${word} of ${typed}`)
@@ -48,11 +48,11 @@ describe('indexWords', () => {
     })
   }
 
-  it('leave out what no query can say', () => {
+  it('omits words that are too long for a query', () => {
     assert.deepEqual(indexWords(`share/${'a'.repeat(129)} ${'b'.repeat(128)}`), ['share', 'b'.repeat(128)])
   })
 
-  it('has every word by which a query that matches can be looked up', () => {
+  it('includes every lookup word of a matching query', () => {
     const names = fc
       .string({ unit: 'grapheme', minLength: 1, maxLength: 20 })
       .filter(name => !/[/\0]/.test(name))
@@ -72,33 +72,33 @@ describe('indexWords', () => {
 })
 
 describe('lookupWords', () => {
-  it('are the words of a query, rarest first', () => {
+  it('returns the words of a query, rarest first', () => {
     const frequency = (word: string) => ({ live: 50, concert: 3, dublin: 3 })[word] ?? 0
     const query = parseQuery('live concert dublin -bootleg ext:flac', 0)
     assert.deepEqual(lookupWords(query, frequency), ['concert', 'dublin', 'live'])
   })
 
   for (const text of ['the of and', 'mime:video', 'x', '"to the"', 'mp3']) {
-    it(`are none of ${text}: nobody can be asked for it`, () => {
+    it(`returns nothing for ${text}, which has no indexable word`, () => {
       assert.deepEqual(lookupWords(parseQuery(text, 0), never), [])
     })
   }
 })
 
 describe('rarestFirst', () => {
-  it('puts the longer word first among equals, then the earlier', () => {
+  it('breaks ties by longer word, then alphabetically', () => {
     assert.deepEqual(rarestFirst(['bb', 'aaa', 'cc', 'aa'], never), ['aaa', 'aa', 'bb', 'cc'])
   })
 })
 
-describe('keys of the index', () => {
+describe('index keys', () => {
   it('are hashes of words, the same for a pair in either order', () => {
     assert.equal(wordKey(['whale']), hash('sha256', 'p2pnode/1/whale'))
     assert.equal(wordKey(['whale', 'blue']), hash('sha256', 'p2pnode/1/blue whale'))
     assert.equal(wordKey(['blue', 'whale']), wordKey(['whale', 'blue']))
   })
 
-  it('lie in one space with the hashes of PeerIds', () => {
+  it('share one XOR space with PeerId hashes', () => {
     const peers = Array.from({ length: 50 }, (_, i) => peerOf(new Uint8Array(32).fill(i)))
     const space = new XorSpace(PEER)
     const key = wordKey(['whale'])
@@ -120,20 +120,20 @@ describe('keys of the index', () => {
   })
 })
 
-describe('the need of an index', () => {
-  it('begins at 512 known peers, unless a test lowers that', () => {
+describe('the word index threshold', () => {
+  it('is 512 known peers, unless overridden', () => {
     assert.deepEqual([isIndexed(511), isIndexed(512), isIndexed(3, 3)], [false, true, true])
   })
 })
 
-describe('the time between two publications', () => {
-  it('is half the median session, between ten minutes and the hour after which a record would be lost', () => {
+describe('the republish interval', () => {
+  it('is half the median session length, clamped between ten minutes and an hour', () => {
     assert.equal(refreshMs(50 * MINUTE), 25 * MINUTE)
     assert.equal(refreshMs(1), 10 * MINUTE)
     assert.equal(refreshMs(50 * HOUR), HOUR)
   })
 
-  it('begins with sessions of an hour, and learns from those that ended and from long ones that go on', () => {
+  it('assumes one-hour sessions at first, then learns from ended sessions and long ongoing ones', () => {
     const sessions = new SessionMedian()
     assert.equal(sessions.medianMs(), HOUR)
     for (let i = 0; i < 9; i++) sessions.add(10 * MINUTE)
