@@ -1,5 +1,5 @@
 /**
- * Compares the constructed steady state of the catalogues with the one that real catalogues come to.
+ * Compares the simulator's constructed steady state of the catalogs with the state to which real catalogs converge.
  */
 import assert from 'node:assert/strict'
 import { bytesOf, CACHE_LIMITS } from '../../../src/catalog/index.ts'
@@ -12,8 +12,8 @@ import { EvolvedCatalogues } from './evolved-catalogues.ts'
 const FILES_PER_NODE = 6
 
 /**
- * From the first hop that does not fit, a cache takes only some providers, depending on whose head comes first: there the
- * number of entries must agree, and everywhere nearer the providers themselves.
+ * Asserts that both states agree. From the first hop that does not fit, a cache keeps only some providers, depending on which
+ * heads arrive first. There only the entry counts must agree; at closer hops the providers must too.
  */
 export function compareCatalogues(options: {
   nodes: number
@@ -39,21 +39,21 @@ export function compareCatalogues(options: {
   )
   evolved.rest()
 
-  let cut = 0
+  let partialNodes = 0
   for (let node = 0; node < nodes; node++) {
     const hops = hopsFrom(world.graph, node)
     const expected = new Set(constructed.knownTo(node).filter(provider => sizeOf(provider) > 0))
     const actual = evolved.knownTo(node)
     const isLeftOut = (provider: number): boolean =>
       provider !== node && sizeOf(provider) > 0 && !expected.has(provider)
-    const firstCut = Math.min(...hops.filter((_, provider) => isLeftOut(provider)))
-    const near = (provider: number): boolean => (hops[provider] as number) < firstCut
+    const firstPartialHop = Math.min(...hops.filter((_, provider) => isLeftOut(provider)))
+    const near = (provider: number): boolean => (hops[provider] as number) < firstPartialHop
     assert.deepEqual([...actual].filter(near).sort(), [...expected].filter(near).sort(), `node ${node}`)
     const entries = (of: Set<number>): number => [...of].reduce((sum, provider) => sum + sizeOf(provider), 0)
     const largest = Math.max(...[...expected, ...actual].map(sizeOf))
-    // Each stops when no further provider fits.
+    // Both caches stop when no further provider fits.
     assert.ok(Math.abs(entries(actual) - entries(expected)) < largest, `node ${node}`)
-    // Beyond the limit for heads without pages, which ones arrive depends on the neighbours that take turns.
+    // Above the limit on uncached heads, which heads are kept depends on the order in which neighbours send them.
     const heads = constructed.headsAt(node).map(({ provider }) => provider)
     if (nodes <= limits.maxUncachedHeads)
       assert.deepEqual(evolved.censusOf(node).sort(), heads.sort(), `node ${node}`)
@@ -62,10 +62,10 @@ export function compareCatalogues(options: {
         evolved.censusOf(node).length >= Math.min(heads.length, limits.maxUncachedHeads),
         `node ${node}`
       )
-    if (actual.size < nodes - 1) cut++
+    if (actual.size < nodes - 1) partialNodes++
   }
-  // A test in which everybody knows everything would say little.
-  assert.ok(cut > nodes / 2, `${cut} nodes know a part`)
+  // The test would prove little if every node knew every provider.
+  assert.ok(partialNodes > nodes / 2, `${partialNodes} nodes know a part`)
 }
 
 function hopsFrom(graph: Graph, from: number): number[] {

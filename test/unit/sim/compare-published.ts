@@ -1,5 +1,5 @@
 /**
- * Compares what a virtual node is taken to publish with what a real publisher sends to holders.
+ * Compares the records that the simulator assumes a node publishes with the records that a real publisher sends to holders.
  */
 import assert from 'node:assert/strict'
 import { seededRandom } from '../../../src/base/random.ts'
@@ -8,7 +8,10 @@ import { PublishedRecords } from '../../../src/sim/published-records.ts'
 import { wordOf } from '../../../src/sim/virtual-names.ts'
 import { World } from '../../../src/sim/world.ts'
 
-/** The largest collections are compared: only they come near a limit. Returns the words of the largest. */
+/**
+ * Compares only the largest libraries, because only they approach a limit. Returns the highest number of distinct words among
+ * them.
+ */
 export function comparePublished(options: { nodes: number; filesPerNode: number; compared: number }): number {
   const { nodes, filesPerNode, compared } = options
   const world = new World({ nodes, seed: 2, filesPerNode })
@@ -36,7 +39,7 @@ export function comparePublished(options: { nodes: number; filesPerNode: number;
   return mostWords
 }
 
-/** Pairs of word and file. */
+/** Returns the word-file pairs that a real publisher sends for `node`. */
 function chosenBy({ library, index }: World, node: number): Set<string> {
   const files = [...library.filesOf(node)]
   const numbers = new Map(

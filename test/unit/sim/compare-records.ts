@@ -1,8 +1,8 @@
 /**
- * Compares the constructed places of index records with those that come about when nodes come, go and publish again.
+ * Compares the simulator's constructed placement of index records with the placement that results from churn and republishing.
  *
- * What must agree is how likely the nearest servers, one by one, have a record, how many have it, and how often a lookup
- * finds it.
+ * Three statistics must agree: the probability that each of the closest servers has a record, the number of holders per record,
+ * and the lookup success rate.
  */
 import assert from 'node:assert/strict'
 import { HOLDERS_PER_KEY, LOOKUP_CLOSEST } from '../../../src/search/word-index/index.ts'
@@ -11,16 +11,16 @@ import { World } from '../../../src/sim/world.ts'
 import { EvolvedRecords } from './evolved-records.ts'
 
 const SESSION_MS = 3_600_000
-/** Nearest servers that are looked at. */
-const LOOKED_AT = 20
+/** The number of closest servers that are checked for each record. */
+const CHECKED_SERVERS = 20
 export interface RecordComparison {
   nodes: number
-  /** Words that are published at any time in the evolved network, and records looked for in the constructed one. */
+  /** The number of words published at any time in the evolved network, and of records sampled in the constructed one. */
   words: number
   records: number
   /**
-   * Allowed difference of two shares; twice as much for how many records have a certain number of holders. It is not all chance:
-   * docs/teaching/simulator.md names what is left out.
+   * The allowed difference between two fractions, doubled for the holder counts. Not all of the difference is random:
+   * docs/teaching/simulator.md lists what the model omits.
    */
   tolerance: number
 }
@@ -28,15 +28,15 @@ export interface RecordComparison {
 export function compareRecords({ nodes, words, records, tolerance }: RecordComparison): void {
   const constructed = summary(constructedHeld(nodes, records))
   const evolved = summary(evolvedHeld(nodes, words))
-  for (const [what, part] of Object.entries(constructed)) {
-    const other = evolved[what] as number
-    const shown = `${what}: constructed ${share(part)}, evolved ${share(other)}`
-    const allowed = what.endsWith('holders') ? 2 * tolerance : tolerance
+  for (const [statistic, part] of Object.entries(constructed)) {
+    const other = evolved[statistic] as number
+    const shown = `${statistic}: constructed ${share(part)}, evolved ${share(other)}`
+    const allowed = statistic.endsWith('holders') ? 2 * tolerance : tolerance
     assert.ok(Math.abs(part - other) < allowed, shown)
   }
 }
 
-/** Of each record, which of the nearest servers have it. */
+/** Returns, for each record in the constructed network, which of the closest servers have it. */
 function constructedHeld(nodes: number, wanted: number): boolean[][] {
   const held: boolean[][] = []
   for (let seed = 1; held.length < wanted; seed++) {
@@ -55,7 +55,7 @@ function constructedHeld(nodes: number, wanted: number): boolean[][] {
         .sort((a, b) => places.compare(key, a, b))
       held.push(
         near
-          .slice(0, LOOKED_AT)
+          .slice(0, CHECKED_SERVERS)
           .map(node => records.find(node, matches, [word]).hits.some(({ item }) => item === file))
       )
     }
@@ -64,7 +64,7 @@ function constructedHeld(nodes: number, wanted: number): boolean[][] {
   return held
 }
 
-/** The same by living through it. */
+/** Returns the same samples as `constructedHeld`, by simulating the network over time. */
 function evolvedHeld(nodes: number, words: number): boolean[][] {
   const { churn } = new World({ nodes, seed: 1, sessionMs: SESSION_MS }).index
   const index = new EvolvedRecords({ nodes, words, sessionMs: SESSION_MS, refreshMs: churn.refreshMs })
@@ -72,15 +72,15 @@ function evolvedHeld(nodes: number, words: number): boolean[][] {
   const held: boolean[][] = []
   for (let i = 0; i < 30; i++) {
     index.live(SESSION_MS / 15)
-    held.push(...index.held(LOOKED_AT))
+    held.push(...index.held(CHECKED_SERVERS))
   }
   return held
 }
 
-/** Parts of all records. */
+/** Returns the compared statistics, as fractions of all records. */
 function summary(held: readonly boolean[][]): Record<string, number> {
   const part = (is: (has: boolean[]) => boolean): number => held.filter(is).length / held.length
-  const ranks = Array.from({ length: LOOKED_AT }, (_, rank) => [
+  const ranks = Array.from({ length: CHECKED_SERVERS }, (_, rank) => [
     `rank ${rank}`,
     part(has => has[rank] === true)
   ])

@@ -1,5 +1,5 @@
 /**
- * Real catalogues of many nodes that tell their neighbours heads and pull pages from one another until nothing changes.
+ * Runs the real catalogs of many nodes, which exchange heads and pull pages until they converge.
  */
 import {
   type CacheLimits,
@@ -19,7 +19,7 @@ const MANY = 1_000_000
 interface Node {
   catalogue: KnownCatalog
   store: PageStore
-  /** What each neighbour was told already. */
+  /** The catalog version last sent to each neighbour. */
   told: Map<number, number>
 }
 
@@ -29,7 +29,7 @@ export class EvolvedCatalogues {
   readonly #heads: SignedHead[]
   readonly #pages: Uint8Array[]
 
-  /** @param entriesOf - what a node shares: at most one page */
+  /** @param entriesOf - returns the entries that a node shares, at most one page */
   constructor(graph: Graph, entriesOf: (node: number) => Entry[], limits: CacheLimits) {
     this.#graph = graph
     const shares = Array.from({ length: graph.nodes }, (_, node) => sorted(entriesOf(node)))
@@ -42,15 +42,15 @@ export class EvolvedCatalogues {
     })
   }
 
-  /** Everybody tells all neighbours what is new and pulls what it wants, again and again. */
+  /** Has every node send new heads to its neighbours and pull the pages that it wants, until nothing changes. */
   rest(): void {
-    for (let hasNews = true; hasNews; ) {
-      hasNews = false
+    for (let hasChanged = true; hasChanged; ) {
+      hasChanged = false
       for (let node = 0; node < this.#nodes.length; node++) {
         for (const neighbour of this.#graph.neighboursOf(node))
-          hasNews = this.#tell(node, neighbour) || hasNews
+          hasChanged = this.#sendHeads(node, neighbour) || hasChanged
       }
-      for (const node of this.#nodes) hasNews = this.#pull(node) || hasNews
+      for (const node of this.#nodes) hasChanged = this.#pull(node) || hasChanged
     }
   }
 
@@ -63,7 +63,7 @@ export class EvolvedCatalogues {
     return (this.#nodes[node] as Node).catalogue.census().map(({ peer }) => Number(peer))
   }
 
-  #tell(from: number, to: number): boolean {
+  #sendHeads(from: number, to: number): boolean {
     const { catalogue, told } = this.#nodes[from] as Node
     const receiver = (this.#nodes[to] as Node).catalogue
     const own = this.#heads[from] as SignedHead
@@ -76,7 +76,7 @@ export class EvolvedCatalogues {
     return isFirst || heads.length > 0
   }
 
-  /** Says whether there is news for the neighbours. */
+  /** Pulls the wanted pages. Returns whether the catalog changed. */
   #pull({ catalogue }: Node): boolean {
     const { version } = catalogue
     for (const { provider, seq } of catalogue.wanted()) {
@@ -87,7 +87,7 @@ export class EvolvedCatalogues {
     return catalogue.version > version
   }
 
-  /** Envelopes of this test are the numbers of their providers. */
+  /** Looks up a head by its envelope, which in this test is only the provider's number. */
   #signed(envelope: Uint8Array): SignedHead {
     return this.#heads[Buffer.from(envelope).readUInt32BE(0)] as SignedHead
   }
@@ -115,7 +115,7 @@ function sorted(entries: readonly Entry[]): Entry[] {
   return entries.toSorted((a, b) => Buffer.compare(pageKey(a), pageKey(b)))
 }
 
-/** Pages and nothing else: nobody searches here. */
+/** A store that only keeps pages, because this test runs no searches. */
 class PageStore implements EntryStore {
   readonly #pages = new Map<string, Map<string, readonly Entry[]>>()
 

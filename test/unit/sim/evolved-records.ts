@@ -1,9 +1,9 @@
 /**
- * A word index that lives: nodes come and go, publishers say their words again and again, holders keep what they are told
- * until its time is over. All by the node's own classes, in virtual time; only walks are perfect.
+ * Simulates a word index under churn: nodes join and leave, publishers republish their words, and holders keep records until they
+ * expire. It runs the production classes in virtual time; only walks are idealised.
  *
- * Every place in the key space is taken over by a newcomer elsewhere as soon as its node leaves, so the number of nodes
- * stays. Each publisher has one file of one word, and is followed by another one with another word.
+ * A node that leaves is immediately replaced by a new one at a random position, so the node count is constant. Each publisher has
+ * one file with one word, and is replaced by a publisher with another word.
  */
 import type { Random } from '../../../src/base/ports.ts'
 import { seededRandom } from '../../../src/base/random.ts'
@@ -16,7 +16,7 @@ import {
   MemoryRecordStore
 } from '../../../src/search/word-index/index.ts'
 
-/** How often publishers look whether something is due, and holders what is over. */
+/** The intervals at which publishers tick and holders expire records, in ms. */
 const STEP_MS = 10_000
 const EXPIRE_MS = 60_000
 const ITEM = 'file'
@@ -25,7 +25,7 @@ interface Server {
   id: number
   place: number
   leavesAt: number
-  /** Of those to whom something was said. */
+  /** Undefined until the server receives its first record. */
   holder: IndexHolder<number, number, string> | undefined
   store: MemoryRecordStore<number, number, string>
 }
@@ -48,7 +48,7 @@ export class EvolvedRecords implements IndexSpace<number, number> {
   readonly #options: EvolvedOptions
   readonly #random: Random = seededRandom(17)
   readonly #servers = new Map<number, Server>()
-  readonly #places = new Map<number, number>()
+  readonly #positions = new Map<number, number>()
   #providers: Provider[]
   #next = 0
   #now = 0
@@ -63,7 +63,7 @@ export class EvolvedRecords implements IndexSpace<number, number> {
     return this.#distance(key, a) - this.#distance(key, b)
   }
 
-  /** Lets time go by, ms. */
+  /** Advances virtual time by `ms`. */
   live(ms: number): void {
     for (const end = this.#now + ms; this.#now < end; this.#now += STEP_MS) {
       for (const { id, leavesAt } of [...this.#servers.values()]) {
@@ -80,7 +80,7 @@ export class EvolvedRecords implements IndexSpace<number, number> {
     }
   }
 
-  /** Of each word, which of the `count` servers nearest to it have its record now. */
+  /** Returns, for each word, which of the `count` closest servers currently have its record. */
   held(count: number): boolean[][] {
     return this.#providers.map(({ id, key }) =>
       this.#nearest(key, count).map(server => {
@@ -113,7 +113,7 @@ export class EvolvedRecords implements IndexSpace<number, number> {
     return this.#nearest(key, MAX_CLOSER).filter(other => this.compare(key, other, server) < 0)
   }
 
-  /** Undefined: it is gone. */
+  /** Returns the server's holder, or undefined if the server has left. */
   #holderAt(id: number): Server['holder'] {
     const server = this.#servers.get(id)
     if (server === undefined) return undefined
@@ -141,8 +141,8 @@ export class EvolvedRecords implements IndexSpace<number, number> {
 
   #join(): void {
     const id = this.#next++
-    const place = this.#place()
-    this.#places.set(id, place)
+    const place = this.#randomPosition()
+    this.#positions.set(id, place)
     const store = new MemoryRecordStore<number, number, string>({
       idOf: item => item,
       cidOf: item => item,
@@ -153,7 +153,7 @@ export class EvolvedRecords implements IndexSpace<number, number> {
   }
 
   #newProvider(): Provider {
-    const key = this.#place()
+    const key = this.#randomPosition()
     const publisher = new IndexPublisher<number, number, string>(
       {
         keyOf: () => key,
@@ -171,10 +171,10 @@ export class EvolvedRecords implements IndexSpace<number, number> {
   }
 
   #distance(key: number, server: number): number {
-    return ((this.#places.get(server) as number) ^ key) >>> 0
+    return ((this.#positions.get(server) as number) ^ key) >>> 0
   }
 
-  #place(): number {
+  #randomPosition(): number {
     return Math.floor(this.#random.next() * 2 ** 32)
   }
 

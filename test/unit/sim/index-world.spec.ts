@@ -1,5 +1,5 @@
 /**
- * The steady state of the index is constructed; here its rules do the same step by step.
+ * Checks the simulator's constructed steady state of the index against a step-by-step run of the real rules.
  */
 import assert from 'node:assert/strict'
 import { ServerTable } from '../../../src/search/word-index/index.ts'
@@ -15,7 +15,7 @@ describe('contacts of a virtual node', () => {
   const known = (node: number): number[] =>
     Array.from({ length: 32 }, (_, bits) => contacts.bucket(node, bits)).flat()
 
-  it('are named as its own table would name them @slow', () => {
+  it('are ranked as a real routing table would rank them @slow', () => {
     for (let node = 0; node < 20; node++) {
       const table = new ServerTable<number, number>({
         self: node,
@@ -34,7 +34,7 @@ describe('contacts of a virtual node', () => {
     }
   })
 
-  it('are dead for about 12 % when nodes stay for an hour, and never when nobody leaves', () => {
+  it('are about 12 % dead with one-hour sessions, and all alive without churn', () => {
     const all = Array.from({ length: 200 }, (_, node) => known(node)).flat()
     const dead = all.filter(peer => !churn.isAlive(peer)).length / all.length
     assert.ok(dead > 0.09 && dead < 0.15, `${dead}`)
@@ -43,14 +43,14 @@ describe('contacts of a virtual node', () => {
   })
 })
 
-describe('what a virtual node publishes', () => {
-  it('is what its publisher chooses @slow', () => {
+describe('the records that a virtual node publishes', () => {
+  it('match those of a real publisher @slow', () => {
     comparePublished({ nodes: 60, filesPerNode: 15, compared: 2 })
   })
 })
 
-describe('records of the index', () => {
-  it('lie at the five servers nearest to their word when nobody leaves', () => {
+describe('index records', () => {
+  it('are stored on the five servers closest to their word if there is no churn', () => {
     const world = new World({ nodes: 300, seed: 4 })
     const { places, records } = world.index
     for (const file of [1, 50, 700]) {
@@ -75,7 +75,7 @@ describe('records of the index', () => {
     }
   })
 
-  it('are where they are after hours of coming, going and publishing again @slow', () => {
+  it('are distributed as in a network after hours of churn and republishing @slow', () => {
     compareRecords({ nodes: 200, words: 80, records: 1_000, tolerance: 0.06 })
   })
 })

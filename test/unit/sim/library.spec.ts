@@ -11,36 +11,36 @@ describe('the virtual library', () => {
   const nodes = 2_000
   const library = new SimLibrary({ nodes, filesPerNode: 30, random: seededRandom(5) })
   const copies = Array.from({ length: library.files }, (_, file) => library.holdersOf(file).length)
-  const collections = Array.from({ length: nodes }, (_, node) => library.filesOf(node).length)
+  const librarySizes = Array.from({ length: nodes }, (_, node) => library.filesOf(node).length)
 
-  it('has about 70 % of its files once, and none at more than 5 % of the nodes', () => {
+  it('has about 70 % of its files on a single node, and none on more than 5 % of the nodes', () => {
     const singletons = copies.filter(count => count === 1).length / library.files
     assert.ok(singletons > 0.65 && singletons < 0.75, `${singletons}`)
     assert.ok(Math.max(...copies) <= nodes / 20)
   })
 
-  it('is spread over three quarters of the nodes, 30 copies on average', () => {
-    const mean = collections.reduce((sum, size) => sum + size, 0) / nodes
+  it('is spread over three quarters of the nodes, with 30 files per node on average', () => {
+    const mean = librarySizes.reduce((sum, size) => sum + size, 0) / nodes
     assert.ok(mean >= 30 && mean < 31, `${mean}`)
-    const riders = collections.filter(size => size === 0).length / nodes
-    assert.ok(riders > 0.22 && riders < 0.3, `${riders}`)
-    // A log-normal spread: the largest collection is far above the mean.
-    assert.ok(Math.max(...collections) > 300)
+    const freeRiders = librarySizes.filter(size => size === 0).length / nodes
+    assert.ok(freeRiders > 0.22 && freeRiders < 0.3, `${freeRiders}`)
+    // Sizes are log-normal, so the largest library is far above the mean.
+    assert.ok(Math.max(...librarySizes) > 300)
   })
 
-  it('names files with five different words each, common ones again and again', () => {
+  it('names each file with five distinct words, and reuses common words often', () => {
     const uses = new Map<number, number>()
     for (let file = 0; file < library.files; file++) {
       const words = [...library.wordsOf(file)]
       assert.equal(new Set(words).size, WORDS_PER_FILE)
       for (const word of words) uses.set(word, (uses.get(word) ?? 0) + 1)
     }
-    // The first ranks of Zipf and Mandelbrot take 1 in 424 words each.
+    // Under the Zipf-Mandelbrot distribution, each top-ranked word makes up 1 in 424 of all words.
     const first = (uses.get(0) ?? 0) / (library.files * WORDS_PER_FILE)
     assert.ok(first > 1 / 600 && first < 1 / 300, `${first}`)
   })
 
-  it('has words that all differ and stay whole when they are cut @slow', () => {
+  it('has distinct words that tokenising leaves intact @slow', () => {
     const words = new Set(Array.from({ length: WORDS }, (_, number) => wordOf(number)))
     assert.equal(words.size, WORDS)
     assert.deepEqual(wordsOf(`${wordOf(3)} ${wordOf(199_999)}`), [wordOf(3), wordOf(199_999)])
@@ -50,7 +50,7 @@ describe('the virtual library', () => {
 describe('virtual queries', () => {
   const world = new World({ nodes: 1_000, seed: 3, droppers: 0.1, spammers: 0.1 })
 
-  it('are equal for equal seeds, and others for another @slow', () => {
+  it('are identical for the same seed, and differ for another @slow', () => {
     const again = new World({ nodes: 1_000, seed: 3, droppers: 0.1, spammers: 0.1 })
     const other = new World({ nodes: 1_000, seed: 4, droppers: 0.1, spammers: 0.1 })
     for (const name of QUERY_CLASSES) {
@@ -59,7 +59,7 @@ describe('virtual queries', () => {
     }
   })
 
-  it('mean a file that somebody else has who is honest, or nothing at all', () => {
+  it('target either a file held by another honest node, or nothing', () => {
     for (const name of QUERY_CLASSES) {
       const queries = drawQueries(world, name, 40)
       assert.equal(queries.length, 40)

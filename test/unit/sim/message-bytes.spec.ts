@@ -1,5 +1,5 @@
 /**
- * The sizes that the simulator counts are those that the codecs write.
+ * Checks that the message sizes counted by the simulator equal the encoded sizes.
  */
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
@@ -74,14 +74,14 @@ function framed(bytes: Uint8Array): number {
   return bytes.length + (bytes.length < 0x80 ? 1 : bytes.length < 0x4000 ? 2 : 3)
 }
 
-describe('counted sizes', () => {
-  it('of messages of the search are what the codec writes', () => {
+describe('simulated message sizes', () => {
+  it('match the codec for search messages', () => {
     fc.assert(
       fc.property(message, one => assert.equal(searchMessageBytes(one), framed(encodeSearchMessage(one))))
     )
   })
 
-  it('of receipts, deadlines, pings and the library protocol are what the codec writes', () => {
+  it('match the codec for receipts, deadlines, pings and the library protocol', () => {
     const page = {
       entries: [names.entryOf(1, [1, 2, 3])],
       cursor: '50',
@@ -120,7 +120,7 @@ describe('counted sizes', () => {
     assert.equal(libraryFoundBytes(page), framed(encodeLibraryMessage({ type: 'found', ...page })))
   })
 
-  it('of messages of the index are what the codec writes @slow', () => {
+  it('match the codec for index messages @slow', () => {
     const hits: fc.Arbitrary<IndexHit[]> = fc.array(
       fc.record({ entry: file, providers: fc.array(provider, { minLength: 1, maxLength: 8 }) }),
       { maxLength: 10 }

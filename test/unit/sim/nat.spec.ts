@@ -21,12 +21,12 @@ function aNetwork(nodes: number, nat: number): NatNetwork {
 }
 
 describe('a virtual network with NAT', () => {
-  it('links each guest to as many public nodes as a real node dials, and reserves on some of them', () => {
+  it('links each NATed node to as many public nodes as a real node dials, with reservations on some of them', () => {
     const network = aNetwork(500, 0.8)
     assert.equal(network.guests.length, 400)
-    for (const guest of network.guests) {
-      const neighbours = [...network.graph.neighboursOf(guest)]
-      const relays = network.reservationsOf(guest)
+    for (const client of network.guests) {
+      const neighbours = [...network.graph.neighboursOf(client)]
+      const relays = network.reservationsOf(client)
       assert.equal(new Set(neighbours).size, MAX_CHOSEN_NEIGHBOURS)
       assert.ok(neighbours.every(node => network.routers.isPublic(node)))
       assert.equal(relays.length, RESERVATIONS_PER_CLIENT)
@@ -34,14 +34,14 @@ describe('a virtual network with NAT', () => {
     }
   })
 
-  it('fills a single public node to its limits, and makes shared addresses give way', () => {
+  it('fills a single public node to its limits, preferring distinct networks', () => {
     const network = aNetwork(400, 0.999)
     const { graph, guests, routers } = network
     assert.deepEqual(network.publicNodes, [0])
     assert.equal(graph.neighboursOf(0).length, MAX_PUBLIC_NEIGHBOURS)
     assert.equal(network.reservationsOf(0).length, MAX_RESERVATIONS)
-    assert.equal(guests.filter(guest => network.reservationsOf(guest).length > 0).length, MAX_RESERVATIONS)
-    const networks = new Set(Array.from(graph.neighboursOf(0), guest => routers.networkOf(guest)))
+    assert.equal(guests.filter(client => network.reservationsOf(client).length > 0).length, MAX_RESERVATIONS)
+    const networks = new Set(Array.from(graph.neighboursOf(0), client => routers.networkOf(client)))
     assert.equal(networks.size, MAX_PUBLIC_NEIGHBOURS)
   })
 })
@@ -51,7 +51,10 @@ describe('the path to a virtual provider', () => {
   const nat = world.nat as NatNetwork
   const all = [...nat.publicNodes, ...nat.guests]
 
-  /** Two nodes without a link or a common neighbour; the asker has the provider's current addresses unless `ageMs` is given. */
+  /**
+   * Picks two nodes without a link or a common neighbour. The requester has the provider's current addresses unless `ageMs` is
+   * given.
+   */
   function aPair(
     from: RouterType,
     to: RouterType,
@@ -114,7 +117,7 @@ describe('the path to a virtual provider', () => {
     assert.ok(Number(relayed?.ms) > Number(direct?.ms))
   })
 
-  it('never leads to a guest as an index server', () => {
+  it('never leads to a NATed node as an index server', () => {
     const { contacts, places } = world.index
     const servers = contacts.nearest(nat.guests[0] as number, places.keyOf([1]), 64)
     assert.equal(servers.length, 64)
@@ -128,17 +131,17 @@ describe('an overloaded virtual index server', () => {
     const { records } = world.index
     const stored = records.loadOf(0).records
     assert.ok(stored <= HOLDER_LIMITS.records && stored > 0.9 * HOLDER_LIMITS.records, `${stored}`)
-    const answers = Array.from({ length: 200 }, (_, file) => {
+    const responses = Array.from({ length: 200 }, (_, file) => {
       const words = [...world.library.wordsOf(file)]
       return records.find(0, new QueryMatches(world, words), words.slice(0, 1))
     })
-    assert.ok(answers.every(({ full }) => full))
-    // It has room for two fifths of the 125,000 records; some files have several.
-    const found = answers.filter(({ hits }) => hits.length > 0).length
+    assert.ok(responses.every(({ full }) => full))
+    // The server has capacity for two fifths of the 125,000 records; some files have several.
+    const found = responses.filter(({ hits }) => hits.length > 0).length
     assert.ok(found > 60 && found < 120, `${found}`)
   })
 
-  it('returns no address for the providers that stored longest ago @slow', () => {
+  it('returns no address for the providers that published least recently @slow', () => {
     const world = new World({ nodes: 20_000, filesPerNode: 2, nat: 0.99999 })
     const ages = Array.from({ length: 200 }, (_, i) => world.index.records.addressAgeMs(0, i + 1, [1]))
     const kept = ages.filter(ageMs => ageMs !== undefined)

@@ -9,15 +9,15 @@ function report(copies: number, given: Partial<typeof MONTH_DEFAULTS> = {}): Mon
   }
 }
 
-describe('a month of copies', () => {
-  it('is the same for the same seed, and loses less with more copies', () => {
+describe('the simulated month of replication', () => {
+  it('is deterministic for a seed, and loses fewer files with more replicas', () => {
     assert.deepEqual(report(2), report(2))
     const [one, three] = [report(1, { leavingPerWeek: 0.5 }), report(3, { leavingPerWeek: 0.5 })]
     assert.ok(one.aliveWithoutAuthor < three.aliveWithoutAuthor, JSON.stringify([one, three]))
     assert.ok(three.held >= 3)
   })
 
-  it('needs no repairs where nobody goes', () => {
+  it('needs no repairs if no node leaves', () => {
     const { alive, held, repairs } = report(2, { offlineMs: 1, onlineMs: 1e12, leavingPerWeek: 0 })
     assert.deepEqual([alive, held, repairs], [1, 2, 0])
   })

@@ -15,14 +15,14 @@ function reportOf(options: SimulationOptions): SimReport {
   }
 }
 
-/** Somebody asks for all words of a file that only `holder` has. */
+/** Builds a query from `asker` for all words of a file that only `holder` has. */
 function queryFor(world: World, asker: number, holder: number): SimQuery {
   const target = world.library.filesOf(holder).find(file => world.library.holdersOf(file).length === 1)
   if (target === undefined) throw new Error(`node ${holder} has nothing of its own`)
   return { class: 'singleton', asker, words: [...world.library.wordsOf(target)], target }
 }
 
-/** The first node from `from` on that has a file of its own. */
+/** Returns the first node, starting at `from`, with a file that no other node has. */
 function sharerFrom(world: World, from: number): number {
   for (let node = from; ; node++) {
     if (world.library.filesOf(node).some(file => world.library.holdersOf(file).length === 1)) return node
@@ -38,13 +38,13 @@ describe('a simulation', () => {
     queries: 3
   }
 
-  it('gives equal reports for equal options, and another for another seed @slow', () => {
+  it('produces identical reports for the same options, and a different one for another seed @slow', () => {
     const first = reportOf(options)
     assert.deepEqual(reportOf(options), first)
     assert.notDeepEqual(reportOf({ ...options, seed: 6 }), first)
   })
 
-  it('reports every class of every strategy, and draws it @slow', () => {
+  it('reports every query class of every strategy, and plots the result @slow', () => {
     const report = reportOf(options)
     assert.deepEqual(
       report.strategies.map(({ strategy, classes }) => [strategy, classes.map(each => each.class)]),
@@ -74,7 +74,7 @@ describe('a simulation', () => {
 })
 
 describe('virtual nodes with heavy-tailed libraries', () => {
-  it('find every match among 300, with ten searches at once on links with rate limits @slow', function () {
+  it('find every match among 300 nodes, with ten concurrent searches on rate-limited links @slow', function () {
     this.timeout(60_000)
     const report = reportOf({
       nodes: 300,
@@ -88,7 +88,7 @@ describe('virtual nodes with heavy-tailed libraries', () => {
       assert.deepEqual([allFound, truncated], [1, 0])
   })
 
-  it('find single copies by a sweep among 900, and hardly a fake of 10 % spammers @slow', function () {
+  it('find singletons by a sweep of 900 nodes, and show few fakes despite 10 % spammers @slow', function () {
     this.timeout(240_000)
     const world = new World({ nodes: 900, filesPerNode: 'heavy', spammers: 0.1 })
     const results = drawQueries(world, 'singleton', 5).flatMap(query => runTogether(world, [query], AUTO))
@@ -98,7 +98,7 @@ describe('virtual nodes with heavy-tailed libraries', () => {
     assert.ok(results.reduce((sum, { fakesShown }) => sum + fakesShown, 0) <= results.length)
   })
 
-  it('have as many matches as their unstored files should give', () => {
+  it('yield the statistically expected number of matches, although most files are not stored', () => {
     const { library } = new World({ nodes: 300, filesPerNode: 'heavy' })
     const files = Array.from({ length: 300 }, (_, node) => library.sizeOf(node)).reduce((a, b) => a + b)
     assert.ok(library.files < files / 100)
@@ -110,20 +110,20 @@ describe('virtual nodes with heavy-tailed libraries', () => {
 describe('a virtual flood', () => {
   const world = new World({ nodes: 40, seed: 3, topology: 'line' })
 
-  it('goes as many hops along a line as its ttl says, one query and one report on each link', () => {
+  it('travels ttl hops along a line, with one query and one report per link', () => {
     const holder = sharerFrom(world, 10)
     const near = new QueryRun(world, queryFor(world, holder - 3, holder), floodStrategy(3)).run()
-    // Both ways: three links on each side of the asker. The one file comes back over three of them.
+    // The query crosses three links on each side of the requester. The single hit returns over three of them.
     const { query, hits, report, cancel } = near.costs.messages
     assert.deepEqual({ query, hits, report, cancel }, { query: 6, hits: 3, report: 6, cancel: 0 })
     assert.equal(near.nodesReached, 7)
-    const wayMs = [3, 2, 1].reduce((sum, i) => sum + 2 * world.latencyMs(holder - i, holder - i + 1), 0)
-    assert.ok(Math.abs((near.targetMs ?? 0) - wayMs) < 1e-6)
+    const roundTripMs = [3, 2, 1].reduce((sum, i) => sum + 2 * world.latencyMs(holder - i, holder - i + 1), 0)
+    assert.ok(Math.abs((near.targetMs ?? 0) - roundTripMs) < 1e-6)
     const far = new QueryRun(world, queryFor(world, holder - 4, holder), floodStrategy(3)).run()
     assert.equal(far.targetMs, null)
   })
 
-  it('is held back by its ttl alone, where a real one has a budget @slow', () => {
+  it('is limited only by its ttl, whereas a real flood also has a budget @slow', () => {
     const wide = new World({ nodes: 700, seed: 1, filesPerNode: 3 })
     const [query] = drawQueries(wide, 'none', 1) as [SimQuery]
     const free = new QueryRun(wide, query, floodStrategy(7)).run()
@@ -134,7 +134,7 @@ describe('a virtual flood', () => {
     assert.ok(free.costs.messages.query > 4_096)
   })
 
-  it('ends at a dropper, who answers nothing', () => {
+  it('stops at a dropper, which never responds', () => {
     const dropping = new World({ nodes: 40, seed: 3, topology: 'line', droppers: 0.3 })
     const dropper = Array.from({ length: 30 }, (_, i) => i + 5).find(
       node => !dropping.isHonest(node) && dropping.isHonest(node - 1)
@@ -155,19 +155,19 @@ describe('virtual liars', () => {
     it(`are found out${gang ? ' although they are a gang' : ''}: hardly an invention is shown, and what exists is found @slow`, () => {
       const report = reportOf({ nodes: 400, seed: 2, spammers: 0.3, gang, strategies: [AUTO], queries: 20 })
       const [singleton, rare, , none] = report.strategies[0]?.classes ?? []
-      // What only liars announced, and signed, is shown: it counts as a fake here.
+      // Files that only liars announced and signed are shown, and count as fakes here.
       for (const each of [singleton, rare]) assert.ok((each?.fakesShown ?? 1) < 0.15, `${each?.fakesShown}`)
       assert.deepEqual([singleton?.success, none?.success], [1, 1])
     })
   }
 
-  it('fill the page of a flood with inventions, which nobody can be held to account for @slow', () => {
+  it('fill the results of a classic flood with fakes, because their senders cannot be tested @slow', () => {
     const options = { nodes: 400, seed: 2, spammers: 0.3, queries: 5 }
     const report = reportOf({ ...options, strategies: [floodStrategy(3)] })
     assert.ok((report.strategies[0]?.classes[0]?.fakesShown ?? 0) > 0.5)
   })
 
-  it('cost nothing where there are none, but for whoever alone tells something @slow', () => {
+  it('cause no fakes and no missed files in a network that has none @slow', () => {
     const report = reportOf({ nodes: 400, seed: 2, strategies: [AUTO], queries: 20 })
     assert.deepEqual(
       report.strategies[0]?.classes.map(({ fakesShown, success }) => [fakesShown, success]),
@@ -175,26 +175,26 @@ describe('virtual liars', () => {
     )
   })
 
-  it('never ask, nor are they the only ones who have what is asked for', () => {
+  it('are never chosen as requesters', () => {
     const world = new World({ nodes: 400, seed: 2, spammers: 0.3, droppers: 0.3 })
     for (const { asker } of drawQueries(world, 'rare', 30)) assert.ok(world.isHonest(asker))
   })
 })
 
-describe('figures of a report', () => {
-  it('are the middle and the hundredth of what was measured', () => {
+describe('report statistics', () => {
+  it('use the median and the 99th percentile', () => {
     assert.deepEqual(quantiles([]), { p50: null, p99: null })
     assert.deepEqual(quantiles([null, 7]), { p50: 7, p99: 7 })
     assert.deepEqual(quantiles(Array.from({ length: 200 }, (_, i) => 200 - i)), { p50: 100, p99: 198 })
   })
 
-  it('come with the interval in which the truth lies', () => {
-    // E. B. Wilson's interval for 10 of 10 begins at 0.7225.
+  it('include a Wilson confidence interval', () => {
+    // The Wilson score interval for 10 of 10 starts at 0.7225.
     assert.deepEqual(wilson(10, 10), [0.7225, 1])
     assert.deepEqual(wilson(0, 10), [0, 0.2775])
   })
 
-  it('are of strategies that have a name', () => {
+  it('cover only valid strategy names', () => {
     assert.equal(strategyOf('flood-4')?.session.ttl, 4)
     for (const name of ['flood-0', 'flood-8', 'flood', 'best', '']) assert.equal(strategyOf(name), undefined)
   })

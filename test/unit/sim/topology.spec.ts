@@ -16,7 +16,7 @@ function reached(graph: Graph, from: number): number {
 
 describe('virtual topologies', () => {
   for (const name of TOPOLOGIES) {
-    it(`of the kind ${name} join every node with others, both ways, none twice, none with itself`, () => {
+    it(`of kind ${name} are connected and symmetric, with no duplicate links or self-loops`, () => {
       const graph = buildTopology(name, 500, seededRandom(7))
       for (let node = 0; node < graph.nodes; node++) {
         const peers = [...graph.neighboursOf(node)]
@@ -28,7 +28,7 @@ describe('virtual topologies', () => {
     })
   }
 
-  it('give a node of a random network 12 to 32 neighbours, hardly fewer', () => {
+  it('give nearly every node of a random network 12 to 32 neighbours', () => {
     const all = degrees(buildTopology('random', 5_000, seededRandom(1)))
     assert.ok(Math.max(...all) <= 32)
     assert.ok(all.filter(degree => degree < 12).length < 25)
@@ -42,7 +42,7 @@ describe('virtual topologies', () => {
     assert.ok(all.filter(degree => degree <= 8).length > 2_500)
   })
 
-  it('are complete while a node has space for all', () => {
+  it('are complete graphs if every node has capacity for all the others', () => {
     assert.deepEqual(
       degrees(buildTopology('random', 10, seededRandom(1))),
       Array.from({ length: 10 }, () => 9)
@@ -51,7 +51,7 @@ describe('virtual topologies', () => {
 })
 
 describe('EventHeap', () => {
-  it('gives events by time, and equal times in the order they came', () => {
+  it('pops events by time, and ties in insertion order', () => {
     const heap = new EventHeap<number>()
     const random = seededRandom(3)
     const events = Array.from({ length: 5_000 }, (_, task) => ({ task, at: Math.floor(random.next() * 100) }))

@@ -67,7 +67,7 @@ describe('a swarm in a crowd', () => {
   const requested = (swarm: Swarm, now: number) =>
     swarm.tick(now).flatMap(action => (action.kind === 'request' ? action.blocks : []))
 
-  it('asks for another block at once when one is taken, and pauses when all are', () => {
+  it('immediately requests another block when one is refused as taken, and backs off when all are', () => {
     const swarm = new Swarm({ blocks: 4 }, seededRandom(1))
     swarm.addSource('seed', 'all', 0)
     const seen: number[] = []
@@ -89,7 +89,7 @@ describe('a swarm in a crowd', () => {
     assert.deepEqual([swarm.canProgress, requested(swarm, 0)], [true, [2]])
   })
 
-  it('asks a source that returns for the block that it was sending', () => {
+  it('requests the same blocks again from a source that reconnects', () => {
     const swarm = new Swarm({ blocks: 1_000 }, seededRandom(1))
     swarm.addSource('seed', 'all', 0)
     const before = requested(swarm, 0)
