@@ -8,7 +8,7 @@ import { entry } from './fixtures.ts'
 const finds = (query: string, name: string): boolean => matches(parseQuery(query, 0), entry(`share/${name}`))
 
 describe('a query', () => {
-  /** Names as they are met, what somebody would type for them, and what would be wrong. */
+  /** Realistic file names, with queries that must match them (`found`) and queries that must not (`missed`). */
   const names: Array<{ script: string; name: string; found: string[]; missed?: string[] }> = [
     {
       script: 'Latin',
@@ -111,7 +111,7 @@ describe('a query', () => {
     })
   }
 
-  it('finds the parts of words', () => {
+  it('matches the camel-case and numeric parts of words', () => {
     const name = 'SummerPlan HTMLPage S01E02 track07 1080p a.mp3'
     const found = [
       'summer',
@@ -133,12 +133,12 @@ describe('a query', () => {
     )
   })
 
-  it('looks for no parts in a hash', () => {
+  it('does not split a hash into parts', () => {
     const hash = '3f12ab45cd67ef89'.repeat(3)
     assert.deepEqual(wordsOf(hash), [hash])
   })
 
-  it('finds by each word that other nodes cut from a name', () => {
+  it('matches a name by each word that other nodes extract from it', () => {
     fc.assert(
       fc.property(fc.string({ unit: 'grapheme', maxLength: 20 }), name => {
         for (const word of wireWordsOf(name)) {
@@ -150,7 +150,7 @@ describe('a query', () => {
 })
 
 describe('wordsOf', () => {
-  it('begins with what a text is cut into, and gives nothing else for a plain one', () => {
+  it('returns only the query words for plain text', () => {
     assert.deepEqual(
       wordsOf('Music/Summer Tour/Live at the Beach 2.mp3'),
       queryWordsOf('music summer tour live at the beach 2 mp3')

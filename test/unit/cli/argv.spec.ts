@@ -30,7 +30,7 @@ describe('normaliseArgv', () => {
     it(name, () => assert.deepEqual(normaliseArgv(split(given)), split(expected)))
   }
 
-  it('takes no value of a flag of search for a word', () => {
+  it('never treats the value of a search flag as a search word', () => {
     const program = new Command()
     addSearchCommands(program, () => async () => {})
     const options = program.commands.flatMap(command => command.options)
@@ -61,7 +61,7 @@ describe('queryText', () => {
 })
 
 describe('asksForJson', () => {
-  it('sees the flag before the words of a search end it', () => {
+  it('detects --json only before the -- separator', () => {
     assert.ok(asksForJson(['serch', '--json']))
     assert.ok(!asksForJson(['search', '--', '--json']))
   })

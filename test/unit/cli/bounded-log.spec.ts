@@ -18,7 +18,7 @@ describe('boundedLog', () => {
 
   const now = () => new Date(2026, 0, 31, 18, 5)
 
-  it('begins each line with date and time, and only its user can read it', async () => {
+  it('prefixes each line with the date and time, in a file that only its owner can read', async () => {
     const log = boundedLog(path, 1_000, now)
     log.write('node  ana\n\nid    12D3\n')
     log.write('18:04:59 warning: no space\n')
@@ -42,7 +42,7 @@ describe('boundedLog', () => {
     ])
   })
 
-  it('tells whoever waits for a line that the disk does not take it', async () => {
+  it('passes a write error to the callback', async () => {
     const failure = await new Promise(resolve => boundedLog(join(folder, 'none/x')).write('a\n', resolve))
     assert.equal((failure as NodeJS.ErrnoException).code, 'ENOENT')
   })

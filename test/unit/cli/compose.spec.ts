@@ -12,14 +12,16 @@ interface Compose {
 describe('compose.yaml', () => {
   const { services, volumes } = parse(readFileSync('compose.yaml', 'utf8'), { merge: true }) as Compose
 
-  it('starts each node with flags that there are, and with a node that there is', async () => {
+  it('starts each node with valid flags, and bootstraps only from declared services', async () => {
     assert.equal(Object.keys(services).length, 3)
     for (const { command } of Object.values(services)) {
       const [start, ...flags] = command.split(' ')
       assert.equal(start, 'start')
-      const world = aWorld()
-      assert.equal(await run(['--json', 'config', 'show', ...flags], world), 0, world.printed.err)
-      const { settings } = JSON.parse(world.printed.out) as { settings: { name: string; value: string[] }[] }
+      const context = aWorld()
+      assert.equal(await run(['--json', 'config', 'show', ...flags], context), 0, context.printed.err)
+      const { settings } = JSON.parse(context.printed.out) as {
+        settings: { name: string; value: string[] }[]
+      }
       for (const address of settings.find(({ name }) => name === 'bootstrap')?.value ?? [])
         assert.ok((address.split('/')[2] as string) in services, address)
     }
@@ -37,7 +39,7 @@ describe('compose.yaml', () => {
       assert.ok(service.volumes.includes(`${name}-downloads:/downloads`), name)
   })
 
-  it('mounts what is declared, or lies here', () => {
+  it('mounts only declared volumes and existing local paths', () => {
     for (const volume of Object.values(services).flatMap(service => service.volumes)) {
       const source = volume.split(':')[0] as string
       assert.ok(source.startsWith('.') ? existsSync(source) : source in volumes, volume)

@@ -23,10 +23,10 @@ describe('a config file', () => {
   const show = async (name: string, text: string, flags: string[] = [], env = {}) => {
     const path = join(folder, name)
     await writeFile(path, text)
-    const world = aWorld({ env, platform: process.platform })
-    const code = await run(['--config', path, '--json', 'config', 'show', ...flags], world)
-    if (code !== 0) return { code, message: JSON.parse(world.printed.err).message, row: () => undefined }
-    const { settings } = JSON.parse(world.printed.out) as { settings: Row[] }
+    const context = aWorld({ env, platform: process.platform })
+    const code = await run(['--config', path, '--json', 'config', 'show', ...flags], context)
+    if (code !== 0) return { code, message: JSON.parse(context.printed.err).message, row: () => undefined }
+    const { settings } = JSON.parse(context.printed.out) as { settings: Row[] }
     const row = (name: string) => {
       const { value, origin } = settings.find(row => row.name === name) as Row
       return [value, origin]
@@ -34,7 +34,7 @@ describe('a config file', () => {
     return { code, message: '', row }
   }
 
-  it('stands behind flags and variables, and before defaults', async () => {
+  it('has lower precedence than flags and environment variables, and higher than defaults', async () => {
     const text = 'name: file\nlan: false\ndht: false\napi: 127.0.0.1:1\ndata: node\nupload-rate: 2MB\n'
     const { row } = await show('node.yaml', text, ['--name=flag'], {
       P2PNODE_API: '127.0.0.1:2',
@@ -49,7 +49,7 @@ describe('a config file', () => {
     assert.deepEqual(row('reshare'), [true, 'default'])
   })
 
-  it('has lists, with paths from its own folder', async () => {
+  it('supports lists, and resolves relative paths against its own folder', async () => {
     const both = [join(folder, 'music, old'), resolve(folder, '/srv/films')]
     const yaml = await show(
       'node.yml',
@@ -125,13 +125,13 @@ describe('a config file', () => {
     ['node.yaml', 'announce: &a [1.2.3.4:5]\nbootstrap: [*a]', 'bootstrap', ['/ip4/1.2.3.4/tcp/5']]
   ]
   for (const [file, text, setting, value] of read) {
-    it(`reads ${setting} of ${JSON.stringify(text)}`, async () => {
+    it(`yields the setting ${setting} from ${JSON.stringify(text)}`, async () => {
       const { row, message } = await show(file, text, [], { USER: 'ana' })
       assert.deepEqual(row(setting)?.[0], value, message)
     })
   }
 
-  it('prefers an existing path to a comment, a variable or a list', async () => {
+  it('treats a value as a path if that path exists, rather than as a comment, a variable or a list', async () => {
     for (const name of ['Track', 'Track #1', 'a ; b', '$BIN', 'none', 'x', 'y', 'x,y'])
       await mkdir(join(folder, name))
     for (const file of ['.config', 'node.yaml'])
@@ -150,7 +150,7 @@ describe('a config file', () => {
     assert.equal(await dataOf('port = 5001\ndata = mine'), join(folder, 'mine'))
   })
 
-  it('is refused when it is too large or too deep to be one', async () => {
+  it('is refused if it is too large or too deeply nested', async () => {
     assert.match((await show('.config', '#'.repeat(300_000))).message, /larger than the limit of 256 KiB/)
     assert.match((await show('node.yaml', `share:\n${'- '.repeat(20_000)}x`)).message, /nested too deeply/)
   })
@@ -186,16 +186,16 @@ describe('a config file', () => {
     ['.config', '[node]\nlan = maybe\n', /^.config, line 2: lan must be on or off, got "maybe"/]
   ]
   for (const [file, text, message] of wrong) {
-    it(`is refused with its line: ${JSON.stringify(text)}`, async () => {
+    it(`is refused with the line number of the error: ${JSON.stringify(text)}`, async () => {
       const shown = await show(file, text)
       assert.equal(shown.code, 2)
       assert.match(shown.message, message)
     })
   }
 
-  it('must be there', async () => {
-    const world = aWorld()
-    assert.equal(await run(['--config', join(folder, 'none.yaml'), 'status'], world), 2)
-    assert.match(world.printed.err, /none.yaml cannot be read/)
+  it('must exist', async () => {
+    const context = aWorld()
+    assert.equal(await run(['--config', join(folder, 'none.yaml'), 'status'], context), 2)
+    assert.match(context.printed.err, /none.yaml cannot be read/)
   })
 })

@@ -12,7 +12,7 @@ import { IS_WINDOWS } from '../../support/platform.ts'
 
 const CLI = join(import.meta.dirname, '../../../src/cli')
 
-/** Texts behind the tag `t`, with `{}` for what is put in. */
+/** Returns the template literals tagged with `t`, with `{}` for each substitution. */
 function taggedTexts(source: string): string[] {
   return [...source.matchAll(/\bt`/g)].map(({ index }) => templateAt(source, index + 2).text)
 }
@@ -35,7 +35,7 @@ function templateAt(source: string, start: number): { text: string; end: number 
   }
 }
 
-describe('a line of the console', () => {
+describe('a console input line', () => {
   const command = (command: string, rest = '') => ({ kind: 'command', command, rest })
   const cases: { line: string; spanish?: boolean; expect: object }[] = [
     { line: '', expect: { kind: 'nothing' } },
@@ -65,12 +65,12 @@ describe('a line of the console', () => {
   ]
   const shell = ['value', 'link']
   for (const { line, spanish = false, expect } of cases) {
-    it(`${JSON.stringify(line)} is understood${spanish ? ' in Spanish' : ''} as ${JSON.stringify(expect)}`, () => {
+    it(`${JSON.stringify(line)} is parsed${spanish ? ' in Spanish' : ''} as ${JSON.stringify(expect)}`, () => {
       assert.deepEqual(parseLine(line, spanish ? 'es' : 'en', shell), expect)
     })
   }
 
-  it('is understood or refused, whatever it is', () => {
+  it('is parsed without throwing for any input', () => {
     fc.assert(
       fc.property(fc.string({ unit: 'binary' }), line => {
         assert.ok(['nothing', 'command', 'ambiguous', 'unknown'].includes(parseLine(line, 'es').kind))
@@ -78,7 +78,7 @@ describe('a line of the console', () => {
     )
   })
 
-  it('becomes the command of the shell', () => {
+  it('is translated into CLI arguments', () => {
     const cases = [
       [shellArgs('add', '12 -3.5'), 'value add 12 -3.5'],
       [shellArgs('add', '12 as rain'), 'value add 12 --as rain'],
@@ -113,32 +113,33 @@ describe('the languages of the console', () => {
     [{ LANG: 'es_ES.UTF-8', P2PNODE_LANG: 'en' }, 'en']
   ]
   for (const [env, language] of locales) {
-    it(`are ${language} by ${JSON.stringify(env)}`, () => assert.equal(languageOf(undefined, env), language))
+    it(`resolve to ${language} for the environment ${JSON.stringify(env)}`, () =>
+      assert.equal(languageOf(undefined, env), language))
   }
 
-  it('obey --lang before the locale, and refuse what there is not', () => {
+  it('prefer --lang to the locale, and refuse unsupported languages', () => {
     assert.equal(languageOf('en', { LC_ALL: 'es_ES' }), 'en')
     assert.throws(() => languageOf('fr', {}), /--lang must be one of en, es, got "fr"/)
     assert.throws(() => languageOf(undefined, { P2PNODE_LANG: 'fr' }), /P2PNODE_LANG/)
   })
 
-  it('have a Spanish sentence for each that is said through `t`, and no other', () => {
+  it('have a Spanish translation for every string tagged with `t`, and no unused translations', () => {
     const sources = readdirSync(CLI, { recursive: true, encoding: 'utf8' })
       .filter(path => path.endsWith('.ts') && !path.endsWith('spanish.ts'))
       .map(path => readFileSync(join(CLI, path), 'utf8'))
-    const said = sources.flatMap(taggedTexts)
-    assert.ok(said.includes('Connected to {}, which has {}.'))
-    for (const text of said) assert.ok(text in SPANISH, text)
+    const tagged = sources.flatMap(taggedTexts)
+    assert.ok(tagged.includes('Connected to {}, which has {}.'))
+    for (const text of tagged) assert.ok(text in SPANISH, text)
     const codes = ['client/exit-codes.ts', 'node/api/shapes.ts'].map(path => join(CLI, '..', path))
     const all = [...sources, ...codes.map(path => readFileSync(path, 'utf8'))].join('')
     for (const [english, spanish] of Object.entries(SPANISH)) {
       assert.equal(spanish.split('{}').length, english.split('{}').length, english)
       const word = english.replace('{} ', '').replace(/s$/, '')
-      if (!said.includes(english)) assert.match(all, new RegExp(`\\b${word}`), english)
+      if (!tagged.includes(english)) assert.match(all, new RegExp(`\\b${word}`), english)
     }
   })
 
-  it('are spoken by all that begins in them, and by nothing else', async () => {
+  it('apply only within the async context of inLanguage', async () => {
     const later = inLanguage('es', async () => {
       await Promise.resolve()
       return t`${1} of ${2}`
@@ -147,7 +148,7 @@ describe('the languages of the console', () => {
     assert.equal(await later, '1 de 2')
   })
 
-  it('give no word two meanings', () => {
+  it('map no word to two commands', () => {
     const meanings = new Map<string, string>()
     for (const language of LANGUAGES) {
       for (const id of COMMANDS) {
@@ -160,7 +161,7 @@ describe('the languages of the console', () => {
     }
   })
 
-  it('fit a terminal of 80 columns and 24 lines with their menu', () => {
+  it('each have a menu that fits a terminal of 80 columns and 24 lines', () => {
     for (const language of LANGUAGES) {
       const lines = menuText(language).split('\n')
       assert.equal(lines.length, COMMANDS.length)

@@ -22,15 +22,15 @@ describe('p2pnode console', () => {
 
   afterEach(() => cli[Symbol.asyncDispose]())
 
-  const piped = async (lines: string[], args: string[] = [], given: Partial<ProcessContext> = {}) => {
+  const runPiped = async (lines: string[], args: string[] = [], given: Partial<ProcessContext> = {}) => {
     const stdin = Readable.from(lines.map(line => `${line}\n`))
     const world = aWorld({ stdin, home: data, ...given })
     const code = await run(['console', '--data', data, ...args], world)
     return { code, ...world.printed }
   }
 
-  /** Somebody at a dumb terminal. */
-  const typed = (given: Partial<ProcessContext> = {}) => {
+  /** Starts the console on a simulated dumb terminal. */
+  const startInteractive = (given: Partial<ProcessContext> = {}) => {
     const keys = new PassThrough()
     const stdin = Object.assign(keys, { isTTY: true })
     const world = aWorld({ stdin, env: { TERM: 'dumb' }, home: data, ...given })
@@ -42,14 +42,14 @@ describe('p2pnode console', () => {
       ended,
       says,
       type: (text: string) => keys.write(text),
-      /** Bytes that were typed and not taken yet. */
+      /** Returns the number of typed bytes that the console has not read yet. */
       unread: () => keys.readableLength + keys.writableLength,
       close: () => keys.end()
     }
   }
 
-  it('does what piped lines say, one after the other, and ends with 0 at their end', async () => {
-    const { code, out, err } = await piped(['add 12 -3.5', 'sum', 'count nodes', 'values'])
+  it('runs piped commands in order, and exits with 0 at the end of the input', async () => {
+    const { code, out, err } = await runPiped(['add 12 -3.5', 'sum', 'count nodes', 'values'])
     assert.equal(code, 0)
     const added = 'NAME   VALUE\nvalue     12\nvalue   -3.5\n'
     assert.equal(out, `${added}8.5\n8.5\n${added}`)
@@ -61,8 +61,8 @@ describe('p2pnode console', () => {
     ])
   })
 
-  it('speaks Spanish by the locale', async () => {
-    const { code, out, err } = await piped(
+  it('uses Spanish for a Spanish locale', async () => {
+    const { code, out, err } = await runPiped(
       ['añadir 12 como lluvia', 'suma lluvia', 'xyz', 'salir', 'suma'],
       [],
       {
@@ -76,8 +76,8 @@ describe('p2pnode console', () => {
     assert.deepEqual(node.held, [{ name: 'lluvia', value: '12' }])
   })
 
-  it('asks for what a command needs, and does nothing without it', async () => {
-    const { err } = await piped(['1', '7', 'share', '', 'get', '2'])
+  it('prompts for a missing argument, and cancels the command on an empty answer', async () => {
+    const { err } = await runPiped(['1', '7', 'share', '', 'get', '2'])
     assert.match(err, /> Cancelled\.\n/)
     assert.deepEqual(
       node.asked.map(([what]) => what),
@@ -86,11 +86,11 @@ describe('p2pnode console', () => {
     assert.deepEqual(node.asked.at(-1), ['get', { target: '2' }])
   })
 
-  it('gives the reason for a refusal in the language of the user', async () => {
+  it("prints errors in the user's language", async () => {
     const lines = ['get bafknobody', 'add as rain', 'peers x']
-    const english = await piped(lines)
+    const english = await runPiped(lines)
     assert.match(english.err, /p2pnode: nobody has it\np2pnode: missing required argument 'values'\n/)
-    const spanish = await piped(lines, ['--lang', 'es'])
+    const spanish = await runPiped(lines, ['--lang', 'es'])
     assert.match(spanish.err, /p2pnode: nadie disponible lo tiene: .*\np2pnode: orden incorrecta: missing/)
     for (const { err, code } of [english, spanish]) {
       assert.equal(code, 0)
@@ -98,13 +98,13 @@ describe('p2pnode console', () => {
     }
   })
 
-  it('shares a path as one, with spaces and from the home folder, and waits until it is hashed', async () => {
+  it('shares a path that contains spaces or starts with ~, and waits until it is hashed', async () => {
     node.scan = async id => {
       node.asked.push(['scan', id])
       for (const share of node.offered) Object.assign(share, { pending: 0, hashed: 1, state: 'ready' })
       return node.offered
     }
-    const { out, err } = await piped(['share ~/my files', 'share relative', 'share missing'])
+    const { out, err } = await runPiped(['share ~/my files', 'share relative', 'share missing'])
     assert.match(out, /12 B +ready +all +.*[/\\]my files\n.*\n.* ready +all +(\w:)?[/\\]here[/\\]relative\n$/)
     assert.ok(err.endsWith(`p2pnode: ${resolve('/here/missing')} does not exist\n`), err)
     assert.deepEqual(
@@ -114,57 +114,59 @@ describe('p2pnode console', () => {
     assert.deepEqual(node.asked[1], ['scan', 's1'])
   })
 
-  it('names links behind which nodes may be missing', async () => {
-    assert.match((await piped(['sum broken'])).err, /incomplete: 1 link failed\n {2}gone: 12D3/)
-    const { err } = await piped(['suma broken'], ['--lang', 'es'])
+  it('lists the failed links of an incomplete aggregate', async () => {
+    assert.match((await runPiped(['sum broken'])).err, /incomplete: 1 link failed\n {2}gone: 12D3/)
+    const { err } = await runPiped(['suma broken'], ['--lang', 'es'])
     assert.match(err, /incompleto: 1 enlace con fallos\n {2}se fue: 12D3\w+, a quien preguntó 12D3/)
   })
 
-  it('has a word for a mean of nothing', async () => {
+  it('prints "none" for the mean of no values', async () => {
     node.aggregate = async ({ op }) => anAnswer({ op, value: null })
-    assert.equal((await piped(['mean'])).out, 'none\n')
-    assert.equal((await piped(['media'], ['--lang', 'es'])).out, 'ninguno\n')
+    assert.equal((await runPiped(['mean'])).out, 'none\n')
+    assert.equal((await runPiped(['media'], ['--lang', 'es'])).out, 'ninguno\n')
   })
 
-  it('knows every command of the shell', async () => {
-    const { out, err } = await piped(['value add 5 --as rain', 'p2pnode id', 'help sum', 'doctor --json'])
+  it('accepts the CLI commands as well', async () => {
+    const { out, err } = await runPiped(['value add 5 --as rain', 'p2pnode id', 'help sum', 'doctor --json'])
     assert.match(out, /^NAME {2}VALUE\nrain {6}5\nname +ana~\w{4}\nid +12D3\w+\n/)
     assert.match(out, /Usage: p2pnode sum .*[\s\S]*\{"checks":\[/)
     assert.match(err, /"quit" to exit\.\np2pnode> $/)
   })
 
-  it('does not take the answer to a question for a command: what needs one says how to do without', async () => {
-    const talk = typed()
-    await talk.says(/p2pnode> $/)
-    talk.type('share ~\n')
-    await talk.says(/contains your entire home folder .*--yes/)
-    talk.type('share ~ --yes\nquit\n')
-    assert.equal(await talk.ended, 0)
+  it('does not prompt for confirmation, and suggests --yes instead', async () => {
+    const terminal = startInteractive()
+    await terminal.says(/p2pnode> $/)
+    terminal.type('share ~\n')
+    await terminal.says(/contains your entire home folder .*--yes/)
+    terminal.type('share ~ --yes\nquit\n')
+    assert.equal(await terminal.ended, 0)
     assert.deepEqual(
       node.offered.map(({ path }) => path),
       [data]
     )
   })
 
-  it('says what the node refuses, and goes on', async () => {
-    const { code, out, err } = await piped(['search refused', 'get bafknobody', 'get bafkbroken', 'sum'])
+  it('prints errors from the node, and continues', async () => {
+    const { code, out, err } = await runPiped(['search refused', 'get bafknobody', 'get bafkbroken', 'sum'])
     assert.equal(code, 0)
     assert.match(err, /p2pnode: .*refused\np2pnode: nobody has it\n/)
     assert.match(err, /p2pnode: wrong bytes\n/)
     assert.equal(out, '8.5\n')
   })
 
-  it('goes on when the node is gone, which may come back', async () => {
-    const talk = typed()
-    await talk.says(/p2pnode> $/)
+  it('keeps running after the node has stopped', async () => {
+    const terminal = startInteractive()
+    await terminal.says(/p2pnode> $/)
     await cli.server.close()
-    talk.type('sum\n')
-    await talk.says(/p2pnode: no node is running with the data folder .*\nstart one with: .*p2pnode start/)
-    talk.type('quit\n')
-    assert.equal(await talk.ended, 0)
+    terminal.type('sum\n')
+    await terminal.says(
+      /p2pnode: no node is running with the data folder .*\nstart one with: .*p2pnode start/
+    )
+    terminal.type('quit\n')
+    assert.equal(await terminal.ended, 0)
   })
 
-  it('lets no name of others touch the terminal', async () => {
+  it('escapes control characters in names from other peers', async () => {
     const evil = 'a\x1b[2J\x1b]0;x\x07\r\n\u202egpj.exe\u009b31m'
     const provider = { peerId: PEER, nickname: evil, how: 'known', confirmed: true } as const
     node.hits = [aHit({ name: evil, path: `${evil}/${evil}`, providers: [provider] })]
@@ -190,7 +192,7 @@ describe('p2pnode console', () => {
       `${evil.replace('\r\n', '')} x`
     ]
     for (const language of LANGUAGES) {
-      const { out, err } = await piped(lines, ['--lang', language])
+      const { out, err } = await runPiped(lines, ['--lang', language])
       assert.equal(out.match(/\\u\{1b\}\[2J/g)?.length, 12, out)
       assert.match(err, /\\u\{1b\}\[2J/)
       // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what is looked for
@@ -198,108 +200,110 @@ describe('p2pnode console', () => {
     }
   })
 
-  it('sends no control characters to a dumb terminal, and shows it the menu', async () => {
-    const talk = typed({ stdout: Object.assign(aWorld().stdout, { isTTY: true, columns: 80 }) })
-    await talk.says(/p2pnode> $/)
-    talk.type('status\n')
-    talk.type('quit\n')
-    assert.equal(await talk.ended, 0)
-    const { out, err } = talk.world.printed
+  it('shows the menu on a dumb terminal, without control characters', async () => {
+    const terminal = startInteractive({
+      stdout: Object.assign(aWorld().stdout, { isTTY: true, columns: 80 })
+    })
+    await terminal.says(/p2pnode> $/)
+    terminal.type('status\n')
+    terminal.type('quit\n')
+    assert.equal(await terminal.ended, 0)
+    const { out, err } = terminal.world.printed
     assert.match(err, /^Connected to ana~\w{4}, which has 1 peer\.\n {3}1 {2}add /)
     // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what is looked for
     assert.doesNotMatch(out + err, /[\x00-\x09\x0b-\x1f\x7f]/)
   })
 
-  it('keeps a hit in its line on a narrow terminal', async () => {
+  it('fits each hit on one line of a narrow terminal', async () => {
     node.hits = [aHit({ name: 'a.txt', path: `${'deep/'.repeat(30)}a.txt` })]
     const screen = aWorld()
-    const talk = typed({ stdout: Object.assign(screen.stdout, { isTTY: true, columns: 60 }) })
-    await talk.says(/p2pnode> $/)
-    talk.type('search a\nquit\n')
-    assert.equal(await talk.ended, 0)
+    const terminal = startInteractive({ stdout: Object.assign(screen.stdout, { isTTY: true, columns: 60 }) })
+    await terminal.says(/p2pnode> $/)
+    terminal.type('search a\nquit\n')
+    assert.equal(await terminal.ended, 0)
     assert.match(screen.printed.out, /^ +1 .*a\.txt/m)
     for (const line of screen.printed.out.split('\n')) assert.ok(line.length < 60, line)
   })
 
-  it('lists on a dumb terminal what can follow, for a line that ends in Tab', async () => {
-    const talk = typed()
-    await talk.says(/p2pnode> $/)
-    talk.type('d\t\n')
-    await talk.says(/p2pnode> downloads\np2pnode> $/)
-    talk.type('sum \t\n')
-    await talk.says(/nodes {2}files {2}bytes\np2pnode> $/)
+  it('lists completions on a dumb terminal for a line that ends in Tab', async () => {
+    const terminal = startInteractive()
+    await terminal.says(/p2pnode> $/)
+    terminal.type('d\t\n')
+    await terminal.says(/p2pnode> downloads\np2pnode> $/)
+    terminal.type('sum \t\n')
+    await terminal.says(/nodes {2}files {2}bytes\np2pnode> $/)
     assert.deepEqual(node.asked, [])
-    talk.close()
-    assert.equal(await talk.ended, 0)
+    terminal.close()
+    assert.equal(await terminal.ended, 0)
   })
 
-  it('gives back the prompt for an empty line while a download goes on @slow', async () => {
+  it('returns to the prompt on an empty line while a download continues @slow', async () => {
     node.endless = true
-    const talk = typed()
-    await talk.says(/p2pnode> $/)
-    talk.type('get 1\n')
-    await talk.says(/Press Enter to return to the prompt/)
-    talk.type('\n')
-    await talk.says(/continues in the background.*\ncancel it with: .*\np2pnode> $/)
+    const terminal = startInteractive()
+    await terminal.says(/p2pnode> $/)
+    terminal.type('get 1\n')
+    await terminal.says(/Press Enter to return to the prompt/)
+    terminal.type('\n')
+    await terminal.says(/continues in the background.*\ncancel it with: .*\np2pnode> $/)
     await eventually(() => assert.equal(node.aborted, 1))
-    talk.type('quit\n')
-    assert.equal(await talk.ended, 0)
+    terminal.type('quit\n')
+    assert.equal(await terminal.ended, 0)
   })
 
-  it('keeps a command that is typed while a download is waited for', async () => {
+  it('queues a command that is typed while it waits for a download', async () => {
     const arrives = Promise.withResolvers<void>()
     node.get = async function* () {
       yield { type: 'progress', ...aDownload() }
       await arrives.promise
       yield { type: 'done', ...aDownload() }
     }
-    const talk = typed()
-    await talk.says(/p2pnode> $/)
-    talk.type('get 1\n')
-    await talk.says(/a\.txt: finding/)
-    talk.type('sum\nquit\n')
-    await eventually(() => assert.equal(talk.unread(), 0))
+    const terminal = startInteractive()
+    await terminal.says(/p2pnode> $/)
+    terminal.type('get 1\n')
+    await terminal.says(/a\.txt: finding/)
+    terminal.type('sum\nquit\n')
+    await eventually(() => assert.equal(terminal.unread(), 0))
     arrives.resolve()
-    assert.equal(await talk.ended, 0)
-    assert.equal(talk.world.printed.out, '/tmp/a.txt\n8.5\n')
+    assert.equal(await terminal.ended, 0)
+    assert.equal(terminal.world.printed.out, '/tmp/a.txt\n8.5\n')
   })
 
-  it('ends with 130 when it is interrupted, at the prompt and in the middle of something @slow', async () => {
+  it('exits with 130 when interrupted at the prompt or during a command @slow', async () => {
     for (const line of ['', 'search a\n']) {
       node.endless = true
       const interrupt = new AbortController()
-      const talk = typed({ signal: interrupt.signal })
-      await talk.says(/p2pnode> $/)
-      talk.type(line)
-      if (line !== '') await talk.says(/Press Enter/)
+      const terminal = startInteractive({ signal: interrupt.signal })
+      await terminal.says(/p2pnode> $/)
+      terminal.type(line)
+      if (line !== '') await terminal.says(/Press Enter/)
       interrupt.abort()
-      assert.equal(await talk.ended, 130)
+      assert.equal(await terminal.ended, 130)
     }
   })
 
-  it('ends with 130 on Ctrl-C where that is a key, and stops what it was doing', async () => {
+  it('exits with 130 on Ctrl-C in raw mode, and aborts the running command', async () => {
     node.endless = true
     const stdout = Object.assign(new PassThrough(), { isTTY: true, columns: 80 })
-    const talk = typed({ stdout, env: { TERM: 'xterm' } })
-    await talk.says(/"quit" to exit/)
-    talk.type('search a\r')
+    const terminal = startInteractive({ stdout, env: { TERM: 'xterm' } })
+    await terminal.says(/"quit" to exit/)
+    terminal.type('search a\r')
     await eventually(() => assert.equal(node.asked.length, 1))
-    talk.type('\x03')
-    assert.equal(await talk.ended, 130)
+    terminal.type('\x03')
+    assert.equal(await terminal.ended, 130)
     await eventually(() => assert.equal(node.aborted, 1))
   })
 
-  it('ends with 0 at the end of the input', async () => {
-    const talk = typed()
-    await talk.says(/p2pnode> $/)
-    talk.close()
-    assert.equal(await talk.ended, 0)
-    assert.match(talk.world.printed.err, /p2pnode> \n$/)
+  it('exits with 0 at the end of the input', async () => {
+    const terminal = startInteractive()
+    await terminal.says(/p2pnode> $/)
+    terminal.close()
+    assert.equal(await terminal.ended, 0)
+    assert.match(terminal.world.printed.err, /p2pnode> \n$/)
   })
 
-  it('ends with 2 for a language that there is not, and for --json', async () => {
-    assert.equal((await piped([], ['--lang', 'fr'])).code, 2)
-    const { code, err } = await piped([], ['--json'])
+  it('exits with 2 for an unsupported language, and for --json', async () => {
+    assert.equal((await runPiped([], ['--lang', 'fr'])).code, 2)
+    const { code, err } = await runPiped([], ['--json'])
     assert.equal(code, 2)
     assert.equal(JSON.parse(err).code, 'usage')
   })

@@ -45,7 +45,7 @@ describe('the list of downloads', () => {
     }
   })
 
-  it('tells two folders of one name apart, and accepts the name that it shows', async () => {
+  it('distinguishes two folders with the same name, and accepts the displayed name', async () => {
     await using cli = await startCliNode()
     cli.node.running = ['Jazz', 'Jazz (Queen)'].map((saved, i) =>
       aDownload({ id: `d${i}`, name: 'Jazz', path: `/got/${saved}` })
@@ -54,7 +54,7 @@ describe('the list of downloads', () => {
     assert.equal((await cli.command(['pause', 'Jazz (Queen)', '--json'])).objects()[0].id, 'd1')
   })
 
-  it('keeps its columns and states in a pipe', async () => {
+  it('prints all columns and the raw states when piped', async () => {
     await using cli = await startCliNode()
     cli.node.running = waiting.slice(0, 1)
     assert.match(
@@ -76,7 +76,7 @@ describe('the list of downloads', () => {
     assert.match((await cli.command('cancel bbbbbb')).err, /several ids begin with bbbbbb/)
   })
 
-  it('explains a wait in the words of the page, as does the progress line', () => {
+  it('describes a wait with the same text as the web page and the progress line', () => {
     for (const download of waiting)
       for (const [language, words] of [['en', en] as const, ['es', es] as const]) {
         const text = inLanguage(language, () => stateText(download))

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { floodSvg } from '../../../src/cli/render/flood-svg.ts'
 
-const copy = (from: string, peer: string, hops: number, more: { hits?: number; again?: boolean } = {}) => ({
+const visit = (from: string, peer: string, hops: number, more: { hits?: number; again?: boolean } = {}) => ({
   from,
   peer,
   hops,
@@ -10,7 +10,7 @@ const copy = (from: string, peer: string, hops: number, more: { hits?: number; a
   ...more
 })
 const count = (svg: string, part: string): number => svg.split(part).length - 1
-/** What is drawn above the legend, which has one of each kind. */
+/** Returns the SVG without its legend, which contains one sample of each element. */
 const drawing = (svg: string): string => svg.split('<g class="foot"')[0] as string
 
 interface Point {
@@ -32,7 +32,7 @@ const paths = (svg: string): Point[][] =>
     })
   )
 
-/** How near the way from `a` to `b` comes to the middle. */
+/** Returns the shortest distance from the centre to the line segment from `a` to `b`. */
 function distance(a: Point, b: Point): number {
   const [dx, dy] = [b.x - a.x, b.y - a.y]
   const part = Math.max(0, Math.min(1, -(a.x * dx + a.y * dy) / (dx * dx + dy * dy || 1)))
@@ -40,12 +40,12 @@ function distance(a: Point, b: Point): number {
 }
 
 describe('floodSvg', () => {
-  it('draws a dot for each node, a line for each copy, and what came twice in another way', () => {
+  it('draws a dot for each node and a line for each forwarded query, and styles duplicates differently', () => {
     const visits = [
-      copy('me', 'ann', 1),
-      copy('me', 'bob', 1, { hits: 2 }),
-      copy('ann', 'cat', 2),
-      copy('bob', 'cat', 2, { again: true })
+      visit('me', 'ann', 1),
+      visit('me', 'bob', 1, { hits: 2 }),
+      visit('ann', 'cat', 2),
+      visit('bob', 'cat', 2, { again: true })
     ]
     const svg = floodSvg('me', 'summer', visits)
     assert.deepEqual(
@@ -57,12 +57,12 @@ describe('floodSvg', () => {
       assert.ok(svg.includes(`>${words}<`), words)
   })
 
-  it('leads no copy through the asker that the asker neither sent nor got', () => {
+  it('routes lines between other nodes around the origin of the query', () => {
     const around = Array.from({ length: 6 }, (_, i) => `n${i}`)
     const visits = [
-      copy('me', 'ann', 1),
-      ...around.map(peer => copy('ann', peer, 2)),
-      ...around.flatMap(from => around.map(peer => copy(from, peer, 3, { again: true })))
+      visit('me', 'ann', 1),
+      ...around.map(peer => visit('ann', peer, 2)),
+      ...around.flatMap(from => around.map(peer => visit(from, peer, 3, { again: true })))
     ]
     const others = paths(floodSvg('me', 'summer', visits)).slice(1)
     assert.equal(others.length, visits.length - 1)
@@ -70,9 +70,9 @@ describe('floodSvg', () => {
       for (const [i, point] of path.slice(1).entries()) assert.ok(distance(path[i] as Point, point) > 80)
   })
 
-  it('keeps the dots of many nodes apart, and all of them inside the picture', () => {
+  it('keeps the dots of many nodes apart, and inside the view box', () => {
     const visits = Array.from({ length: 390 }, (_, i) =>
-      i < 30 ? copy('me', `n${i}`, 1) : copy(`n${i % 30}`, `n${i}`, 2)
+      i < 30 ? visit('me', `n${i}`, 1) : visit(`n${i % 30}`, `n${i}`, 2)
     )
     const svg = floodSvg('me', 'summer', visits)
     const [, box = ''] = /viewBox="([^"]+)"/.exec(svg) ?? []
@@ -85,29 +85,29 @@ describe('floodSvg', () => {
     }
   })
 
-  it('names nodes shortly, and tells the whole PeerId when the mouse is over one', () => {
+  it('abbreviates node labels, and shows the full PeerId in a tooltip', () => {
     const [ann, bob] = [`12D3KooW${'a'.repeat(40)}Wxyz`, `12D3KooW${'b'.repeat(40)}Vuts`]
     const nicknames = new Map([[ann, 'the-machine-of-ann-in-the-kitchen']])
-    const svg = floodSvg('me', 'summer', [copy('me', ann, 1), copy('me', bob, 1, { hits: 1 })], nicknames)
+    const svg = floodSvg('me', 'summer', [visit('me', ann, 1), visit('me', bob, 1, { hits: 1 })], nicknames)
     assert.ok(svg.includes('>the-machine…~Wxyz</text>'))
     assert.ok(svg.includes('>~Vuts</text>'))
     assert.ok(svg.includes(`<title>${bob}, 1 hop away, 1 hit</title>`))
   })
 
-  it('shows so much of a long query as the picture has room for', () => {
+  it('truncates a long query, and shows it in full in the title', () => {
     const words = 'blue danube '.repeat(20)
-    const svg = floodSvg('me', words, [copy('me', 'ann', 1)])
+    const svg = floodSvg('me', words, [visit('me', 'ann', 1)])
     assert.equal(/<text class="words"[^>]*>([^<]*)</.exec(svg)?.[1], `${words.slice(0, 59)}…`)
     assert.ok(svg.includes(`<title>${words}: 1 node`))
   })
 
-  it('ends with a picture whatever peers say of themselves, and with nothing of theirs in its markup', () => {
+  it('renders inconsistent reports from peers, and escapes their text', () => {
     const visits = [
-      copy('b', 'a', 2),
-      copy('a', 'b', 3),
-      copy('nobody', 'c"><script>', 7),
-      copy('me', 'me', 1),
-      copy('c', 'c', 1)
+      visit('b', 'a', 2),
+      visit('a', 'b', 3),
+      visit('nobody', 'c"><script>', 7),
+      visit('me', 'me', 1),
+      visit('c', 'c', 1)
     ]
     const svg = floodSvg('me', '</title><script>', visits, new Map([['c', '<script>']]))
     assert.equal(count(svg, '<script'), 0)

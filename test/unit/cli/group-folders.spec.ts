@@ -5,7 +5,7 @@ import { fakeGroupFolders } from '../../support/fake-group.ts'
 import { FakeNode } from '../../support/fake-node.ts'
 
 describe('group folder ls', () => {
-  it("shows each member's state, the strays and their remedy, and prints names as text", async () => {
+  it("shows each member's state and the unshared files with a command to fix them, and escapes control characters in names", async () => {
     const folder = await fakeGroupFolders.join('Holiday')
     const member = (nickname: string, given: object) =>
       ({

@@ -10,7 +10,7 @@ describe('groups on the command line', () => {
   })
   after(() => cli[Symbol.asyncDispose]())
 
-  it('does not repeat an invitation that was pasted in the wrong place', async () => {
+  it('does not echo an invitation that was passed as the wrong argument', async () => {
     // Base64url text can contain two hyphens, like the start of an option.
     const secret = `${'Zq7_kW-x'.repeat(20)}--${'pB4-9nJr'.repeat(20)}`
     const lines = [
@@ -36,7 +36,7 @@ describe('groups on the command line', () => {
       }
   })
 
-  it('says that a member was removed already', async () => {
+  it('reports that a member was already removed', async () => {
     const member = await cli.node.group.remove('ana')
     await using again = await startCliNode()
     Object.assign(again.node, { group: { remove: async () => ({ ...member, wasRemoved: true }) } })
@@ -44,7 +44,7 @@ describe('groups on the command line', () => {
     assert.deepEqual([code, out], [0, 'ana was already removed\n'])
   })
 
-  it('says that a join replaced the invitation of this node', async () => {
+  it("reports that a join replaced this node's invitation", async () => {
     await using again = await startCliNode()
     assert.doesNotMatch((await again.command('group join LINK')).err, /replaced/)
     const joined = { ...(await fakeGroup.join('')), replacedInvitation: true }
@@ -52,7 +52,7 @@ describe('groups on the command line', () => {
     assert.match((await again.command('group join LINK')).err, /replaced this node's earlier invitation/)
   })
 
-  it('says how many devices were seen with a removed invitation', async () => {
+  it('reports how many devices were seen with a removed invitation', async () => {
     await using again = await startCliNode()
     assert.match((await again.command('group remove ana')).err, /not seen any device with that invitation/)
     const devices = ['a', 'b'].map(peerId => ({ peerId, nickname: null, isConnected: false }))
@@ -61,7 +61,7 @@ describe('groups on the command line', () => {
     assert.match((await again.command('group remove ana')).err, /seen 2 devices with that invitation/)
   })
 
-  it('reports the confirmations of a removal, and the last copies', async () => {
+  it('reports the confirmations of a removal, and files whose last replica was on that member', async () => {
     await using again = await startCliNode()
     const lastCopies = [{ cid: 'c', name: 'will.txt', hasOriginal: false }]
     const remove = async (label: string, { force = false }) => ({
@@ -77,7 +77,7 @@ describe('groups on the command line', () => {
     )
   })
 
-  it('says what a backup lacks, and what a restore could not share', async () => {
+  it('warns about the limits of a backup, and lists the shares that a restore skipped', async () => {
     await using again = await startCliNode()
     assert.match((await again.command('group backup family.key')).err, /not encrypted.*does not contain/s)
     const shares = [{ name: 'Photos', path: 'Photos', to: 'all', isMissing: true }]
@@ -88,7 +88,7 @@ describe('groups on the command line', () => {
   })
 
   for (const line of ['create family', 'join LINK', 'leave'])
-    it(`says that an interrupted ${line} may still complete`, async () => {
+    it(`warns that an interrupted ${line} may still complete`, async () => {
       await using again = await startCliNode()
       const interrupt = new AbortController()
       const ended = Promise.withResolvers<void>()
@@ -104,7 +104,7 @@ describe('groups on the command line', () => {
       assert.match(err, /may still complete .*: p2pnode group\n/)
     })
 
-  it('speaks Spanish in the console', async () => {
+  it('prints Spanish when that language is selected', async () => {
     const { out, err } = await inLanguage('es', () => cli.command('group create family'))
     assert.match(out, /^se creó el grupo family/)
     assert.match(err, /invita a alguien/)

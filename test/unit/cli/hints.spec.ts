@@ -8,31 +8,31 @@ import { aWorld } from '../../support/cli-world.ts'
 const cwd = resolve(PROGRAM, '../..')
 
 describe('suggested commands', () => {
-  it('name the program and the data folder, except in a pipe', () => {
-    const world = aWorld({ cwd }, true)
-    const out = new Output(world, { json: false, quiet: false, verbose: false, dataFolder: '/a b' })
+  it('include the program path and the data folder, except in a pipe', () => {
+    const context = aWorld({ cwd }, true)
+    const out = new Output(context, { json: false, quiet: false, verbose: false, dataFolder: '/a b' })
     const [text, pasteable] = ['see: p2pnode shares\n', "see: bin/p2pnode --data '/a b' shares\n"]
     out.note(text.trim())
     out.result({}, () => text)
-    Object.assign(world.stdout, { isTTY: true })
+    Object.assign(context.stdout, { isTTY: true })
     out.result({}, () => text)
-    assert.deepEqual(world.printed, { err: pasteable, out: text + pasteable })
+    assert.deepEqual(context.printed, { err: pasteable, out: text + pasteable })
   })
 
   it('are rewritten for every command, and in a list of commands', () => {
-    const world = aWorld({ cwd })
-    const { commands } = buildProgram(world, () => async () => undefined)
+    const context = aWorld({ cwd })
+    const { commands } = buildProgram(context, () => async () => undefined)
     for (const text of [
       ...commands.map(command => `see: p2pnode ${command.name()}`),
       'to list the commands: p2pnode --help',
       'join it (p2pnode group invite, p2pnode group join)',
       'run: p2pnode stop; p2pnode start, or p2pnode restart.'
     ])
-      assert.equal(withInvocation(text, world), text.replaceAll('p2pnode', 'bin/p2pnode'))
+      assert.equal(withInvocation(text, context), text.replaceAll('p2pnode', 'bin/p2pnode'))
   })
 
   it('are not confused with file names', () => {
-    const world = aWorld({ cwd })
+    const context = aWorld({ cwd })
     for (const name of [
       'a, p2pnode notes',
       'a, p2pnode shares',
@@ -42,26 +42,26 @@ describe('suggested commands', () => {
       'old; p2pnode get/a.txt'
     ]) {
       const text = `not shared: ${name}: it cannot be read; see: `
-      assert.equal(withInvocation(`${text}p2pnode shares`, world), `${text}bin/p2pnode shares`)
+      assert.equal(withInvocation(`${text}p2pnode shares`, context), `${text}bin/p2pnode shares`)
     }
   })
 
   it('leave the names in a result unchanged, even if one reads like a suggestion', () => {
-    const world = aWorld({ cwd }, true)
-    Object.assign(world.stdout, { isTTY: true })
+    const context = aWorld({ cwd }, true)
+    Object.assign(context.stdout, { isTTY: true })
     const name = 'Lesson 2: p2pnode share'
-    const out = new Output(world, { json: false, quiet: false, verbose: false })
+    const out = new Output(context, { json: false, quiet: false, verbose: false })
     out.result({ shares: [{ name }] }, () => `${name}\nsee: p2pnode shares\n`)
-    assert.equal(world.printed.out, `${name}\nsee: bin/p2pnode shares\n`)
+    assert.equal(context.printed.out, `${name}\nsee: bin/p2pnode shares\n`)
   })
 
-  it('stay unchanged if they are for somebody else, or complete already', () => {
-    const world = aWorld({ cwd })
+  it('stay unchanged if they are meant for another user, or are already complete', () => {
+    const context = aWorld({ cwd })
     for (const text of [
       'they run: p2pnode group join LINK',
       'ask the founder to run p2pnode group internet on',
-      `run: ${commandFor(world, '/d', 'start')}`
+      `run: ${commandFor(context, '/d', 'start')}`
     ])
-      assert.equal(withInvocation(text, world, '/d'), text)
+      assert.equal(withInvocation(text, context, '/d'), text)
   })
 })

@@ -29,7 +29,11 @@ describe('the LaunchAgent', function () {
 
   afterEach(() => rm(home, { recursive: true }))
 
-  /** Stands in for launchctl. @param cases - branches of a shell `case` over its subcommand */
+  /**
+   * Writes a fake launchctl.
+   *
+   * @param cases - branches of a shell `case` over its subcommand
+   */
   const launchctl = (...cases: string[]) =>
     writeFile(join(home, 'launchctl'), `#!/bin/sh\ncd "$HOME"\ncase $1 in ${cases.join(';;')};; esac`, {
       mode: 0o755
@@ -50,12 +54,12 @@ describe('the LaunchAgent', function () {
     } as never
   }
   const serviceOf = (dataFolder?: string) => new LoginService(contextOf(dataFolder))
-  const EXITS_AT_ONCE = [
+  const EXITS_IMMEDIATELY = [
     'bootstrap) cp "$3" loaded',
     'print) [ -e loaded ] || exit 113; echo last exit code = 0'
   ]
 
-  /** As if another installation had written the entry. */
+  /** Installs the login entry as if the installation in `folder` had written it. */
   async function installFrom(folder: string, version?: string): Promise<LoginService> {
     const service = serviceOf()
     await service.install(args)
@@ -83,7 +87,7 @@ describe('the LaunchAgent', function () {
     assert.deepEqual(await service.ownEntry(), { node: stableNodePath(), program: PROGRAM, args })
   })
 
-  it('comes with an application, and both are removed', async function () {
+  it('is installed and removed together with an application bundle', async function () {
     const service = serviceOf()
     await service.install(args)
     const app = menuPath({ platform: 'darwin', env: {}, home })
@@ -129,13 +133,13 @@ describe('the LaunchAgent', function () {
     })
 
   it('reports a node that exits with 0 before it is ready', async () => {
-    await launchctl(...EXITS_AT_ONCE)
+    await launchctl(...EXITS_IMMEDIATELY)
     await serviceOf().install(args)
     await assert.rejects(serviceOf().start(), /did not start; see its log/)
   })
 
   it("runs the launcher's node once, for the application, without a login entry", async function () {
-    await launchctl(...EXITS_AT_ONCE)
+    await launchctl(...EXITS_IMMEDIATELY)
     await startSessionAgent(contextOf(), args, async () => false)
     const agent = parsedPlist(this, join(home, 'loaded'))
     assert.deepEqual([agent.ProgramArguments.slice(-2), agent.KeepAlive], [args, false])
@@ -145,7 +149,7 @@ describe('the LaunchAgent', function () {
 
   const PROXY = { https_proxy: 'http://ana:s%40"$\\<&@proxy:3128', NO_PROXY: 'a, b' }
 
-  it('keeps proxy variables in the profile on Windows, until removal', async () => {
+  it('stores proxy variables in the profile on Windows, until it is removed', async () => {
     await writeFile(join(home, 'reg'), '#!/bin/sh\n', { mode: 0o755 })
     const service = new LoginService(contextOf(undefined, { NO_PROXY: 'c' }, 'win32'))
     await service.manager.write(args, PROXY)
@@ -159,7 +163,7 @@ describe('the LaunchAgent', function () {
     ['darwin', 'Library/LaunchAgents/p2pnode.plist'],
     ['linux', '.config/systemd/user/p2pnode.env']
   ] as const)
-    it(`keeps proxy variables in a private file, through upgrades, until removal (${platform})`, async () => {
+    it(`stores proxy variables in a private file that survives upgrades, until it is removed (${platform})`, async () => {
       await writeFile(join(home, 'systemctl'), '#!/bin/sh\n', { mode: 0o755 })
       const from = (env = {}) => new LoginService(contextOf(undefined, env, platform))
       const { manager } = from()
@@ -185,8 +189,8 @@ describe('the LaunchAgent', function () {
       assert.equal(existsSync(path), false)
     })
 
-  it("gives the service's proxy variables to the launcher's node", async function () {
-    await launchctl(...EXITS_AT_ONCE)
+  it("passes the service's proxy variables to the launcher's node", async function () {
+    await launchctl(...EXITS_IMMEDIATELY)
     await new LoginService(contextOf(undefined, PROXY)).turnOn(args)
     await startSessionAgent(contextOf(), args, async () => false)
     assert.deepEqual(parsedPlist(this, join(home, 'loaded')).EnvironmentVariables, PROXY)
@@ -242,7 +246,7 @@ describe('the Run key', () => {
 })
 
 describe('the icon', () => {
-  it('is a PNG of 256 pixels, at the offset and length that each container states', async () => {
+  it('is a 256-pixel PNG, at the offset and length that the ICO and ICNS headers specify', async () => {
     const png = await readFile(ICON)
     assert.deepEqual([png.readUInt32BE(16), png.readUInt32BE(20)], [256, 256])
     const [ico, icns] = [windowsIcon(), macIcon()]

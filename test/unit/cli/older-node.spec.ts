@@ -39,8 +39,8 @@ describe('commands for a running node of an older version', () => {
       const target = new URL(url, cli.server.url)
       const options = { method, headers: { ...headers, host: target.host }, agent: false }
       return incoming.pipe(
-        request(target, options, answer =>
-          answer.pipe(reply.writeHead(answer.statusCode ?? 500, answer.headers))
+        request(target, options, response =>
+          response.pipe(reply.writeHead(response.statusCode ?? 500, response.headers))
         )
       )
     })
@@ -72,7 +72,7 @@ describe('commands for a running node of an older version', () => {
       assert.deepEqual([code, requests], [2, ['GET /openapi.json']])
     })
 
-  it('work if the node supports what the user asked for', async () => {
+  it('work if the node supports the given route and options', async () => {
     for (const line of ['get 1', 'search lake --strategy flood'])
       assert.equal((await cli.command(line)).code, 0, line)
     assert.deepEqual(
@@ -87,7 +87,7 @@ describe('commands for a running node of an older version', () => {
     assert.match(err, /does not support the setting port-mapping;.* restart --upgrade/)
   })
 
-  it('status shows a node that does not report its reach', async () => {
+  it('status works for a node that does not report its reachability', async () => {
     const { code, out } = await cli.command('status')
     assert.deepEqual([code, /^peers /m.test(out), /^reachable /m.test(out)], [0, true, false])
   })

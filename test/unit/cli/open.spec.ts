@@ -10,14 +10,14 @@ import { requires } from '../../support/platform.ts'
 const codeIn = (text: string): string | undefined => /#([\w-]{22})/.exec(text)?.[1]
 
 describe('open', () => {
-  it('prints an address with a code', async () => {
+  it('prints a URL with a login code', async () => {
     await using cli = await startCliNode()
     const { code, out } = await cli.command('open --print')
     assert.equal(code, 0)
     assert.match(out, /^http:\/\/127\.0\.0\.1:\d+\/#[\w-]{22}\n$/)
   })
 
-  it('gives the browser a file that only its owner can read, and no address', async function () {
+  it('passes the browser a file that only its owner can read, instead of the URL', async function () {
     requires(this, 'a POSIX shell')
     await using cli = await startCliNode()
     const folder = await mkdtemp(join(tmpdir(), 'p2pnode-open-'))
@@ -41,7 +41,7 @@ describe('open', () => {
     }
   })
 
-  it('gives a snap a redirect on loopback, whose address does not contain the code', async function () {
+  it('passes a snap browser a loopback redirect URL that does not contain the login code', async function () {
     requires(this, 'Linux')
     await using cli = await startCliNode()
     const seen = join(cli.data, 'seen')
@@ -65,7 +65,7 @@ describe('open', () => {
     assert.deepEqual([status, headers.get('location')], [403, null])
   })
 
-  it('opens no browser where there is no screen', async () => {
+  it('opens no browser without a display', async () => {
     await using cli = await startCliNode()
     const { out } = await cli.command('--json open', { env: {}, platform: 'linux' })
     assert.equal(JSON.parse(out).opened, false)

@@ -15,7 +15,7 @@ describe('a typed path', () => {
 
   after(() => rmSync(cwd, { recursive: true }))
 
-  /** What somebody types, and the absolute path, or the one below the current folder, that it means. */
+  /** The user's input and the path that it resolves to, either absolute or relative to the current folder. */
   const cases: [string, string][] = [
     ['/music', '/music'],
     ['my files/a b', 'my files/a b'],
@@ -37,13 +37,13 @@ describe('a typed path', () => {
     ['file:/a', '/a']
   ]
   for (const [text, path] of cases) {
-    it(`${JSON.stringify(text)} means ${path}`, () => {
+    it(`${JSON.stringify(text)} resolves to ${path}`, () => {
       assert.equal(typedPath('path', text, typist()), resolve(cwd, path))
     })
   }
 
   for (const name of ['~', 'a\r', '"a b"', 'a\\ b']) {
-    it(`means a file that is really called ${JSON.stringify(name)}`, function () {
+    it(`is taken literally if a file named ${JSON.stringify(name)} exists`, function () {
       if (name !== '~') requires(this, 'POSIX file names')
       mkdirSync(join(cwd, name))
       assert.equal(typedPath('path', name, typist()), join(cwd, name))
@@ -51,12 +51,12 @@ describe('a typed path', () => {
     })
   }
 
-  it('parts folders with a backslash on Windows', () => {
+  it('treats a backslash as a separator on Windows', () => {
     const windows = { cwd: '/', home: '/home', platform: 'win32' as const }
     assert.match(typedPath('path', '"C:\\My Music\\(1)"', windows), /C:\\My Music\\\(1\)$/)
   })
 
-  it('is refused when it is empty or on another machine, with the flag that it stands behind', () => {
+  it('is refused if it is empty or on another machine, with an error that names the flag', () => {
     for (const text of ['', '\r', '""', ' ']) {
       assert.throws(() => typedPath('--data', text, typist()), { code: 'bad-input', field: 'data' })
     }
@@ -66,7 +66,7 @@ describe('a typed path', () => {
     )
   })
 
-  it('keeps the slash that makes it a folder', () => {
+  it('keeps a trailing slash, which marks a folder', () => {
     assert.equal(typedOutput('--output', 'music/', typist()), join(cwd, 'music/'))
     assert.equal(typedOutput('--output', '"~/My Music/"', typist()), resolve(cwd, '/home/$&/My Music') + sep)
     assert.equal(typedOutput('--output', '../a.txt', typist()), join(tmpdir(), 'a.txt'))

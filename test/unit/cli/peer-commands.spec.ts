@@ -10,7 +10,7 @@ describe('commands for peers and the node', () => {
   })
   after(async () => await cli[Symbol.asyncDispose]())
 
-  it('peers keeps to one line for each in 80 columns', async () => {
+  it('peers prints one line per peer within 80 columns', async () => {
     let out = ''
     const stdout = { isTTY: true, columns: 80, rows: 24, write: (text: string | Uint8Array) => (out += text) }
     await cli.command('peers', { stdout })
@@ -20,7 +20,7 @@ describe('commands for peers and the node', () => {
     assert.match(lines[1] as string, /^ana~zBHj +neighbour +lan .* to \/ip4\/192\.168\.1\.5\/tcp\/4801$/)
   })
 
-  it('want lists what is saved, as value does', async () => {
+  it('want without a subcommand lists the saved wants', async () => {
     await cli.command('want add summer')
     assert.match((await cli.command('want')).out, /^ID +MATCHES +GET +WORDS\n.* summer\n/)
   })
@@ -32,7 +32,7 @@ describe('commands for peers and the node', () => {
     ['help group invte', "unknown command 'invte'\n(Did you mean invite?)"],
     ['help ls', "unknown command 'ls'\n(Did you mean shares?)"]
   ] as const) {
-    it(`${line} says which word is wrong`, async () => {
+    it(`${line} names the invalid argument`, async () => {
       const { code, err } = await cli.command(line)
       assert.equal(code, 2)
       assert.ok(err.startsWith(`p2pnode: ${message}\nhelp: p2pnode `), err)
@@ -53,7 +53,7 @@ describe('commands for peers and the node', () => {
   })
 
   for (const topic of ['join', 'invite', 'album', 'backup', 'restore', 'sync'])
-    it(`${topic} leads to commands that exist`, async () => {
+    it(`the help topic ${topic} suggests only existing commands`, async () => {
       const [{ code, err }, { out }] = [await cli.command(`${topic} ben`), await cli.command(`help ${topic}`)]
       assert.equal((await cli.command(`${topic} --help`)).out, out)
       assert.ok(code === 2 && err.includes(out) && out.includes('p2pnode '), err)
@@ -64,14 +64,14 @@ describe('commands for peers and the node', () => {
         )
     })
 
-  it('search refuses an empty --svg before it asks anybody', async () => {
+  it('search refuses an empty --svg before it sends a query', async () => {
     const { code, err } = await cli.command('search summer --svg=')
     assert.equal(code, 2)
     assert.match(err, /--svg must be a path, got ""/)
     assert.ok(!cli.node.asked.some(([what]) => what === 'search'))
   })
 
-  it('connect takes a host and a port, and shows a short example to whoever gives neither', async () => {
+  it('connect adds the default port to a host, and shows an example for an invalid address', async () => {
     await cli.command('connect 192.168.1.20')
     assert.deepEqual(cli.node.asked.at(-1), ['connect', '/ip4/192.168.1.20/tcp/4801'])
     const { code, err } = await cli.command('connect bob')
@@ -79,7 +79,7 @@ describe('commands for peers and the node', () => {
     assert.match(err, /got "bob"; for example: 192\.168\.1\.5:4801\n$/)
   })
 
-  it('disconnect prints the command that undoes it on a line of its own', async () => {
+  it('disconnect prints the command to reconnect on its own line', async () => {
     const { err } = await cli.command('disconnect bob')
     assert.match(err, new RegExp(`\n {2}p2pnode connect /p2p/${PEER}\n$`))
   })

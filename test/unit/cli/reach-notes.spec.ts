@@ -6,7 +6,7 @@ import { startCliNode } from '../../support/cli-node.ts'
 const unreachedBootstrap = ['/ip4/11.1.0.1/tcp/4801']
 const LAN = `/ip4/192.168.1.20/tcp/4801/p2p/${PEER}`
 
-describe('link warns that it works only on the LAN', () => {
+describe('the reachability warning of the link command', () => {
   const cases: Array<[what: string, reach: Partial<Status['reach']>, addresses: string[], note: RegExp]> = [
     ['and names the next step', { advice: 'x' }, [LAN], /only nodes on this LAN.*send --internet/],
     [

@@ -21,23 +21,23 @@ interface Given {
   isTTY?: boolean
 }
 
-/** The lines of one row: its name is in the first only. */
+/** Returns the lines of the output row labelled `name`, without the label column. */
 function row(
   name: string,
   { addresses = [LAN], paths = [], env = {}, log, isTTY = true }: Given = {}
 ): string[] {
-  const world = aWorld({ env, cwd: join(PROGRAM, '../..') })
-  world.stdout.isTTY = isTTY
+  const context = aWorld({ env, cwd: join(PROGRAM, '../..') })
+  context.stdout.isTTY = isTTY
   const ready = { peerId: PEER, nickname: 'ana', addresses, api: 'http://127.0.0.1:4800', data: DATA }
   const shares = paths.map(path => ({ path }) as Share)
-  const lines = readyText({ ready, shares, log }, daemonOptions({}, DATA, world), world).split('\n')
+  const lines = readyText({ ready, shares, log }, daemonOptions({}, DATA, context), context).split('\n')
   const first = lines.findIndex(line => line.startsWith(`${name} `))
   const after = lines.slice(first + 1).findIndex(line => !line.startsWith(' '))
   return lines.slice(first, first + 1 + after).map(line => line.slice('downloads  '.length))
 }
 
-describe('what start prints', () => {
-  it('names what is shared, as many to a line as fit into 80 columns', () => {
+describe('the output of start', () => {
+  it('lists the shared paths, wrapped at 80 columns', () => {
     assert.deepEqual(row('shares', { paths: ['/home/ana/Music', '/home/ana/books.zip'] }), [
       '/home/ana/Music, /home/ana/books.zip'
     ])
@@ -45,16 +45,16 @@ describe('what start prints', () => {
     assert.deepEqual(row('shares', { paths: long }), long)
   })
 
-  it('names five shares, and where the others are seen', () => {
+  it('lists at most five shares, and the command that shows the rest', () => {
     const paths = Array.from({ length: 7 }, (_, i) => `/${i}`)
     assert.deepEqual(row('shares', { paths }), ['/0, /1, /2, /3, /4, 2 more, see: bin/p2pnode shares'])
   })
 
-  it('says how to share when nothing is', () => {
+  it('explains how to share if nothing is shared', () => {
     assert.deepEqual(row('shares'), ['nothing yet, share a folder: bin/p2pnode share FOLDER'])
   })
 
-  it('says that downloads are offered, and how to turn it off', () => {
+  it('states whether downloads are reshared, and how to disable it', () => {
     assert.match(row('downloads').join(' '), /p2pnode,? reshared \(disable with --no-reshare\)$/)
     assert.deepEqual(row('downloads', { env: { P2PNODE_RESHARE: 'off' } }), [`${DOWNLOADS}, not reshared`])
   })
@@ -103,10 +103,10 @@ describe('what start prints', () => {
     ]
   ]
   for (const [what, given, lines] of joins) {
-    it(`tells how to join it: ${what}`, () => assert.deepEqual(row('join it', given), lines))
+    it(`shows how to join the node: ${what}`, () => assert.deepEqual(row('join it', given), lines))
   }
 
-  it('says how to end a node without a terminal, and where its log is', () => {
+  it('shows how to stop the node with and without a terminal, and the log path', () => {
     assert.deepEqual(row('stop it'), ['Ctrl-C'])
     assert.deepEqual(row('stop it', { isTTY: false }), ['bin/p2pnode stop'])
     assert.deepEqual(row('stop it', { log: '/log' }), ['bin/p2pnode stop'])

@@ -5,7 +5,7 @@ import { startCliNode } from '../../support/cli-node.ts'
 import { FakeNode } from '../../support/fake-node.ts'
 
 describe('the reason of an error', () => {
-  it('reaches --json from an answer and from the middle of a stream', async () => {
+  it('appears in --json output, for an error response and for an error in the middle of a stream', async () => {
     const node = new FakeNode()
     const { search } = node
     node.status = () => {

@@ -10,12 +10,12 @@ import { referencePages } from '../../../src/cli/reference/pages.ts'
 import { aWorld } from '../../support/cli-world.ts'
 
 async function script(shell: string): Promise<string> {
-  const world = aWorld()
-  assert.equal(await run(['completion', shell], world), 0)
-  return world.printed.out
+  const context = aWorld()
+  assert.equal(await run(['completion', shell], context), 0)
+  return context.printed.out
 }
 
-/** What each shell offers for a command line, asked of the shell itself. */
+/** For each shell, the arguments that make it print its completions for a command line. */
 const SHELLS = {
   bash: (source: string, words: string[]) => [
     '-c',
@@ -23,7 +23,7 @@ const SHELLS = {
     'bash',
     ...words
   ],
-  // The names that it gives to _describe: the rest of completion needs a terminal.
+  // Prints only the names passed to _describe, because the rest of zsh completion needs a terminal.
   zsh: (source: string, given: string[]) => [
     '-fc',
     `compdef() { :; }\n_describe() { for one in "\${(@P)2}"; do print -r -- "\${one%%:*}"; done }\n_files() { :; }
@@ -41,34 +41,34 @@ const SHELLS = {
 
 describe('completion', () => {
   for (const [shell, lineFor] of Object.entries(SHELLS)) {
-    it(`offers the commands and flags of the place, asked of ${shell}`, async function () {
+    it(`suggests the commands and flags that are valid at the cursor, in ${shell}`, async function () {
       if (spawnSync(shell, ['-c', 'true']).status !== 0) {
         ;(this.test as { title: string }).title += ` [skipped: no ${shell}]`
         this.skip()
       }
       const source = await script(shell)
-      const offers = (...words: string[]): string[] =>
+      const completions = (...words: string[]): string[] =>
         execFileSync(shell, lineFor(source, words), { encoding: 'utf8' }).split('\n')
-      assert.ok(offers('sha').includes('share'))
-      assert.ok(offers('want', '').includes('add'))
-      assert.ok(!offers('want', '').includes('share'))
-      assert.ok(offers('help', 'gro').includes('group'))
-      assert.ok(!offers('--data', '').includes('share'))
-      assert.ok(offers('get', '--da').includes('--data'))
-      assert.ok(offers('get', '--').includes('--sequential'))
-      assert.ok(!offers('get', '--').includes('--strategies'))
+      assert.ok(completions('sha').includes('share'))
+      assert.ok(completions('want', '').includes('add'))
+      assert.ok(!completions('want', '').includes('share'))
+      assert.ok(completions('help', 'gro').includes('group'))
+      assert.ok(!completions('--data', '').includes('share'))
+      assert.ok(completions('get', '--da').includes('--data'))
+      assert.ok(completions('get', '--').includes('--sequential'))
+      assert.ok(!completions('get', '--').includes('--strategies'))
     })
   }
 
-  it('names the shells that there are for another one', async () => {
-    const world = aWorld()
-    assert.equal(await run(['completion', 'tcsh'], world), 2)
-    assert.match(world.printed.err, /bash, zsh, fish, powershell/)
+  it('lists the supported shells when given an unknown shell', async () => {
+    const context = aWorld()
+    assert.equal(await run(['completion', 'tcsh'], context), 2)
+    assert.match(context.printed.err, /bash, zsh, fish, powershell/)
   })
 })
 
 describe('the manual page', () => {
-  it('has every command, and nothing that its formatter complains of', function () {
+  it('covers every command, and passes mandoc -Tlint', function () {
     const program = buildProgram(aWorld(), () => async () => undefined)
     const page = manualPage(commandTreeOf(program), '1.2.3', '2026-01-31')
     for (const { names } of commandTreeOf(program).words)
@@ -86,8 +86,8 @@ describe('the manual page', () => {
 })
 
 describe('the generated reference pages', () => {
-  const pagesIn = (world: ProcessContext): Record<string, string> =>
-    referencePages(commandTreeOf(buildProgram(world, () => async () => undefined)))
+  const pagesIn = (context: ProcessContext): Record<string, string> =>
+    referencePages(commandTreeOf(buildProgram(context, () => async () => undefined)))
 
   it('are up to date', () => {
     for (const [path, text] of Object.entries(pagesIn(aWorld()))) {

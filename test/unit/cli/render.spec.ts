@@ -16,10 +16,10 @@ import { peerName } from '../../../src/typed/peer-name.ts'
 import { aDownload, aHit, PEER } from '../../support/api-samples.ts'
 
 const text = fc.string({ unit: 'binary', maxLength: 30 })
-const obeyed = /[\p{Cc}\p{Zl}\p{Zp}\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069]/u
+const UNSAFE_CHARACTER = /[\p{Cc}\p{Zl}\p{Zp}\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069]/u
 
 describe('safe text', () => {
-  it('shows what a terminal would obey', () => {
+  it('escapes control and bidirectional characters', () => {
     assert.equal(safe('a\x1b[2Jb\u202ecod.exe\nc\u009b'), 'a\\u{1b}[2Jb\\u{202e}cod.exe\\nc\\u{9b}')
     assert.equal(safe('canción 写真 👨‍👩‍👧'), 'canción 写真 👨‍👩‍👧')
   })
@@ -34,27 +34,27 @@ describe('safe text', () => {
   for (const [text, columns] of widths)
     it(`counts ${columns} columns for ${text}`, () => assert.equal(width(text), columns))
 
-  it('leaves nothing that a terminal would obey', () => {
-    fc.assert(fc.property(text, name => !obeyed.test(safe(name))))
+  it('leaves no control or bidirectional character in any input', () => {
+    fc.assert(fc.property(text, name => !UNSAFE_CHARACTER.test(safe(name))))
   })
 
-  it('prints JSON that means the same and is safe, too', () => {
+  it('produces JSON that parses to the same value and has no raw control characters', () => {
     fc.assert(
       fc.property(text, name => {
         const line = jsonLine({ name })
         assert.deepEqual(JSON.parse(line), { name })
-        assert.ok(!obeyed.test(line.slice(0, -1)))
+        assert.ok(!UNSAFE_CHARACTER.test(line.slice(0, -1)))
       })
     )
   })
 
-  it('never lets a shortened text be wider than its place', () => {
+  it('never lets shortened text exceed the given width', () => {
     fc.assert(fc.property(text, fc.nat({ max: 20 }), (name, n) => width(shorten(safe(name), n + 1)) <= n + 1))
   })
 })
 
 describe('rendering', () => {
-  it('aligns columns by what they take on the screen, and makes cells safe', () => {
+  it('aligns columns by display width, and escapes cells', () => {
     const rows = [
       { name: '写真', n: 7 },
       { name: 'a\nb', n: 1_200 }
@@ -81,7 +81,7 @@ describe('rendering', () => {
         { isTTY: true, columns }
       ).split('\n')
 
-    it('is whole where it fits', () => {
+    it('is printed in full if it fits', () => {
       assert.deepEqual(lines(58, '1 B/s'), [
         'ID  RATE   NAME             PATH',
         `d1  1 B/s  Blue Danube.mp3  ${path}`,
@@ -89,7 +89,7 @@ describe('rendering', () => {
       ])
     })
 
-    it('leaves out what is empty, then what another column says, then shortens paths in the middle', () => {
+    it('drops empty columns, then redundant columns, then shortens paths in the middle', () => {
       assert.equal(lines(51)[1], `d1  Blue Danube.mp3  ${path}`)
       assert.equal(lines(41, '1 B/s')[1], `d1  1 B/s  ${path}`)
       assert.equal(lines(30)[1], 'd1  /home/an…/Blue Danube.mp3')
@@ -107,7 +107,7 @@ describe('rendering', () => {
     [1.5 * 1024 ** 3, '1.5 GiB']
   ]
   for (const [n, expected] of bytes)
-    it(`writes ${n} bytes as ${expected}`, () => assert.equal(formatBytes(n), expected))
+    it(`formats ${n} bytes as ${expected}`, () => assert.equal(formatBytes(n), expected))
 
   const durations: [number, string][] = [
     [4, '4 ms'],
@@ -117,10 +117,10 @@ describe('rendering', () => {
     [90_000_000, '1d 1h']
   ]
   for (const [ms, expected] of durations) {
-    it(`writes ${ms} ms as ${expected}`, () => assert.equal(formatDuration(ms), expected))
+    it(`formats ${ms} ms as ${expected}`, () => assert.equal(formatDuration(ms), expected))
   }
 
-  it('never says that all is there while something is missing', () => {
+  it('never rounds an incomplete transfer up to 100%', () => {
     assert.equal(percent(999, 1_000), '99%')
     assert.equal(percent(0, 0), '100%')
     assert.equal(percent(5, null), '?')
@@ -132,12 +132,12 @@ describe('rendering', () => {
   })
 
   it('shows a hit with how many of its providers are reachable', () => {
-    const away = { peerId: PEER, nickname: 'bob', how: 'index', confirmed: false } as const
-    const line = hitLine(aHit({ row: 3, name: 'a\u202e.txt', providers: [away, ...aHit().providers] }))
+    const unconfirmed = { peerId: PEER, nickname: 'bob', how: 'index', confirmed: false } as const
+    const line = hitLine(aHit({ row: 3, name: 'a\u202e.txt', providers: [unconfirmed, ...aHit().providers] }))
     assert.match(line, /^ {2}3 .*12 B {2}a\\u\{202e\}\.txt .*1 of 2 reachable .*ana~.* docs$/)
   })
 
-  it('says of a hit that all its providers deny that they do', () => {
+  it('marks a hit as not available if all its providers deny it', () => {
     const denied = (nickname: string) =>
       ({ peerId: PEER, nickname, how: 'index', confirmed: false, denied: true }) as const
     const unsure = { peerId: PEER, nickname: 'cid', how: 'index', confirmed: false } as const
@@ -148,7 +148,7 @@ describe('rendering', () => {
     assert.match(hitLine(aHit({ providers: [unsure, denied('bob')] })), / 1 unconfirmed +cid~.* docs$/)
   })
 
-  it('shows a line of the log as a sentence, with a stack only when that is asked for', () => {
+  it('formats a log record as a sentence, with a stack trace only on request', () => {
     const err = { message: 'disk\x1b full', stack: 'Error: disk full\n    at x' }
     const line = JSON.stringify({ level: 40, time: 0, pid: 1, err, msg: 'not saved' })
     assert.match(logLine(line, false), /^\d\d:\d\d:\d\d warning: not saved: disk\\u\{1b\} full\n$/)
@@ -157,7 +157,7 @@ describe('rendering', () => {
     assert.match(logLine(bare, false), / error: disk\\u\{1b\} full\n$/)
   })
 
-  it('shows what each stage cost', () => {
+  it('shows the cost of each search stage', () => {
     const stages = [
       { stage: 'flood', messages: 1_234, bytes: 2_048, hits: 1, elapsedMs: 40, nodes: 9 }
     ] as const
@@ -199,12 +199,12 @@ describe('rendering', () => {
     }
   ]
   for (const { name, report, expect } of notes) {
-    it(`tells of a stage ${name}`, () => {
+    it(`annotates a search stage with ${name}`, () => {
       assert.equal(stageNotes([report]), expect.map(line => `${line}\n`).join(''))
     })
   }
 
-  it('tells the progress of a download', () => {
+  it('describes the progress of a download', () => {
     const running = aDownload({ state: 'downloading', size: 2_048, bytesDone: 1_024, rate: 512, etaS: 2 })
     assert.equal(progressText(running), '50%, 1.0 KiB of 2.0 KiB, 512 B/s, 2.0 s left, 0 sources')
     assert.equal(progressText(aDownload()), 'finding, 0 B of 12 B')
@@ -218,7 +218,7 @@ describe('rendering', () => {
       progressText(aDownload({ waitReason: 'no-source', sources })),
       /^looking for sources, .*: the source is not responding; retrying$/
     )
-    // A run that has just begun still lists the sources of the one before.
+    // A run that has just started still lists the sources of the previous run.
     assert.equal(progressText(aDownload({ sources })), 'finding, 0 B of 12 B')
     const lacking = { ...sources[0]!, peerId: 'bob', state: 'left: not-found' }
     assert.match(
@@ -237,7 +237,7 @@ describe('rendering', () => {
     assert.equal(progressText(aDownload({ size: null, state: 'downloading' })), 'downloading, 0 sources')
   })
 
-  describe('the bar of a download', () => {
+  describe('the download progress bar', () => {
     let shown: string
     const screen = (isTTY: boolean) => {
       shown = ''
@@ -247,14 +247,14 @@ describe('rendering', () => {
       }
       return Object.assign(new Writable({ write }), { isTTY, columns: 100, rows: 24 })
     }
-    /** What is in the line in the end, as a terminal shows it. */
+    /** Returns the current text of the line, as a terminal would show it. */
     const line = (): string => {
       return stripVTControlCharacters(shown.split('\x1b[1G').at(-1) ?? '')
     }
-    const running = (facts: Partial<Download>) =>
-      aDownload({ state: 'downloading', name: '\x1b[31mfilm.mp4', size: 2_048, rate: 512, ...facts })
+    const running = (fields: Partial<Download>) =>
+      aDownload({ state: 'downloading', name: '\x1b[31mfilm.mp4', size: 2_048, rate: 512, ...fields })
 
-    it('stays in its line, says how far it is, and leaves nothing behind', async () => {
+    it('updates in place, and clears its line and restores the cursor when stopped', async () => {
       const progress = await openProgress(screen(true), progressText)
       progress.show(aDownload({ name: 'film.mp4', size: null }))
       assert.equal(line(), `film.mp4 [${' '.repeat(24)}] finding`)
@@ -274,17 +274,17 @@ describe('rendering', () => {
 
     it('keeps rate, time left and sources on a narrow terminal, and shortens the rest', async () => {
       const sources = aDownload().sources
-      const facts = {
+      const fields = {
         name: '映画'.repeat(40),
         size: 20 * 1024 ** 3,
         bytesDone: 512 * 1024 ** 2,
         etaS: 3_725,
         sources
       }
-      const text = progressText(running(facts))
+      const text = progressText(running(fields))
       for (const columns of [80, 60]) {
         const progress = await openProgress(Object.assign(screen(true), { columns }), progressText)
-        progress.show(running(facts))
+        progress.show(running(fields))
         const shown = line()
         progress.stop()
         assert.ok(width(shown) < columns, shown)
@@ -293,7 +293,7 @@ describe('rendering', () => {
       }
     })
 
-    it('has room for the facts beside a long name', async () => {
+    it('truncates a long name to leave space for the statistics', async () => {
       const progress = await openProgress(screen(true), progressText)
       progress.show(running({ name: '映画'.repeat(40), bytesDone: 2_048 }))
       const name = line().slice(0, line().indexOf(' ['))
@@ -301,7 +301,7 @@ describe('rendering', () => {
       assert.ok(width(name) <= 24 && name.endsWith('…'), name)
     })
 
-    it('shows nothing where there was nothing to show, and is lines where there is no terminal', async () => {
+    it('prints nothing without updates, and plain lines without a terminal', async () => {
       const silent = await openProgress(screen(true), progressText)
       silent.stop()
       assert.equal(shown, '')

@@ -11,17 +11,17 @@ describe('put, replicas and leave', () => {
 
   afterEach(async () => await cli[Symbol.asyncDispose]())
 
-  it('put prints a link, and says when there are fewer copies than were wanted', async () => {
-    const whole = await cli.command('put a.txt --replicas 2')
-    assert.deepEqual([whole.code, whole.out], [0, `p2p:${aReplica().cid}\n`])
-    assert.match(whole.err, /a\.txt has 2 copies elsewhere: bob/)
+  it('put prints a link, and exits with 9 if there are fewer replicas than requested', async () => {
+    const complete = await cli.command('put a.txt --replicas 2')
+    assert.deepEqual([complete.code, complete.out], [0, `p2p:${aReplica().cid}\n`])
+    assert.match(complete.err, /a\.txt has 2 copies elsewhere: bob/)
     const short = await cli.command('put a.txt --replicas 5')
     assert.equal(short.code, 9)
     assert.match(short.err, /2 more copies are needed.*--pledge/)
     assert.equal((await cli.command('put a.txt --replicas 17')).code, 2)
   })
 
-  it('put tells its progress as JSON, the end last', async () => {
+  it('put --json prints progress events, then done', async () => {
     const { code, out } = await cli.command('--json put a.txt')
     const types = out
       .trim()
@@ -30,7 +30,7 @@ describe('put, replicas and leave', () => {
     assert.deepEqual([code, types], [0, ['progress', 'done']])
   })
 
-  it('replicas lists files, and the holders of one', async () => {
+  it('replicas lists all files, or the holders of a given file', async () => {
     assert.match((await cli.command('replicas')).err, /p2pnode put PATH/)
     cli.node.replicas.kept = [
       aReplica({ state: 'short', wanted: 3 }),
@@ -43,14 +43,14 @@ describe('put, replicas and leave', () => {
     assert.match(one.out, /a\.txt, yours: 1 of 3 copies, short\n.*\nbob~\w+ +here +.*not yet/)
   })
 
-  it('replicas drops what it is told to, and says when there is nothing', async () => {
+  it('replicas --drop removes the given replicas, and exits with 2 if none match', async () => {
     cli.node.replicas.kept = [aReplica({ isOwn: false })]
     const dropped = await cli.command('replicas --drop all')
     assert.deepEqual([dropped.code, dropped.out], [0, 'dropped 1 file, 12 B\n'])
     assert.equal((await cli.command('replicas --drop none')).code, 2)
   })
 
-  it('leave does not stop a node while nobody has room for its files, unless it is told to', async () => {
+  it('leave refuses to stop a node whose files have no replica elsewhere, and suggests --now', async () => {
     cli.node.replicas.kept = [aReplica({ state: 'short', copies: 0 })]
     const kept = await cli.command('leave')
     assert.equal(kept.code, 9)

@@ -10,7 +10,7 @@ import { aWorld } from '../../support/cli-world.ts'
 import type { FakeNode } from '../../support/fake-node.ts'
 import { IS_WINDOWS } from '../../support/platform.ts'
 
-describe('a command', () => {
+describe('the CLI', () => {
   let cli: CliNode
   let node: FakeNode
   let data: string
@@ -24,7 +24,7 @@ describe('a command', () => {
 
   const command: CliNode['command'] = (...asked) => cli.command(...asked)
 
-  it('keeps the way to the node from others', async () => {
+  it('uses an api.json that only its owner can read', async () => {
     if (!IS_WINDOWS) assert.equal((await stat(join(data, 'api.json'))).mode & 0o777, 0o600)
   })
 
@@ -34,11 +34,11 @@ describe('a command', () => {
     assert.deepEqual([code, out, err], [0, '\x00\xff\n\xc8', ''])
   })
 
-  it('cat asks for the rest when the node breaks off, and ends when nothing more comes', async () => {
+  it('cat resumes after an interrupted stream, and fails if no more data arrives', async () => {
     const { bytes } = node.readable
     const asked: number[] = []
     const targets: string[] = []
-    let cuts = 1
+    let interruptions = 1
     node.openContent = async ({ target }) => ({
       ...node.readable,
       size: bytes.length,
@@ -46,17 +46,17 @@ describe('a command', () => {
         asked.push(start)
         targets.push(target)
         yield bytes.subarray(start, start + 5)
-        if (cuts-- > 0) throw new Error('gone')
+        if (interruptions-- > 0) throw new Error('gone')
         yield bytes.subarray(start + 5)
       },
       close: () => undefined
     })
     const { code, out } = await command('cat 1')
     assert.deepEqual([code, out, asked], [0, Buffer.from(bytes).toString(), [0, 5]])
-    // The first row may be something else by then.
+    // The retry uses the cid, because row 1 may refer to other content by then.
     assert.deepEqual(targets, ['1', CID])
     const link = `p2p:${CID}?n=a.txt`
-    cuts = 1
+    interruptions = 1
     assert.equal((await command(['cat', link])).code, 0)
     assert.deepEqual(targets.slice(2), [link, link])
     node.openContent = async () => ({
@@ -70,7 +70,7 @@ describe('a command', () => {
     assert.equal((await command('cat 1')).code, 1)
   })
 
-  it('cat says so when nobody has it, before it prints anything', async () => {
+  it('cat exits with 4 and empty stdout if the content has no source', async () => {
     const { code, out, err } = await command('cat bafknobody')
     assert.deepEqual([code, out], [4, ''])
     assert.match(err, /nobody has it/)
@@ -88,16 +88,16 @@ describe('a command', () => {
     })
   }
 
-  it('takes common flags before the command as well', async () => {
+  it('accepts common flags before the command as well', async () => {
     assert.equal((await command('--json status')).objects()[0].peerId, PEER)
   })
 
-  it('status does not take own entries of the catalogue for those of peers', async () => {
+  it("status does not attribute this node's catalog entries to peers", async () => {
     const { out } = await command('status')
     assert.match(out, /^catalogue +1 entry, from this node and 1 peer, complete$/m)
   })
 
-  it('get resolves the output here and prints where the file is', async () => {
+  it('get resolves --output against the current folder, and prints the resulting path', async () => {
     const { code, out } = await command(`get ${CID} -o music/ --on-exists skip --timeout 1m --sequential`)
     assert.equal(code, 0)
     assert.equal(out, `${resolve('/here/music')}${sep}\n`)
@@ -111,7 +111,7 @@ describe('a command', () => {
     assert.deepEqual(node.asked, [['get', asked]])
   })
 
-  it('get takes a row of the last search', async () => {
+  it('get accepts a row number from the last search', async () => {
     await command('get 3 --json')
     assert.deepEqual(node.asked, [['get', { target: '3' }]])
   })
@@ -122,7 +122,7 @@ describe('a command', () => {
     ['search refused --json', 2, 'bad-input']
   ]
   for (const [line, code, fault] of failures) {
-    it(`${line} ends with ${code} and tells it as last object, on stderr, too`, async () => {
+    it(`${line} exits with ${code}, and prints the error as the last object and on stderr`, async () => {
       const result = await command(line)
       assert.equal(result.code, code)
       assert.partialDeepStrictEqual(result.objects().at(-1), { type: 'error', code: fault })
@@ -145,7 +145,7 @@ describe('a command', () => {
     ['serch a', undefined]
   ]
   for (const [line, field] of refusals) {
-    it(`${line} is refused as wrong use`, async () => {
+    it(`${line} is refused as a usage error`, async () => {
       const { code, out, errors } = await command(
         `${line} --json`.replace('--limit --json', '--json --limit')
       )
@@ -155,16 +155,16 @@ describe('a command', () => {
     })
   }
 
-  const complaints: [line: string, message: string, help: string][] = [
+  const usageErrors: [line: string, message: string, help: string][] = [
     ['search a --nothing', "unknown option '--nothing'", 'p2pnode search --help'],
     ['value add', "missing required argument 'values'", 'p2pnode value add --help'],
     ['--data', "option '--data <dir>' argument missing", 'p2pnode --help']
   ]
-  for (const [line, message, help] of complaints) {
-    it(`${line} names the help that tells more`, async () => {
-      const world = aWorld()
-      assert.equal(await run(line.split(' '), world), 2)
-      assert.equal(world.printed.err, `p2pnode: ${message}\nhelp: ${help}\n`)
+  for (const [line, message, help] of usageErrors) {
+    it(`${line} prints the error and the relevant help command`, async () => {
+      const context = aWorld()
+      assert.equal(await run(line.split(' '), context), 2)
+      assert.equal(context.printed.err, `p2pnode: ${message}\nhelp: ${help}\n`)
     })
   }
 
@@ -177,18 +177,18 @@ describe('a command', () => {
     ['download', 'get'],
     ['quit', 'stop']
   ] as const) {
-    it(`says to whoever tries ${word} that it is ${meant}`, async () => {
+    it(`responds to ${word} by suggesting ${meant}`, async () => {
       const { code, err } = await command(word)
       assert.equal(code, 2)
       assert.ok(err.includes(`'${word}'\n(Did you mean ${meant}?)\nhelp: p2pnode --help\n`), err)
     })
   }
 
-  it('guesses what an unknown command was meant to be', async () => {
+  it('suggests the closest command for a typo', async () => {
     assert.match((await command('serch a')).err, /Did you mean search\?/)
   })
 
-  it('share goes on when one of several cannot be shared', async () => {
+  it('share continues if one of several paths cannot be shared', async () => {
     const { code, objects, errors } = await command('share missing music --to lan --json')
     assert.equal(code, 9)
     assert.deepEqual(
@@ -199,7 +199,7 @@ describe('a command', () => {
     assert.equal((await command('share missing')).code, 2)
   })
 
-  it('unshare takes an id, or a path from here', async () => {
+  it('unshare accepts an id or a relative path', async () => {
     await command('share music')
     await command('unshare music')
     assert.deepEqual(node.asked.at(-1), ['unshare', resolve('/here/music')])
@@ -212,7 +212,7 @@ describe('a command', () => {
     assert.deepEqual((await command('scan --json')).objects(), [{ type: 'done', shares: [] }])
   })
 
-  it('changes downloads', async () => {
+  it('pauses, resumes and cancels downloads', async () => {
     node.running.push(aDownload())
     assert.equal((await command('pause d1 --json')).objects()[0].state, 'paused')
     assert.equal((await command('resume d1 --json')).objects()[0].state, 'downloading')
@@ -220,12 +220,12 @@ describe('a command', () => {
     assert.equal((await command('cancel d9')).code, 2)
   })
 
-  it('says which downloads are offered to nobody', async () => {
+  it('downloads marks a restricted download', async () => {
     node.running.push(aDownload({ state: 'done', restricted: true }))
     assert.match((await command('downloads')).out, /done, restricted/)
   })
 
-  it('peers says the PeerId of each once', async () => {
+  it('peers prints each PeerId only once', async () => {
     const { out } = await command('peers')
     assert.match(out, /lan .* to \/ip4\/192\.168\.1\.5\/tcp\/4801\n$/)
     assert.equal(out.split(PEER).length, 2)
@@ -237,7 +237,7 @@ describe('a command', () => {
     assert.equal((await command('browse nobody')).code, 4)
   })
 
-  it('browse prints rows for people as they come', async () => {
+  it('browse prints table rows as they arrive', async () => {
     const { promise: printed, resolve } = Promise.withResolvers<void>()
     node.browse = async function* () {
       yield anEntry({ path: 'docs/a.txt' })
@@ -259,7 +259,7 @@ describe('a command', () => {
     assert.deepEqual([code, err], [0, 'download one with: p2pnode get ROW\n'])
   })
 
-  it('browse keeps each row in one line of a terminal, with its number and the end of its path', async () => {
+  it('browse fits each row on one terminal line, keeping its number and the end of its path', async () => {
     node.own = [anEntry({ path: `${'folder/'.repeat(20)}b.txt`, size: 1_500_000, modified: 0 })]
     let out = ''
     const write = (text: string | Uint8Array) => {
@@ -272,27 +272,27 @@ describe('a command', () => {
     assert.equal(row.length, 79)
   })
 
-  it('tells the node from which terminal rows are listed and named', async () => {
-    const heard: unknown[] = []
-    const hearing = new Proxy(node, {
+  it('sends the terminal id with commands that list or use row numbers', async () => {
+    const terminals: unknown[] = []
+    const spy = new Proxy(node, {
       get: (target, method: keyof FakeNode) => {
         const value = target[method]
         if (typeof value !== 'function') return value
         return (first: unknown, options?: AskOptions) => {
-          heard.push(options?.terminal)
+          terminals.push(options?.terminal)
           return Reflect.apply(value, target, [first, options])
         }
       }
     })
-    await using listening = await startCliNode(hearing)
+    await using listening = await startCliNode(spy)
     for (const line of ['search a', `browse ${PEER}`, 'get 1', 'cat 1']) {
       await listening.command(line, { terminal: 'tty-7' })
       await listening.command(line)
     }
-    assert.deepEqual(heard, ['tty-7', '', 'tty-7', '', 'tty-7', '', 'tty-7', ''])
+    assert.deepEqual(terminals, ['tty-7', '', 'tty-7', '', 'tty-7', '', 'tty-7', ''])
   })
 
-  it('events prints what happened until the node ends', async () => {
+  it('events prints events until the node ends the stream', async () => {
     node.happened = [{ type: 'neighbour:left', peerId: PEER, nickname: 'bob' }]
     const { objects } = await command('events --json')
     assert.deepEqual(objects(), [
@@ -301,13 +301,13 @@ describe('a command', () => {
     ])
   })
 
-  it('is quiet about everything but its result with --quiet', async () => {
+  it('prints only the result with --quiet', async () => {
     const { out, err } = await command('search a --quiet')
     assert.notEqual(out, '')
     assert.equal(err, '')
   })
 
-  it('ends with 130 when the user interrupts it', async () => {
+  it('exits with 130 when the user interrupts it', async () => {
     node.endless = true
     const interrupt = new AbortController()
     const stdout = { write: () => interrupt.abort() }
@@ -315,7 +315,7 @@ describe('a command', () => {
     assert.equal(code, 130)
   })
 
-  it('ends with 7 and says how to start when no node runs', async () => {
+  it('exits with 7 and suggests the start command if no node is running', async () => {
     await cli.server.close()
     const { code, err } = await command('peers')
     assert.equal(code, 7)
@@ -324,12 +324,12 @@ describe('a command', () => {
     assert.equal((await command('peers')).code, 7)
   })
 
-  it('ends with 8 when the token is not the right one', async () => {
+  it('exits with 8 if the token is wrong', async () => {
     await writeApiFile(data, { url: cli.server.url, token: 'other', pid: 1 })
     assert.equal((await command('peers')).code, 8)
   })
 
-  it('prints help and version as results', async () => {
+  it('prints help and version to stdout', async () => {
     assert.match((await command('search --help')).out, /--explain[\s\S]*--data/)
     assert.match((await command('--version')).out, /^\d+\.\d+\.\d+\n$/)
   })

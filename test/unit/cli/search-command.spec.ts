@@ -34,7 +34,7 @@ describe('the command', () => {
     assert.deepEqual(node.asked, [['search', { text: 'foo -bar "exact phrase"', limit: 3 }]])
   })
 
-  it('search ends with 3 when nothing is found, after done', async () => {
+  it('search prints done and exits with 3 if nothing is found', async () => {
     node.hits = []
     const { code, objects } = await command('search nothing --json')
     assert.equal(code, 3)
@@ -44,7 +44,7 @@ describe('the command', () => {
     )
   })
 
-  it('search shows hits in the order of their rows, and those last that all deny, with their numbers', async () => {
+  it('search sorts hits by row, puts hits that all providers deny last, and keeps their row numbers', async () => {
     node.hits = hitsToOrder()
     const lines = (await command('search a')).out.trimEnd().split('\n')
     const expected = [
@@ -61,14 +61,14 @@ describe('the command', () => {
     )
   })
 
-  it('search shows names that could deceive as what they are', async () => {
+  it('search escapes control and bidirectional characters in names', async () => {
     node.hits = [aHit({ name: 'a\x1b]0;x\u202e' })]
     const { out } = await command('search a --explain')
     assert.match(out, /a\\u\{1b\}\]0;x\\u\{202e\}/)
     assert.match(out, /STAGE/)
   })
 
-  it('search --explain tells how far each stage went and what was dropped, with --trace of every hop', async () => {
+  it('search --explain --trace prints the peers per hop and the dropped hits and queries', async () => {
     const costs = { messages: 131, bytes: 4_096, hits: 0, elapsedMs: 40, nodes: 3, duplicates: 1 }
     node.asking = [
       {
@@ -91,7 +91,7 @@ describe('the command', () => {
     assert.deepEqual(objects().at(-1)?.stages.at(-1), node.asking[0])
   })
 
-  it('search says which letters could not be read', async () => {
+  it('search warns about undecodable characters in the query', async () => {
     assert.match(
       (await command(['search', Buffer.from('caf\xe9', 'latin1').toString()])).err,
       /\ufffd replaces characters/
@@ -99,7 +99,7 @@ describe('the command', () => {
     assert.doesNotMatch((await command('search café')).err, /replaces characters/)
   })
 
-  it('search says that most of the network finds whole words only, when that can matter', async () => {
+  it('search warns that most nodes match whole words only, for a prefix query or an empty result', async () => {
     const note = /^most nodes in this network match whole words only: type the complete words$/m
     node.said = { wholeWordsOnly: true }
     assert.match((await command('search holid* -sea')).err, note)
@@ -112,7 +112,7 @@ describe('the command', () => {
     assert.doesNotMatch((await command('search holid*')).err, note)
   })
 
-  it('search ends with one line that says what it searched', async () => {
+  it('search ends with a one-line coverage summary', async () => {
     const lastLine = async (line: string) => (await command(line)).err.trimEnd().split('\n').at(-1)
     assert.equal(await lastLine('search img'), 'searched all 1,204,511 files on 23 nodes')
     const peers = ['ben', 'eve', 'joe', 'kim'].map(nickname => ({ peerId: `12D3${nickname}1`, nickname }))
@@ -132,14 +132,14 @@ describe('the command', () => {
     )
   })
 
-  it('search says when it covered only restricted files, or a peer without files', async () => {
+  it('search reports when it covered only restricted files, or a peer without files', async () => {
     node.said = { coverage: { providers: 1, covered: 1, files: 0, filesCovered: 0 } }
     assert.match((await command('search img')).err, /searched all files that are shared with you\n$/)
     node.said = { coverage: { providers: 0, covered: 0, files: 0, filesCovered: 0 } }
     assert.match((await command('search img --from ana')).err, /ana shares no public files\n$/)
   })
 
-  it('search passes on --more without words, --all and --from', async () => {
+  it('search passes --more without words, --all and --from to the node', async () => {
     await command('search --more')
     assert.match((await command('search img --from ana --all')).out, /^ {2}1 /)
     assert.deepEqual(node.asked, [
@@ -149,17 +149,17 @@ describe('the command', () => {
     assert.equal((await command('search')).code, 2)
   })
 
-  it('search says that --ttl limits only a flood', async () => {
+  it('search notes that --ttl limits only a flood', async () => {
     assert.match((await command('search img --ttl 1')).err, /any distance.*--strategy flood/)
     assert.doesNotMatch((await command('search img --ttl 1 --strategy flood')).err, /any distance/)
   })
 
-  it('search says that a prefix is too short', async () => {
+  it('search warns that a prefix is too short', async () => {
     assert.match((await command('search tr*')).err, /at least three letters/)
     assert.doesNotMatch((await command('search tra* ext:*.c')).err, /at least three letters/)
   })
 
-  it('search does not send the prefixes of a withheld text', async () => {
+  it('search does not retry a withheld query as a prefix query', async () => {
     node.hits = []
     node.said = { gaps: [{ reason: 'withheld', count: 0, peers: [] }] }
     assert.match((await command('search banana-waffle')).err, /not sent to peers: add --network/)

@@ -36,7 +36,7 @@ const linesOf = (rows: ResultRow[], view = {}) =>
 const squeezed = (lines: string[]) => lines.map(line => line.trim().replace(/ +/g, ' '))
 
 describe('Search results on a terminal', () => {
-  it('stand under their folders, and mention reachability only if it is bad', () => {
+  it('are grouped by folder, and show reachability only for unconfirmed or offline holders', () => {
     const tags = { title: 'Dawn', artist: 'Larks; J. Wren', album: 'meadow' }
     const matches = [
       fileAt(3, 'Music/Larks/Meadow/01 Dawn.mp3', { tags }),
@@ -54,28 +54,28 @@ describe('Search results on a terminal', () => {
       'J. Wren',
       '4 07 Dawn II.mp3 12 B'
     ])
-    const away = [fileAt(1, 'Music/a.mp3', {}, false)]
-    assert.match(linesOf(away)[0] ?? '', /ana~aaaa \(unconfirmed\)$/)
-    assert.match(linesOf(away, { offline: new Set([ANA.peerId]) })[0] ?? '', /ana~aaaa \(offline\)$/)
+    const unreachable = [fileAt(1, 'Music/a.mp3', {}, false)]
+    assert.match(linesOf(unreachable)[0] ?? '', /ana~aaaa \(unconfirmed\)$/)
+    assert.match(linesOf(unreachable, { offline: new Set([ANA.peerId]) })[0] ?? '', /ana~aaaa \(offline\)$/)
   })
 
-  it('say when a more complete copy is offline', () => {
+  it('note when an offline peer has more files of a folder', () => {
     const row = { ...folderAt(1, 'Music/Meadow', []), offlineFiles: 14 }
     assert.equal(squeezed(linesOf([row]))[1], 'a more complete copy is offline: 14 files')
   })
 
-  it('say which are restricted', () => {
+  it('are marked if they are restricted', () => {
     assert.match(linesOf([fileAt(1, 'Notes/a.txt', { restricted: true })])[0] ?? '', /ana~aaaa +restricted$/)
   })
 
-  it('keep the ends of long and wide names within the screen', () => {
+  it('fit the screen width, keeping the ends of long and wide names', () => {
     const folder = `Music/${'東京'.repeat(40)}/\x1b[2JAlbum`
     const lines = linesOf([folderAt(1, folder, [fileAt(2, `${folder}/${'long '.repeat(30)}end.mp3`)])])
     for (const line of lines) assert.ok(width(line) < 80 && !line.includes('\x1b'), line)
     assert.match(lines.join('\n'), /Album\/ +12 files, 50 MiB +ana~aaaa\n.*end\.mp3 +12 B$/)
   })
 
-  it('say how many matches of a folder are left out', () => {
+  it('show how many matches of a folder are omitted', () => {
     const matches = Array.from({ length: 80 }, (_, i) => fileAt(i < 50 ? i + 2 : undefined, `Music/${i}.mp3`))
     assert.match(linesOf([folderAt(1, 'Music', matches)]).at(-1) ?? '', /and 30 more matches/)
   })

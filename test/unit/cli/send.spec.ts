@@ -13,7 +13,7 @@ describe('send', () => {
   })
   afterEach(() => cli[Symbol.asyncDispose]())
 
-  it('prints one line for the other person, and says on stderr how it goes', async () => {
+  it("prints the receiver's command on stdout, and progress on stderr", async () => {
     const { code, out, err } = await cli.command('send photo.jpg notes')
     assert.deepEqual([code, out], [EXIT.done, `p2pnode get ${EXAMPLE_CODE}\n`])
     assert.deepEqual(cli.node.asked, [
@@ -25,7 +25,7 @@ describe('send', () => {
     assert.match(err, /^photo\.jpg was received by bob~/m)
   })
 
-  it('tells the receiver the same --bootstrap addresses, except in JSON', async () => {
+  it('suggests the same --bootstrap addresses for the receiver, except in JSON', async () => {
     const line = 'send photo.jpg --bootstrap 127.0.0.1:4801 --bootstrap [::1]:4801'
     const command = `p2pnode get ${EXAMPLE_CODE}`
     const { out, err } = await cli.command(line, { platform: 'linux' })
@@ -48,7 +48,7 @@ describe('send', () => {
     assert.equal(err, '')
   })
 
-  it('names what is left out even with --quiet, and says "sent" of a browser', async () => {
+  it('lists skipped files even with --quiet, and reports a browser transfer as "sent"', async () => {
     const errors = [{ path: 'app/link', message: 'a broken link' }]
     const { send } = cli.node
     cli.node.send = async function* (request, options) {
@@ -72,7 +72,7 @@ describe('send', () => {
     assert.doesNotMatch(err, /arrived/)
   })
 
-  it('suggests a share when many receive at once', async () => {
+  it('suggests a share when there are many concurrent receivers', async () => {
     const { send } = cli.node
     assert.doesNotMatch((await cli.command('send photo.jpg --keep')).err, /share is faster/)
     cli.node.send = async function* (request, options) {
@@ -87,7 +87,7 @@ describe('send', () => {
     )
   })
 
-  it('is done when one that is kept is interrupted, and interrupted otherwise', async () => {
+  it('exits as done when interrupted with --keep, and as interrupted otherwise', async () => {
     cli.node.endless = true
     for (const [line, expected] of [
       ['send photo.jpg --keep', EXIT.done],
@@ -102,7 +102,7 @@ describe('send', () => {
     }
   })
 
-  it('sends what comes out of a pipe as a file, which goes with the command', async () => {
+  it('sends piped input as a temporary file, which is deleted when the command ends', async () => {
     const seen: string[] = []
     const { send } = cli.node
     cli.node.send = (request, options) => {
@@ -118,7 +118,7 @@ describe('send', () => {
     assert.deepEqual([text, data].map(existsSync), [false, false])
   })
 
-  it('asks for a path where there is nothing to send', async () => {
+  it('exits with a usage error if there is nothing to send', async () => {
     const { code, err } = await cli.command('send')
     assert.equal(code, EXIT.usage)
     assert.match(err, /specify a file or folder to send/)
@@ -126,7 +126,7 @@ describe('send', () => {
 })
 
 describe('get', () => {
-  it('takes a code with spaces, or out of a pipe, and refuses other words', async () => {
+  it('accepts a code with spaces or from a pipe, and refuses other extra arguments', async () => {
     await using cli = await startCliNode()
     const { code, err } = await cli.command('get 4821 apricot fox violin')
     assert.equal(code, EXIT.done)

@@ -19,20 +19,20 @@ describe('service', function () {
 
   after(() => rm(folder, { recursive: true }))
 
-  /** The lines that say what runs. */
+  /** Returns the unit's lines that set PATH and the command. */
   const command = (PATH: string, args: string[] = []) =>
     unitText(aWorld({ env: { PATH } }), args, '/opt/node 24/bin/node').match(
       /^(Environment="|ExecStart=).*$/gm
     )
 
-  it('looks p2pnode and Node up at every start, so that an upgrade may move them', () => {
+  it('resolves p2pnode and Node through PATH at every start, so that an upgrade may move them', () => {
     assert.deepEqual(command(`/usr/bin:${folder}`), [
       `Environment="PATH=/opt/node 24/bin:/usr/bin:${folder}"`,
       'ExecStart=/usr/bin/env "p2pnode" "start"'
     ])
   })
 
-  it('names the program of a checkout by its path, and quotes as systemd reads it', () => {
+  it('uses the full path for a checkout, and quotes arguments for systemd', () => {
     assert.deepEqual(command('/a$b%c', ['--name=$HOME "%h"\\\n']), [
       'Environment="PATH=/opt/node 24/bin:/a$b%%c"',
       `ExecStart=/usr/bin/env "${PROGRAM}" "start" "--name=$$HOME \\"%%h\\"\\\\\\x0a"`
@@ -50,7 +50,7 @@ describe('service', function () {
     assert.match(unitText(aWorld(), [], '/node'), /^Environment=NODE_OPTIONS=--max-semi-space-size=8$/m)
   })
 
-  it('puts the unit where the systemd of a user looks for it', () => {
+  it('puts the unit in the systemd user unit folder', () => {
     const home = '/home/ana'
     assert.equal(unitPath({ env: {}, home }), '/home/ana/.config/systemd/user/p2pnode.service')
     const env = { XDG_CONFIG_HOME: '/config' }
@@ -58,11 +58,11 @@ describe('service', function () {
   })
 
   for (const command of [['service'], ['service', 'install']]) {
-    it(`says at ${command.join(' ')} that there is no systemd, and what to do instead`, async () => {
-      const world = aWorld({ env: { PATH: '/nowhere' }, cwd: join(PROGRAM, '../..') })
-      assert.equal(await run(command, world), 1)
+    it(`reports on "${command.join(' ')}" that systemd is unavailable, and suggests a background start`, async () => {
+      const context = aWorld({ env: { PATH: '/nowhere' }, cwd: join(PROGRAM, '../..') })
+      assert.equal(await run(command, context), 1)
       assert.equal(
-        world.printed.err,
+        context.printed.err,
         'p2pnode: systemd user services are not available: systemctl is not installed\n' +
           'to run a node without a terminal: bin/p2pnode start --background\n'
       )

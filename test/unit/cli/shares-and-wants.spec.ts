@@ -19,9 +19,9 @@ describe('commands for shares and wants', () => {
 
   afterEach(() => cli[Symbol.asyncDispose]())
 
-  const command: CliNode['command'] = (...asked) => cli.command(...asked)
+  const command: CliNode['command'] = (...polls) => cli.command(...polls)
 
-  it('share --to limits who sees a share', async () => {
+  it('share --to sets the audience of a share', async () => {
     const other = PEER.replace('Sah', 'Tah')
     for (const [flags, to] of [
       ['--to lan', 'lan'],
@@ -38,7 +38,7 @@ describe('commands for shares and wants', () => {
     assert.deepEqual([mixed.code, mixed.err], [2, 'p2pnode: --to lan cannot be combined with another --to\n'])
   })
 
-  it('share says on standard error how many files it left out, and how to list them', async () => {
+  it('share reports on stderr how many files it skipped, and how to list them', async () => {
     for (const line of ['share /music', 'share /music --wait']) {
       const { code, out, err } = await command(line)
       assert.equal(code, 0)
@@ -52,7 +52,7 @@ describe('commands for shares and wants', () => {
     assert.doesNotMatch((await command('share /music')).err, /left out/)
   })
 
-  it('share --to takes a connected peer by its nickname', async () => {
+  it('share --to accepts the nickname of a connected peer', async () => {
     const [id, twin] = [PEER, PEER.replace(/.{4}$/, '5wkM')]
     node.contacts = [id, twin].map(peerId => aPeer({ peerId, nickname: 'bob' }))
     assert.equal((await command('share /music --to bob~5wkM --json')).code, 0)
@@ -63,7 +63,7 @@ describe('commands for shares and wants', () => {
     assert.match(either.err, /several peers are called bob; choose one: bob~zBHj, bob~5wkM/)
   })
 
-  it('share shares nothing when a missing path is an audience without --to', async () => {
+  it('share shares nothing if a nonexistent path looks like an audience given without --to', async () => {
     node.contacts = [aPeer({ peerId: PEER, nickname: 'ben' })]
     for (const rest of ['lan', 'all', 'to carl', 'ben', 'ben~zBHj', PEER]) {
       const { code, err } = await command(`share ${data} ${rest}`)
@@ -74,7 +74,7 @@ describe('commands for shares and wants', () => {
     assert.equal((await command('share /music lan', { cwd: data })).code, 0)
   })
 
-  it('share and put warn about named credentials', async () => {
+  it('share and put warn about explicitly given credentials files', async () => {
     await mkdir(join(data, '.aws'))
     for (const name of ['.env', '.aws/config']) await writeFile(join(data, name), 'x')
     for (const name of ['.env', '.aws', '.aws/config'])
@@ -85,13 +85,13 @@ describe('commands for shares and wants', () => {
     )
   })
 
-  it('lan trust any names the flag that does it', async () => {
+  it('lan trust any is refused, with a hint to use --trust-lan any', async () => {
     const { code, err } = await command('lan trust any')
     assert.equal(code, 2)
     assert.match(err, /to trust every network, start the node with --trust-lan any/)
   })
 
-  it('unshare takes many, and goes on behind one that is not shared', async () => {
+  it('unshare accepts several paths, and continues after a path that is not shared', async () => {
     const [music, films] = [resolve('/music'), resolve('/films')]
     await node.share(music)
     await node.share(films)
@@ -109,7 +109,7 @@ describe('commands for shares and wants', () => {
     assert.equal((await command('unshare /other/music')).err, '')
   })
 
-  it('shares says how to continue a share that is missing', async () => {
+  it('shares suggests share --moved for a share whose path is missing', async () => {
     const share = await node.share(resolve('/music'))
     assert.doesNotMatch((await command('shares')).out, /--moved/)
     share.errors = [{ path: '', message: 'it does not exist', reason: 'path-missing' }]
@@ -119,16 +119,16 @@ describe('commands for shares and wants', () => {
   it('shares --confirm names the share that it waits for @slow', async () => {
     await node.share(resolve('/music'))
     const { promise: reported, resolve: onReported } = Promise.withResolvers<void>()
-    let asked = 0
+    let polls = 0
     node.shares = () => {
-      if (++asked === 2) onReported()
+      if (++polls === 2) onReported()
       return node.offered.map(share => ({ ...share, state: 'scanning', pending: 0 }))
     }
     node.confirmShares = () => reported.then(() => node.offered)
     assert.equal((await command('shares --confirm')).err, 'scanning music\n')
   })
 
-  it('shares suggests no command in which a shell would interpret a name', async () => {
+  it('shares keeps names with shell metacharacters out of suggested commands', async () => {
     const share = await node.share(resolve('/music'))
     const hint = async (path: string): Promise<string> => {
       share.waiting = [{ path, why: 'disk-missing', wasPublished: true }]
@@ -139,7 +139,7 @@ describe('commands for shares and wants', () => {
       assert.match(await hint(path), /--forget-disk "PATH"/)
   })
 
-  it('share says that there is more to come than its table shows', async () => {
+  it('share notes that listing and hashing are still in progress', async () => {
     const share = node.share.bind(node)
     node.share = async path => Object.assign(await share(path), { files: 0, pending: 0 })
     assert.match((await command('share /music')).err, /being listed and hashed; see: p2pnode shares/)
@@ -156,7 +156,7 @@ describe('commands for shares and wants', () => {
     )
   })
 
-  it('share --to some says who can find it', async () => {
+  it('share --to with a restricted audience reports which peers can find the files', async () => {
     for (const to of ['lan', PEER])
       assert.match(
         (await command(`share /music --to ${to}`)).err,
@@ -166,7 +166,7 @@ describe('commands for shares and wants', () => {
       assert.doesNotMatch((await command(`share /music${flags}`)).err, /can find and download/)
   })
 
-  it('share --dry-run lists what would be shared and what not, and shares nothing', async () => {
+  it('share --dry-run lists the included and excluded files, and shares nothing', async () => {
     const { code, out, err } = await command('share music --dry-run')
     assert.equal(code, 0)
     assert.deepEqual(node.asked, [['previewShare', resolve('/here/music')]])
@@ -184,7 +184,7 @@ describe('commands for shares and wants', () => {
     )
   })
 
-  it('share --dry-run goes on behind a path that cannot be shared', async () => {
+  it('share --dry-run continues after a path that cannot be shared', async () => {
     const { code, out, err } = await command('share missing music --dry-run')
     assert.equal(code, 9)
     assert.match(err, /missing does not exist/)
@@ -196,13 +196,13 @@ describe('commands for shares and wants', () => {
     )
   })
 
-  it('share --with-secrets shares also what looks like a private key', async () => {
+  it('share --with-secrets includes files that look like private keys', async () => {
     await command('share /music --with-secrets')
     assert.deepEqual(node.asked[0], ['share', { secrets: true }])
     assert.match((await command('share --help')).out, /--with-secrets +also share private keys/)
   })
 
-  it('share says that a file which it was given looks like a private key', async () => {
+  it('share warns if a given file looks like a private key', async () => {
     const key = join(data, 'id_rsa')
     await writeFile(key, 'x')
     const { code, err } = await command(`share ${key}`)
@@ -225,7 +225,7 @@ describe('commands for shares and wants', () => {
 
   const typed = (text: string) => Object.assign(Readable.from([text]), { isTTY: true })
   for (const path of ['/home/ana', '/home', '/'].map(each => resolve(each))) {
-    it(`share ${path} asks first, as the home folder is in it, and says how much it is`, async () => {
+    it(`share ${path} shows the size and prompts for confirmation, because the path contains the home folder`, async () => {
       const no = await command(`share ${path}`, { stdin: typed('\n') })
       assert.equal(no.code, 130)
       assert.ok(no.err.startsWith(`${path} contains your entire home folder (1 file, 12 B)\n`), no.err)
@@ -235,7 +235,7 @@ describe('commands for shares and wants', () => {
       assert.deepEqual([yes.code, node.offered.length], [0, 1])
     })
 
-    it(`share ${path} without a terminal wants --yes`, async () => {
+    it(`share ${path} requires --yes without a terminal`, async () => {
       const { code, err } = await command(`share ${path}`)
       assert.equal(code, 2)
       assert.match(
@@ -248,26 +248,26 @@ describe('commands for shares and wants', () => {
     })
   }
 
-  it('share does not ask about folders in the home folder or beside it', async () => {
+  it('share does not prompt for a subfolder or sibling of the home folder', async () => {
     for (const path of ['/home/ana/music', '/home/anabel'])
       assert.equal((await command(`share ${path}`)).code, 0)
   })
 
-  it('shares tells remarks on the whole share', async () => {
+  it('shares prints remarks that apply to an entire share', async () => {
     const music = await node.share('/music')
     music.remarks.push('.p2pignore, line 1, matches nothing: secrt.txt')
     const { out } = await command('shares')
     assert.ok(out.endsWith('\nnote: /music: .p2pignore, line 1, matches nothing: secrt.txt\n'), out)
   })
 
-  it('shares tells who may fetch each', async () => {
+  it('shares shows the audience of each share', async () => {
     for (const to of ['all', 'lan', [PEER]] as const) Object.assign(await node.share('/music'), { to })
     node.contacts = [aPeer({ peerId: PEER, nickname: 'ben' })]
     const { out } = await command('shares')
     assert.match(out, /FOR +PATH\n.* all +\/music\n.* lan +\/music\n.* ben~zBHj +\/music\n$/)
   })
 
-  it('shares tells what is not shared, and how much more there is', async () => {
+  it('shares lists files that are not shared, and counts those beyond the list', async () => {
     const share = await node.share('/music')
     Object.assign(share, { errors: [{ path: 'a', message: 'permission denied' }], moreErrors: 1_200 })
     const { out } = await command('shares')
@@ -295,7 +295,7 @@ describe('commands for shares and wants', () => {
     assert.match((await command('shares')).out, /not shared: .music.a: .*\nwaiting: .music.b: /)
   })
 
-  it('shares tells what is wrong with a whole share under its path, and warnings as such', async () => {
+  it("shares prints share-level errors and warnings with the share's path", async () => {
     const [music, films] = [await node.share('/music'), await node.share('/films')]
     music.errors.push({ path: '', message: 'it is not there' })
     films.warning = 'it cannot be watched'
@@ -309,13 +309,13 @@ describe('commands for shares and wants', () => {
     [90, '7 files to hash: 3.0 MiB, 40 files/s, 1.0 MiB/s, 1m 30s left\n'],
     [null, '7 files to hash: 3.0 MiB, 40 files/s, 1.0 MiB/s\n']
   ] as const) {
-    it(`scan tells how hashing goes on, ${etaS === null ? 'also while nothing moves' : 'and how long it takes'} @slow`, async () => {
+    it(`scan reports hashing progress ${etaS === null ? 'also while nothing moves' : 'and how long it takes'} @slow`, async () => {
       Object.assign(await node.share('/music'), { pending: 7, progress: { ...progress, etaS } })
-      // Ends when the command, which tells what it hears before it asks again, has asked twice.
+      // The scan ends on the command's second poll, by which time it has printed the first result.
       const { promise: told, resolve } = Promise.withResolvers<void>()
-      let asked = 0
+      let polls = 0
       node.shares = () => {
-        if (++asked === 2) resolve()
+        if (++polls === 2) resolve()
         return node.offered
       }
       node.scan = async () => {
@@ -328,7 +328,7 @@ describe('commands for shares and wants', () => {
     })
   }
 
-  it('scan --pause and --resume hold hashing', async () => {
+  it('scan --pause and --resume pause and resume hashing', async () => {
     const { code, err } = await command('scan --pause')
     assert.deepEqual([code, err], [0, 'hashing is paused; resume it with: p2pnode scan --resume\n'])
     assert.equal((await command('scan --resume --json')).objects()[0].type, 'done')
@@ -339,7 +339,7 @@ describe('commands for shares and wants', () => {
     assert.equal((await command('scan --pause --resume')).code, 2)
   })
 
-  it('scan and link take the id of a share, or a path from here', async () => {
+  it('scan and link accept a share id or a relative path', async () => {
     await node.share(resolve('/here/music'))
     for (const target of ['music', 's1']) {
       assert.equal((await command(`scan ${target}`)).code, 0)
@@ -354,7 +354,7 @@ describe('commands for shares and wants', () => {
     ])
   })
 
-  it('link takes the name of a share, or of a file in one', async () => {
+  it('link accepts the name of a share or of a shared file', async () => {
     await node.share('/far/music')
     assert.equal((await command('link music')).code, 0)
     assert.deepEqual(node.asked.at(-1), ['link', '/far/music'])
@@ -373,7 +373,7 @@ describe('commands for shares and wants', () => {
     assert.match((await command('link b.txt')).err, /b\.txt/)
   })
 
-  it('link prints a link, of a path or a cid, and a QR code on a terminal only', async () => {
+  it('link prints a link for a path or a cid, with a QR code only on a terminal', async () => {
     const plain = await command('link music')
     assert.match(plain.out, /^p2p:bafkrei\w+\+p=ip4\/[\w:/.+=-]+\n$/)
     assert.deepEqual(node.asked, [['link', resolve('/here/music')]])
@@ -394,21 +394,21 @@ describe('commands for shares and wants', () => {
     assert.deepEqual(Object.keys(view), ['link', 'cid', 'name', 'size', 'addresses', 'plainLink'])
   })
 
-  it('link takes a link, a cid in capitals or an address of IPFS as the content that it names', async () => {
+  it('link resolves a link, an upper-case cid or an IPFS address to its cid', async () => {
     for (const target of [`ipfs://${CID}`, `/ipfs/${CID}`, CID.toUpperCase(), `p2p:${CID}+size=7`]) {
       await command(`link ${target}`)
       assert.deepEqual(node.asked.at(-1), ['link', CID])
     }
   })
 
-  it('want add names the peers of what matches already', async () => {
+  it('want add prints existing matches with their peers', async () => {
     const addWant = node.addWant.bind(node)
     const match = { cid: CID, name: 'b.flac', path: 'x', size: 12, mime: '', peerId: PEER, at: 1 }
     node.addWant = async text => Object.assign(await addWant(text), { count: 1, matches: [match] })
     assert.match((await command('want add summer')).out, /b\.flac, 12 B, ana~zBHj/)
   })
 
-  it('want add, ls and rm keep a list of queries', async () => {
+  it('want add, ls and rm manage a list of queries', async () => {
     assert.equal((await command('want add summer -live ext:flac --get')).code, 0)
     assert.deepEqual(node.asked, [['addWant', { text: 'summer -live ext:flac', get: true }]])
     const match = { cid: CID, name: 'a\u202eb.flac', path: 'x', size: 12, mime: '', peerId: PEER, at: 1 }
