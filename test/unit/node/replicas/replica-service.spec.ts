@@ -7,202 +7,202 @@ import { Village, type Villager } from './village.ts'
 
 const WITHIN = { within: 30_000 }
 
-describe('nodes that keep files for one another', () => {
+describe('nodes that store replicas for each other', () => {
   const test = perTest()
 
-  async function villagers(count: number): Promise<[Village, ...Villager[]]> {
-    const village = test.use(new Village())
+  async function clusterOf(count: number): Promise<[Village, ...Villager[]]> {
+    const cluster = test.use(new Village())
     const all: Villager[] = []
-    for (let i = 0; i < count; i++) all.push(await village.add())
-    return [village, ...all]
+    for (let i = 0; i < count; i++) all.push(await cluster.add())
+    return [cluster, ...all]
   }
 
-  it('keep within a pledge when 20 offers come at once', async () => {
-    const [village, ann, bob] = await villagers(2)
-    const files = await Promise.all(Array.from({ length: 20 }, () => village.order(ann as Villager, 1, 90)))
+  it('stay within the pledge when 20 offers arrive concurrently', async () => {
+    const [cluster, ann, bob] = await clusterOf(2)
+    const files = await Promise.all(Array.from({ length: 20 }, () => cluster.order(ann as Villager, 1, 90)))
     const isFull = async (): Promise<boolean> =>
-      files.filter(file => village.holdersOf(file).length > 0).length === 11
+      files.filter(file => cluster.holdersOf(file).length > 0).length === 11
     await eventually(isFull, { ...WITHIN, what: '11 of 20 files of 90 bytes in 1,000' })
     assert.equal((await (bob as Villager).replicas.list()).pledge?.used, 990)
   })
 
   for (const port of ['isBlocked', 'isRemoved'] as const) {
-    it(`stop counting a copy at once, and replace it, when its holder ${port}`, async () => {
+    it(`immediately stop counting a replica, and replace it, when its holder ${port}`, async () => {
       const excluded = new Set<string>()
-      const village = test.use(new Village())
+      const cluster = test.use(new Village())
       const options = { pollMs: 10, repairAfterMs: 3_600_000 }
-      const ann = await village.add({ [port]: (peer: string) => excluded.has(peer), options })
-      const bob = await village.add()
-      const file = await village.order(ann, 1)
+      const ann = await cluster.add({ [port]: (peer: string) => excluded.has(peer), options })
+      const bob = await cluster.add()
+      const file = await cluster.order(ann, 1)
       const isSafe = async () => (await ann.replicas.view(file)).state === 'safe'
       await eventually(isSafe, WITHIN)
       excluded.add(bob.peer)
       ann.replicas.onAccessChanged()
       assert.equal(await isSafe(), false)
-      const cy = await village.add()
+      const cy = await cluster.add()
       await eventually(async () => cy.has.has(file.order.cid) && (await isSafe()), WITHIN)
     })
 
-    it(`ignore forwarded orders and drops, and cancel unfinished copies, when their author ${port}`, async () => {
+    it(`ignore forwarded orders and drops, and cancel unfinished replicas, when their author ${port}`, async () => {
       const excluded = new Set<string>()
-      const village = test.use(new Village())
-      const ann = await village.add()
-      const bob = await village.add({ [port]: (peer: string) => excluded.has(peer), options: { pollMs: 10 } })
-      const kept = await village.order(ann, 1)
+      const cluster = test.use(new Village())
+      const ann = await cluster.add()
+      const bob = await cluster.add({ [port]: (peer: string) => excluded.has(peer), options: { pollMs: 10 } })
+      const kept = await cluster.order(ann, 1)
       await eventually(async () => bob.has.has(kept.order.cid), WITHIN)
       bob.stuck = true
-      const { envelope } = await village.order(ann, 1)
+      const { envelope } = await cluster.order(ann, 1)
       await eventually(async () => bob.replicas.files.copies().length === 2, WITHIN)
       excluded.add(ann.peer)
       bob.replicas.onAccessChanged()
       await ann.replicas.drop(kept.order.cid)
       await eventually(async () => bob.replicas.files.copies().length < 2, WITHIN)
-      const answer = await bob.replicas.answer('forwarder', { type: 'offer', order: envelope, holders: [] })
-      assert.deepEqual([answer, [...bob.has]], [{ type: 'refused', reason: 'unwilling' }, [kept.order.cid]])
+      const response = await bob.replicas.answer('forwarder', { type: 'offer', order: envelope, holders: [] })
+      assert.deepEqual([response, [...bob.has]], [{ type: 'refused', reason: 'unwilling' }, [kept.order.cid]])
     })
   }
 
-  it('replace each lost holder after an hour, for a day with the default intervals @slow', async () => {
+  it('replace each lost holder after an hour, over a simulated day with the default intervals @slow', async () => {
     const clock = new ManualClock()
     const passMinutes = (minutes: number): Promise<void> => clock.advanceInSteps(minutes * 60_000, 20_000)
-    const village = test.use(new Village())
-    const join = (): Promise<Villager> => village.add({ clock, options: {} })
+    const cluster = test.use(new Village())
+    const join = (): Promise<Villager> => cluster.add({ clock, options: {} })
     const [ann] = [await join(), await join(), await join()]
-    const file = await village.order(ann, 2)
+    const file = await cluster.order(ann, 2)
     await passMinutes(10)
     for (let hour = 0; hour < 24; hour += 4) {
-      await village.holdersOf(file)[0]?.stop()
+      await cluster.holdersOf(file)[0]?.stop()
       await join()
       await passMinutes(50)
-      assert.equal(village.holdersOf(file).length, 1, 'a short absence causes no repair')
+      assert.equal(cluster.holdersOf(file).length, 1, 'a short absence causes no repair')
       await passMinutes(40)
-      assert.equal(village.holdersOf(file).length, 2)
+      assert.equal(cluster.holdersOf(file).length, 2)
       await passMinutes(150)
       assert.equal((await ann.replicas.view(file)).state, 'safe')
     }
   })
 
-  it('find a new holder when the author and a holder are gone, and one node does it', async () => {
-    const [village, ann, ...others] = await villagers(5)
-    const file = await village.order(ann as Villager, 2)
-    await eventually(async () => village.holdersOf(file).length === 2, { ...WITHIN, what: 'two copies' })
+  it('create exactly one new replica when the author and a holder go offline', async () => {
+    const [cluster, ann, ...others] = await clusterOf(5)
+    const file = await cluster.order(ann as Villager, 2)
+    await eventually(async () => cluster.holdersOf(file).length === 2, { ...WITHIN, what: 'two copies' })
     await eventually(async () => file.holders.every(({ hasAll }) => hasAll), {
       ...WITHIN,
       what: 'both known'
     })
     await ann?.stop()
-    await village.holdersOf(file)[0]?.stop()
-    await eventually(async () => village.holdersOf(file).length === 2, {
+    await cluster.holdersOf(file)[0]?.stop()
+    await eventually(async () => cluster.holdersOf(file).length === 2, {
       ...WITHIN,
       what: 'two copies again'
     })
     assert.equal(others.filter(({ has }) => has.has(file.order.cid)).length, 3)
   })
 
-  it('go on after a crash with what was acknowledged', async () => {
-    const [village, ann, bob] = await villagers(2)
+  it('resume an accepted replica after a crash', async () => {
+    const [cluster, ann, bob] = await clusterOf(2)
     ;(bob as Villager).stuck = true
-    const file = await village.order(ann as Villager, 1)
+    const file = await cluster.order(ann as Villager, 1)
     const isPromised = async (): Promise<boolean> => bob?.saved.length === 1 && file.holders.length === 1
     await eventually(isPromised, { ...WITHIN, what: 'a promise' })
     const { saved, peer } = bob as Villager
     await bob?.stop()
-    const again = await village.add({}, saved, peer)
+    const again = await cluster.add({}, saved, peer)
     await eventually(async () => again.has.has(file.order.cid), { ...WITHIN, what: 'the copy' })
   })
 
   it('free unused reservations, and reject offers when the disk is full', async () => {
-    const village = test.use(new Village())
-    const ann = await village.add({ pledge: undefined })
+    const cluster = test.use(new Village())
+    const ann = await cluster.add({ pledge: undefined })
     const options = { pollMs: 10, repairAfterMs: 100, checkMs: 50, reserveMs: 100 }
-    const bob = await village.add({ options })
+    const bob = await cluster.add({ options })
     bob.stuck = true
-    await village.order(ann, 1, 900)
+    await cluster.order(ann, 1, 900)
     const used = async (): Promise<number | undefined> => (await bob.replicas.list()).pledge?.used
     await eventually(async () => (await used()) === 900, WITHIN)
     bob.freeBytes = 5
     await eventually(async () => (await used()) === 0, { ...WITHIN, what: 'room free again' })
-    const cay = await village.add()
-    const file = await village.order(ann, 2, 10)
+    const cay = await cluster.add()
+    const file = await cluster.order(ann, 2, 10)
     await eventually(async () => cay.has.has(file.order.cid), { ...WITHIN, what: 'a copy elsewhere' })
     assert.ok(!bob.has.has(file.order.cid))
   })
 
-  it('do not mind a clock that is off by a day', async () => {
-    const village = test.use(new Village())
-    const ann = await village.add()
+  it('tolerate a clock skew of one day', async () => {
+    const cluster = test.use(new Village())
+    const ann = await cluster.add()
     const early = completeClock({ now: () => Date.now() - 86_400_000 })
     const late = completeClock({ now: () => Date.now() + 86_400_000 })
-    const others = [await village.add({ clock: early }), await village.add({ clock: late })]
-    const file = await village.order(ann, 2)
+    const others = [await cluster.add({ clock: early }), await cluster.add({ clock: late })]
+    const file = await cluster.order(ann, 2)
     const isChecked = async (): Promise<boolean> =>
       file.holders.length === 2 && file.holders.every(({ checkedAt }) => checkedAt !== null)
     await eventually(isChecked, { ...WITHIN, what: 'both have shown theirs' })
     assert.ok(others.every(({ has }) => has.has(file.order.cid)))
   })
 
-  it('stay without what their owner dropped', async () => {
-    const [village, ann, bob, cay] = await villagers(3)
-    const file = await village.order(ann as Villager, 2)
-    await eventually(async () => village.holdersOf(file).length === 2, { ...WITHIN, what: 'two copies' })
+  it('replace a replica that its holder dropped, and delete all replicas that the author drops', async () => {
+    const [cluster, ann, bob, cay] = await clusterOf(3)
+    const file = await cluster.order(ann as Villager, 2)
+    await eventually(async () => cluster.holdersOf(file).length === 2, { ...WITHIN, what: 'two copies' })
     await bob?.replicas.drop((ann as Villager).peer)
     await eventually(async () => file.holders.length === 1, { ...WITHIN, what: 'the author knows' })
-    const dan = await village.add()
+    const dan = await cluster.add()
     await eventually(async () => dan.has.has(file.order.cid), { ...WITHIN, what: 'another copy' })
     assert.deepEqual([bob?.has.size, cay?.has.size], [0, 1])
     await ann?.replicas.drop(file.order.cid)
-    await eventually(async () => village.holdersOf(file).length === 0, { ...WITHIN, what: 'no copies' })
+    await eventually(async () => cluster.holdersOf(file).length === 0, { ...WITHIN, what: 'no copies' })
   })
 
-  it('say which file is lost when all who had it are gone', async () => {
-    const [village, ann, bob] = await villagers(2)
-    const file = await village.order(ann as Villager, 1)
+  it('warn that a file is lost when the author no longer has it and its only holder is offline', async () => {
+    const [cluster, ann, bob] = await clusterOf(2)
+    const file = await cluster.order(ann as Villager, 1)
     await eventually(async () => file.holders[0]?.hasAll === true, { ...WITHIN, what: 'a copy' })
     await bob?.stop()
     await eventually(async () => (file.holders[0]?.awayMs ?? 0) > 0, { ...WITHIN, what: 'it is missed' })
     assert.deepEqual(ann?.replicas.warnings(), [])
     ann?.has.clear()
-    const isTold = async (): Promise<boolean> =>
+    const isWarned = async (): Promise<boolean> =>
       /^a\.txt is lost/.test(ann?.replicas.warnings()[0]?.message ?? '')
-    await eventually(isTold, { ...WITHIN, what: 'a warning' })
+    await eventually(isWarned, { ...WITHIN, what: 'a warning' })
   })
 
-  it('replace a holder whose copy never arrives', async () => {
-    const village = test.use(new Village())
-    const ann = await village.add({ options: { pollMs: 10, reserveMs: 30 } })
-    const liar = await village.add()
+  it('replace a holder that never completes its replica', async () => {
+    const cluster = test.use(new Village())
+    const ann = await cluster.add({ options: { pollMs: 10, reserveMs: 30 } })
+    const liar = await cluster.add()
     liar.lie = request =>
       request.type === 'keep'
         ? { type: 'kept', items: request.items.map(() => ({ state: 'coming', bytes: 1 })) }
         : { type: 'accepted', leaseS: 60 }
-    const file = await village.order(ann, 1)
+    const file = await cluster.order(ann, 1)
     await eventually(() => file.holders[0]?.peer === liar.peer, WITHIN)
-    const bob = await village.add()
+    const bob = await cluster.add()
     await eventually(() => bob.has.has(file.order.cid), { ...WITHIN, what: 'somebody else has it' })
   })
 
-  it('promise no more than their disk has room for', async () => {
-    const village = test.use(new Village())
-    const [ann, bob] = [await village.add(), await village.add()]
+  it('accept no more offers than fit in their free disk space', async () => {
+    const cluster = test.use(new Village())
+    const [ann, bob] = [await cluster.add(), await cluster.add()]
     Object.assign(bob, { stuck: true, freeBytes: 250 })
     for (let i = 0; i < 5; i++) {
-      const { envelope } = await village.order(ann, 1, 100)
+      const { envelope } = await cluster.order(ann, 1, 100)
       await bob.replicas.answer(ann.peer, { type: 'offer', order: envelope, holders: [] })
     }
     assert.equal((await bob.replicas.list()).pledge?.used, 200)
   })
 
-  it('repair a stranger’s file at nodes that allow its author, and not at those that allow only the LAN', async () => {
-    const village = test.use(new Village())
-    const ann = await village.add({ pledge: undefined })
-    village.strangers.add(ann.peer)
-    const open = await village.add({ pledge: { size: 1_000, forAll: true, peers: [] } })
-    const file = await village.order(ann, 3)
+  it("repair a non-LAN author's file on nodes that allow that author, but not on LAN-only nodes", async () => {
+    const cluster = test.use(new Village())
+    const ann = await cluster.add({ pledge: undefined })
+    cluster.strangers.add(ann.peer)
+    const open = await cluster.add({ pledge: { size: 1_000, forAll: true, peers: [] } })
+    const file = await cluster.order(ann, 3)
     await eventually(() => open.has.size === 1, { ...WITHIN, what: 'a copy' })
     await ann.stop()
-    const neighbour = await village.add()
-    const friend = await village.add({ pledge: { size: 1_000, forAll: false, peers: [ann.peer] } })
-    village.strangers.add(friend.peer)
+    const neighbour = await cluster.add()
+    const friend = await cluster.add({ pledge: { size: 1_000, forAll: false, peers: [ann.peer] } })
+    cluster.strangers.add(friend.peer)
     await eventually(() => friend.has.has(file.order.cid), { ...WITHIN, what: 'a copy at the friend' })
     assert.equal(neighbour.has.size, 0)
   })

@@ -1,5 +1,6 @@
 /**
- * Nodes that keep files for one another, without a network or disks: what one asks, the other answers at once.
+ * An in-memory cluster of nodes that store replicas for each other. There is no network or disk, so requests get immediate
+ * responses.
  */
 
 import { seededRandom } from '../../../../src/base/random.ts'
@@ -17,25 +18,25 @@ const TIMES = { pollMs: 10, repairAfterMs: 100, checkMs: 50, reserveMs: 2_000 }
 export interface Villager {
   peer: string
   replicas: ReplicaService
-  /** Cids of which it has all. */
+  /** The cids of the files that the node has completely. */
   has: Set<string>
   isOnline: boolean
-  /** What it says instead of what is true. */
+  /** Returns a false response to send instead of the real one, or undefined to respond honestly. */
   lie?: (request: ReplicaMessage) => ReplicaMessage | undefined
   saved: ReplicatedFile[]
   freeBytes: number
-  /** Files that never come. */
+  /** Whether the node's fetches hang instead of completing. */
   stuck: boolean
-  /** The named sources of each fetch. */
+  /** The sources passed to each fetch. */
   sources: Array<readonly string[]>
   stop(): Promise<void>
 }
 
 export class Village implements AsyncDisposable {
-  readonly #villagers = new Map<string, Villager>()
-  /** Those who keep files for others. */
+  readonly #nodes = new Map<string, Villager>()
+  /** The request handlers of the nodes that store replicas, by peer. */
   readonly #servers = new Map<string, ReplicaServer>()
-  /** Those outside the LAN of all others. */
+  /** The peers that are outside the LAN shared by all other nodes. */
   readonly strangers = new Set<string>()
   readonly #random = seededRandom(1)
 
@@ -50,14 +51,14 @@ export class Village implements AsyncDisposable {
       load: async () => structuredClone(saved),
       update: async (changed, removed) => {
         const stale = new Set([...removed, ...changed.map(({ order }) => keyOf(order))])
-        villager.saved = [
-          ...villager.saved.filter(({ order }) => !stale.has(keyOf(order))),
+        node.saved = [
+          ...node.saved.filter(({ order }) => !stale.has(keyOf(order))),
           ...structuredClone(changed)
         ]
       },
       compact: async () => undefined
     }
-    // Everybody is honest about who signed.
+    // A fake signature: the envelope is prefixed with the signer's peer id.
     const seal: OrderSeal = {
       seal: async payload => new Uint8Array([...Buffer.from(peer), ...payload]),
       open: async envelope => ({
@@ -74,7 +75,7 @@ export class Village implements AsyncDisposable {
       disk: this.#disk(peer),
       proofs: {
         ask: async (holder, cid) => {
-          const other = this.#villagers.get(holder)
+          const other = this.#nodes.get(holder)
           if (other?.isOnline !== true) return { verdict: 'unsure' }
           return other.has.has(cid) ? { verdict: 'passed' } : { verdict: 'failed', at: { cid, block: 0 } }
         }
@@ -93,11 +94,11 @@ export class Village implements AsyncDisposable {
       ...given
     })
     const stop = async (): Promise<void> => {
-      villager.isOnline = false
+      node.isOnline = false
       ended.abort()
       await replicas.stop()
     }
-    const villager: Villager = {
+    const node: Villager = {
       peer,
       replicas,
       has,
@@ -108,13 +109,13 @@ export class Village implements AsyncDisposable {
       sources: [],
       stop
     }
-    this.#villagers.set(peer, villager)
+    this.#nodes.set(peer, node)
     await replicas.serve()
     replicas.start(ended.signal)
-    return villager
+    return node
   }
 
-  /** Orders copies of a file that the author has. */
+  /** Creates a file at `author` and issues an order for `copies` replicas of it. */
   async order(author: Villager, copies: number, size = 10): Promise<ReplicatedFile> {
     const cid = cidFromBytes(Uint8Array.from([1, 0x55, 0x12, 32, ...this.#random.bytes(32)]))
     author.has.add(cid)
@@ -122,13 +123,13 @@ export class Village implements AsyncDisposable {
   }
 
   holdersOf({ order }: ReplicatedFile): Villager[] {
-    return [...this.#villagers.values()].filter(
+    return [...this.#nodes.values()].filter(
       ({ peer, has, isOnline }) => peer !== order.author && isOnline && has.has(order.cid)
     )
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    await Promise.all([...this.#villagers.values()].map(villager => villager.stop()))
+    await Promise.all([...this.#nodes.values()].map(node => node.stop()))
   }
 
   #newPeer(): string {
@@ -142,19 +143,18 @@ export class Village implements AsyncDisposable {
     return {
       serve: async server => void (server === undefined ? servers.delete(self) : servers.set(self, server)),
       request: async (peer, message) => {
-        const villager = this.#villagers.get(peer)
-        if (villager?.isOnline !== true || this.#villagers.get(self)?.isOnline !== true)
-          throw new Error('away')
-        const answer = villager.lie?.(message) ?? (await servers.get(peer)?.answer(self, message))
-        if (answer === undefined) throw new Error('no answer')
-        return answer
+        const node = this.#nodes.get(peer)
+        if (node?.isOnline !== true || this.#nodes.get(self)?.isOnline !== true) throw new Error('away')
+        const response = node.lie?.(message) ?? (await servers.get(peer)?.answer(self, message))
+        if (response === undefined) throw new Error('no answer')
+        return response
       },
       candidates: async () =>
         [...servers.keys()].flatMap(peer =>
-          peer !== self && this.#villagers.get(peer)?.isOnline ? [{ peer, group: groupOf(peer) }] : []
+          peer !== self && this.#nodes.get(peer)?.isOnline ? [{ peer, group: groupOf(peer) }] : []
         ),
       onCandidate: () => new DisposableStack(),
-      isConnected: peer => this.#villagers.get(peer)?.isOnline === true,
+      isConnected: peer => this.#nodes.get(peer)?.isOnline === true,
       standing: peer => ({ isNear: groupOf(peer) === undefined, group: groupOf(peer) }),
       contactOf: async peer => ({ peer, addresses: [] }),
       learn: async () => undefined
@@ -162,16 +162,16 @@ export class Village implements AsyncDisposable {
   }
 
   #disk(self: string): ReplicaFiles {
-    const own = (): Villager => this.#villagers.get(self) as Villager
+    const own = (): Villager => this.#nodes.get(self) as Villager
     return {
       start: async () => [],
       verify: async ({ cid }) => own().has.has(cid),
       stop: async () => undefined,
       fetch: async ({ cid, size }, { sources, onBytes, signal }) => {
         own().sources.push(sources)
-        const isThere = (): boolean =>
-          !own().stuck && [...this.#villagers.values()].some(({ isOnline, has }) => isOnline && has.has(cid))
-        await eventually(isThere, { within: 3_600_000, signal })
+        const isAvailable = (): boolean =>
+          !own().stuck && [...this.#nodes.values()].some(({ isOnline, has }) => isOnline && has.has(cid))
+        await eventually(isAvailable, { within: 3_600_000, signal })
         onBytes(size)
         own().has.add(cid)
       },

@@ -8,7 +8,7 @@ import { entry } from '../../catalog/fixtures.ts'
 describe('ListingResponder', () => {
   it('pauses a search when the CPU budget is spent', async () => {
     const budget = new ResponseCpuBudget(0)
-    const answers = new ListingResponder({
+    const responder = new ListingResponder({
       library: {
         *matching(): Generator<Entry[], undefined> {
           yield [entry('song 1')]
@@ -19,7 +19,7 @@ describe('ListingResponder', () => {
       clock: completeClock({ now: () => 0 })
     })
     const leaving = new AbortController()
-    const found = answers.answer('ana', { text: 'song', limit: 2 }, leaving.signal)
+    const found = responder.answer('ana', { text: 'song', limit: 2 }, leaving.signal)
     assert.deepEqual((await found.next()).value, entry('song 1'))
     budget.spent('ana', 10_000, 0, 'request')
     setTimeout(() => leaving.abort(), 20)

@@ -3,7 +3,7 @@ import { seededRandom } from '../../../../src/base/random.ts'
 import { Continuations } from '../../../../src/node/search/continuations.ts'
 import { SearchProgress } from '../../../../src/search/index.ts'
 
-/** About 12 MB for each 100,000 rows. */
+/** Returns a search state with `rows` rows, which counts as about 12 MB per 100,000 rows. */
 function searchOf(rows: number): { progress: SearchProgress } {
   const progress = new SearchProgress()
   for (let row = 0; row < rows; row++) progress.shown.set(`${row}`, undefined)
@@ -11,7 +11,7 @@ function searchOf(rows: number): { progress: SearchProgress } {
 }
 
 describe('Continuations', () => {
-  it('keeps 32 MiB: the oldest search makes room, and a larger one gets no token @slow', () => {
+  it('evicts the oldest search above 32 MiB, and issues no token for a search over that limit @slow', () => {
     const continuations = new Continuations(seededRandom(1))
     const search = searchOf(100_000)
     const [first = '', ...later] = [1, 2, 3].map(now => continuations.add(search, now))

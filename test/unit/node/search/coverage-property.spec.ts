@@ -1,6 +1,6 @@
 /**
- * Searches in random networks, compared with what the nodes really share. `P2PNODE_FUZZ_SEED` draws other networks, and
- * `P2PNODE_SEARCH_RUNS` sets their number.
+ * Runs searches in random networks and compares the results with the files that the nodes share. `P2PNODE_FUZZ_SEED` selects
+ * different networks, and `P2PNODE_SEARCH_RUNS` sets their number.
  */
 import assert from 'node:assert/strict'
 import { sample, seededRandom } from '../../../../src/base/random.ts'
@@ -13,17 +13,17 @@ import { type Searched, VirtualSearches } from './virtual-searches.ts'
 
 const RUNS = Number(process.env.P2PNODE_SEARCH_RUNS ?? 30)
 const FIRST_SEED = Number(process.env.P2PNODE_FUZZ_SEED ?? 1) * 100_000
-/** Libraries overlap in these. */
+/** Entries that several libraries have in common. */
 const COMMON = entries(400, 'common/song')
 const OTHERS = entries(20, 'share/other')
 const MAX_PAGES = 500
 
-/** A network, and a search of its node 0. */
+/** A random network, and a search from its node 0. */
 class Trial implements AsyncDisposable {
   readonly net: VirtualSearches
   readonly request: SearchQuery & { limit: number }
   readonly canDial: boolean
-  /** As they were last reported. */
+  /** The latest reported hit for each cid. */
   readonly rows = new Map<string, Hit>()
   readonly #random
   readonly #edges: Edge[]
@@ -53,11 +53,11 @@ class Trial implements AsyncDisposable {
       node.isDialable = this.#random.next() >= undialable
       node.share(this.#library(number, this.#pick(sizes)))
     }
-    let room = this.#pick([0, 30, 300, 10_000])
+    let cacheCapacity = this.#pick([0, 30, 300, 10_000])
     for (const [number, { hops }] of this.net.routesFrom(0)) {
       const { files } = this.net.node(number).own
-      if (hops > MAX_HEAD_HOPS || files > room) continue
-      room -= files
+      if (hops > MAX_HEAD_HOPS || files > cacheCapacity) continue
+      cacheCapacity -= files
       this.#cached.add(number)
     }
     this.net.gossip(number => this.#cached.has(number))
@@ -66,7 +66,7 @@ class Trial implements AsyncDisposable {
     this.request = { text: 'song', limit: Math.min(1_000, limit), all: this.#pick([true, false, false]) }
   }
 
-  /** The cids that match, of all nodes or of some. */
+  /** Returns the matching cids of `nodes`, by default of all nodes. */
   matches(nodes: Iterable<number> = this.net.nodes.keys()): Set<string> {
     const all = [...nodes].flatMap(number => this.net.node(number).entries)
     return new Set(all.filter(({ name }) => name.startsWith('song')).map(({ cid }) => cid))
@@ -86,7 +86,11 @@ class Trial implements AsyncDisposable {
     })
   }
 
-  /** @param isSudden - they may also happen while the search runs, and its time may be short */
+  /**
+   * Injects one to four random failures.
+   *
+   * @param isSudden - whether the failures occur while the search runs, whose timeout may then be short
+   */
   addFailures(isSudden: boolean): void {
     const { net } = this
     for (let left = 1 + this.#below(4); left > 0; left--) {
@@ -107,7 +111,11 @@ class Trial implements AsyncDisposable {
     if (isSudden) this.request.timeoutMs = this.#pick([300, 3_000, 10_000])
   }
 
-  /** Follows `next` to the end, and checks what must hold in any network. @returns the last page, with the hits of all */
+  /**
+   * Follows `next` to the last page, and checks the invariants that hold in any network.
+   *
+   * @returns the last page, with the hits of all pages
+   */
   async search(): Promise<Searched> {
     const hits: Searched['hits'] = []
     let request: SearchQuery = this.request
@@ -185,7 +193,7 @@ async function forEachTrial(firstSeed: number, check: (trial: Trial) => Promise<
 }
 
 describe('searches in random networks @slow', () => {
-  it('return each match within reach exactly once with all its providers, and name only providers out of reach', () =>
+  it('return each reachable match exactly once with all its providers, and report only unreachable providers as gaps', () =>
     forEachTrial(FIRST_SEED, async trial => {
       const { hits, done } = await trial.search()
       const missed = trial.providers.length - trial.reachable.length
@@ -200,10 +208,10 @@ describe('searches in random networks @slow', () => {
           )
     }))
 
-  it('reach every working provider although others are dead, frozen or busy', () =>
+  it('reach every working provider even if other providers are dead, frozen or busy', () =>
     forEachTrial(FIRST_SEED + 30_000, async trial => {
       trial.addFailures(false)
-      // The second search remembers the absences of the first.
+      // The second search remembers which providers were absent in the first.
       for (const search of ['first', 'second']) {
         const { hits, done } = await trial.search()
         const missing = trial.matches(trial.reachable).difference(new Set(hits.map(({ cid }) => cid)))
@@ -211,7 +219,7 @@ describe('searches in random networks @slow', () => {
       }
     }))
 
-  it('name every provider that they miss because of failures during the search', () =>
+  it('report every provider that they miss because of failures during the search', () =>
     forEachTrial(FIRST_SEED + 60_000, async trial => {
       trial.addFailures(true)
       await trial.search()

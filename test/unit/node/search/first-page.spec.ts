@@ -12,7 +12,7 @@ const foldersOf = ({ hits }: Searched) => hits.map(({ path }) => path.split('/')
 
 describe('Searches: the first page', () => {
   for (const [name, edges] of Object.entries({ neighbour: star(3), 'flooded provider': line(3) }))
-    it(`begins with the exact name at a ${name}, although own and cached matches would fill it`, async () => {
+    it(`ranks an exact name match from a ${name} first, even if own and cached matches would fill the page`, async () => {
       await using net = new VirtualSearches(3, edges)
       net.node(0).share(scattered(100, 'own'))
       net.node(1).share(scattered(100, 'cached'))
@@ -24,7 +24,7 @@ describe('Searches: the first page', () => {
       assert.equal((await net.search({ ...LOVE_SONG, all: true })).hits.length, 3_201)
     })
 
-  it('does not bury a folder under hundreds of files with its name', async () => {
+  it('ranks a matching folder above hundreds of files with the same name', async () => {
     await using net = new VirtualSearches(2, line(2))
     net
       .node(1)
@@ -36,14 +36,14 @@ describe('Searches: the first page', () => {
     assert.equal(foldersOf(await net.search(LOVE_SONG))[0], 'album')
   })
 
-  it('ranks the hits of more providers than it can test', async () => {
+  it('ranks the exact match first even with more providers than it can test with decoys', async () => {
     await using net = new VirtualSearches(31, star(31))
     for (let i = 1; i <= 30; i++) net.node(i).share(i === 30 ? [EXACT] : scattered(5, `n${i}`))
     net.gossip()
     assert.equal(foldersOf(await net.search(LOVE_SONG))[0], 'best')
   })
 
-  it('gives each cached provider its turn, however many matches the others have', async () => {
+  it('interleaves cached providers, however many matches each has', async () => {
     await using net = new VirtualSearches(3, star(3))
     net.node(1).share(scattered(5, 'small'))
     net.node(2).share(scattered(3_000, 'large'))
@@ -56,7 +56,7 @@ describe('Searches: the first page', () => {
     )
   })
 
-  it('names every cached provider of a row, although it reads only some of the matches', async () => {
+  it('lists every cached provider of a row, although it reads only some of the matches', async () => {
     await using net = new VirtualSearches(3, star(3))
     net.node(1).share(scattered(3_000, 'same'))
     net.node(2).share(scattered(3_000, 'same').toReversed())
@@ -65,7 +65,7 @@ describe('Searches: the first page', () => {
     assert.equal(best?.providers.length, 2)
   })
 
-  it('puts the files of an offline provider after similar ones that can be downloaded', async () => {
+  it("ranks an offline provider's files after similar files that can be downloaded", async () => {
     await using net = new VirtualSearches(3, star(3))
     net.node(1).share([EXACT, ...scattered(60, 'offline')])
     net.node(2).share(scattered(60, 'online'))
@@ -74,7 +74,7 @@ describe('Searches: the first page', () => {
     assert.deepEqual([...new Set(foldersOf(await net.search(LOVE_SONG)))], ['best', 'online'])
   })
 
-  it('waits only a moment for a slow provider, which then leads the next page', async () => {
+  it('waits only COLLECT_MS for a slow provider, whose hit then leads the next page', async () => {
     await using net = new VirtualSearches(2, line(2), { latencyMs: () => 900 })
     net.node(0).share(scattered(200, 'own'))
     net.node(1).share([EXACT])
@@ -96,7 +96,7 @@ describe('Searches: the first page', () => {
     assert.deepEqual([done.elapsedMs, done.gaps.map(({ reason }) => reason)], [0, ['more', 'unreachable']])
   })
 
-  it('ranks the cached hits of a provider with tags that does not answer', async () => {
+  it('ranks the cached hits of an unresponsive provider that has tags', async () => {
     await using net = new VirtualSearches(2, line(2))
     net.node(0).share(scattered(200, 'own'))
     net.node(1).share([EXACT])

@@ -19,8 +19,8 @@ function foldersShown(text: string, paths: string[]): string[] {
       elapsedMs: 0
     })
   )
-  const places = hitFolders(hits, parseQuery(text, 0)).map(folder => ({ ...folder, isReachable: true }))
-  const shown = folderResults(places).map(({ path }) => path)
+  const folders = hitFolders(hits, parseQuery(text, 0)).map(folder => ({ ...folder, isReachable: true }))
+  const shown = folderResults(folders).map(({ path }) => path)
   return hitFolderRows(hits).flatMap(({ row, path }) => (shown.includes(path) ? `${row} ${path}` : []))
 }
 

@@ -29,7 +29,7 @@ describe('ListedRows', () => {
   const nameOf = async (number: number, terminal?: string): Promise<string> =>
     (await rows.get(number, terminal)).name
 
-  it('does not continue an earlier search in place of one that was interrupted', () => {
+  it('does not fall back to an earlier continuation token after an incomplete or interrupted search', () => {
     const listed = new ListedRows({ load: async () => [], save: async () => {} }, assert.ifError)
     listed.begin('one').noteSearch({ next: 'token' })
     listed.begin('one', 'token').noteSearch()
@@ -48,7 +48,7 @@ describe('ListedRows', () => {
     assert.equal(await nameOf(2, 'one'), 'b')
   })
 
-  it('gives each terminal its own rows, and who has none the last of all', async () => {
+  it('keeps separate rows per terminal, and gives a caller without a terminal the latest list', async () => {
     await list('one', 'a')
     await list('two', 'b')
     assert.deepEqual([await nameOf(1, 'one'), await nameOf(1, 'two')], ['a', 'b'])
@@ -57,7 +57,7 @@ describe('ListedRows', () => {
     assert.deepEqual([await nameOf(1, 'one'), await nameOf(1)], ['a', 'c'])
   })
 
-  it('fetches for a terminal nothing that only another one has listed', async () => {
+  it('does not resolve a row that only another terminal has listed', async () => {
     await list('one', 'a')
     const message = 'this terminal has no search results yet: run a search first, or use a cid'
     await assert.rejects(rows.get(1, 'two'), { message })
@@ -66,12 +66,12 @@ describe('ListedRows', () => {
     assert.equal(await nameOf(1, 'one'), 'a')
   })
 
-  it('takes rows of no terminal for everybody, such as those that earlier versions saved', async () => {
+  it('serves rows without a terminal, as saved by earlier versions, to every terminal', async () => {
     saved = [row('old')]
     assert.deepEqual([await nameOf(1, 'one'), await nameOf(1)], ['old', 'old'])
   })
 
-  it('has the rows of a search that still runs, and does not let it replace a later one', async () => {
+  it('serves the rows of a running search, and does not let that search replace a later list', async () => {
     const slow = rows.begin('one')
     slow.set(1, row('slow'))
     assert.equal(await nameOf(1, 'one'), 'slow')
@@ -83,7 +83,7 @@ describe('ListedRows', () => {
     assert.deepEqual(saved, [{ ...row('quick'), terminal: 'one' }])
   })
 
-  it('saves only the last of the lists that end while the disk is busy', async () => {
+  it('saves only the latest of the lists that finish during a pending write', async () => {
     const disk = Promise.withResolvers<void>()
     const written: string[] = []
     const save = async (all: readonly SavedRow[]): Promise<void> => {
@@ -102,7 +102,7 @@ describe('ListedRows', () => {
     assert.deepEqual(written, ['a', 'c'])
   })
 
-  it('reports rows that cannot be saved, and still has them', async () => {
+  it('reports a failed save, and keeps the rows in memory', async () => {
     const full = new Error('the disk is full')
     const errors: unknown[] = []
     rows = new ListedRows({ ...store, save: () => Promise.reject(full) }, error => errors.push(error))
@@ -110,7 +110,7 @@ describe('ListedRows', () => {
     assert.deepEqual([await nameOf(1), errors], ['a', [full]])
   })
 
-  it('says which rows there are', async () => {
+  it('rejects an out-of-range row number with an error that gives the valid range', async () => {
     await assert.rejects(rows.get(1), { message: /^there is no row 1: search first/ })
     await list('one', 'a')
     await assert.rejects(rows.get(0, 'one'), { message: 'there is no row 0: the last list ends at row 1' })

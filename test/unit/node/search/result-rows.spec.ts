@@ -10,18 +10,18 @@ import { ManualClock } from '../../../support/manual-clock.ts'
 const tracks = (folder: string, count: number, name = 'song') =>
   Array.from({ length: count }, (_, i) => `${folder}/${name}${i + 1}.mp3`)
 
-/** Every file matches, and its name is its cid. The peer `away` is offline. */
+/** Builds the result rows for `libraries`. Every file matches, and its name is its cid. The peer `away` is offline. */
 function search(text: string, libraries: Record<string, string[]>, own: string[] = [], earlier?: Numbering) {
   const files = Object.entries(libraries).flatMap(([peerId, paths]) => paths.map(path => ({ peerId, path })))
   const hits = [...Map.groupBy(files, ({ path }) => nameIn(path))].map(
-    ([cid, places], i): Hit =>
+    ([cid, locations], i): Hit =>
       aHit({
         row: i + 1,
         cid,
         name: cid,
-        path: places[0]?.path ?? '',
+        path: locations[0]?.path ?? '',
         mime: cid.endsWith('.mp3') ? 'audio/mpeg' : 'image/jpeg',
-        providers: places.map(each => ({
+        providers: locations.map(each => ({
           ...each,
           nickname: '',
           how: 'known',
@@ -48,14 +48,14 @@ function search(text: string, libraries: Record<string, string[]>, own: string[]
 }
 
 describe('Result rows', () => {
-  it('recognise discs, but not other albums', () => {
+  it('assign disc folders to their album, but leave similarly named albums alone', () => {
     for (const disc of ['CD1', 'Disc 2 - Encore', '1-CD', 'Live CD1', 'Live (Disc Two)'])
       assert.equal(albumOf(`Larks/Live/${disc}`), 'Larks/Live')
     for (const album of ['Larks/Disco 2000', 'Larks/Live CD1', 'Larks/ACD 1'])
       assert.equal(albumOf(album), album)
   })
 
-  it('keep an album named like artwork, and hide the picture of an artist', () => {
+  it("keep an album with an artwork-like name, and hide an artist's picture", () => {
     const ana = [
       'M/Larks/artist.jpg',
       'M/Larks/single.mp3',
@@ -70,7 +70,7 @@ describe('Result rows', () => {
     ])
   })
 
-  it('keep rips apart that share only their scans', () => {
+  it('do not merge two rips that share only their cover scans', () => {
     const rip = (name: string) => [
       ...tracks('M/Meadow', 2, name),
       ...[1, 2, 3].map(i => `M/Meadow/Scans/${i}.jpg`)
@@ -81,7 +81,7 @@ describe('Result rows', () => {
     ])
   })
 
-  it('join a small partial copy to its album, but no album to a collection', () => {
+  it('merge a small partial copy into its album, but do not merge an album into a larger compilation', () => {
     const { lines } = search('music', {
       ana: tracks('Music/Meadow', 6),
       ben: tracks('Music/1999 Meadow', 2),
@@ -96,7 +96,7 @@ describe('Result rows', () => {
     )
   })
 
-  it('offer an offline copy only if no reachable one has anything new', () => {
+  it('prefer an offline holder only if no reachable holder has any new file', () => {
     const libraries = { away: tracks('M/Meadow', 5), ana: tracks('M/Meadow', 4) }
     assert.deepEqual(
       [0, 4, 5].flatMap(count => search('meadow', libraries, tracks('Mine', count)).lines),
@@ -105,13 +105,13 @@ describe('Result rows', () => {
     assert.equal(search('meadow', libraries).rows[0]?.offlineFiles, 5)
   })
 
-  it('do not say that this node has an album if another copy has a track that it lacks', () => {
+  it('do not mark an album as fully owned if another holder has a track that this node lacks', () => {
     const edition = (bonus: string) => [...tracks('M/Meadow', 3), `M/Meadow/${bonus}.mp3`]
     const { lines } = search('meadow', { ana: edition('live'), ben: edition('demo') }, edition('live'))
     assert.deepEqual(lines, ['1 folder ben,ana M/Meadow some'])
   })
 
-  it('number the matches of a folder that does not match, and continue on the next page', () => {
+  it('number the matches inside a non-matching folder, and continue the numbering on the next page', () => {
     const first = search('rain', { ana: ['M/A/rain1.mp3', 'M/A/rain2.mp3'] })
     assert.partialDeepStrictEqual(first.rows, [{ row: 1, matches: [{ row: 2 }, { row: 3 }] }])
     const ana = ['M/A/rain3.mp3', 'M/A/rain4.mp3', 'M/B/rain5.mp3']
@@ -121,7 +121,7 @@ describe('Result rows', () => {
     ])
   })
 
-  it('can be shown while a search waits for a peer', async () => {
+  it('can be flushed while a search waits for a peer', async () => {
     const clock = new ManualClock()
     const { promise, resolve } = Promise.withResolvers<string>()
     async function* events() {

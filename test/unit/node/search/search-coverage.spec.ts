@@ -12,7 +12,7 @@ type HitsMessage = Extract<SearchMessage, { type: 'hits' }>
 const SONG = { text: 'song' }
 const NO_DIAL = { canDial: false }
 
-/** Node i shares `songs[i]` songs. Node 0 knows every head and caches nothing. */
+/** Returns a network in which node i shares `songs[i]` songs. Node 0 knows every head and caches no entries. */
 function netOf(
   songs: number[],
   options?: VirtualSearchesOptions,
@@ -24,7 +24,7 @@ function netOf(
   return net
 }
 
-/** `count` providers with one file each, which only a dial or a flood through node 1 reaches. */
+/** Returns a network of `count` providers with one file each, reachable only by a dial or by a flood through node 1. */
 function behindHub(count: number, options?: VirtualSearchesOptions): VirtualSearches {
   const edges = Array.from({ length: count + 2 }, (_, i): Edge => [1, i]).filter(([, i]) => i !== 1)
   return netOf([0, 0, ...new Array(count).fill(1)], options, edges)
@@ -33,12 +33,12 @@ function behindHub(count: number, options?: VirtualSearchesOptions): VirtualSear
 const gapsOf = ({ done }: Searched): string[] =>
   done.gaps.map(({ reason, peers }) => [reason, ...peers.map(({ nickname }) => nickname)].join(' '))
 const outcomeOf = (searched: Searched) => [searched.hits.length, ...gapsOf(searched)]
-/** Without decoys. */
-const askedOf = (net: VirtualSearches): number[] =>
+/** Returns the nodes that received a find request, ignoring decoys. */
+const queriedNodes = (net: VirtualSearches): number[] =>
   net.finds.flatMap(({ to, text }) => (text === 'song' ? to : []))
 
 describe('Searches: coverage', () => {
-  it('asks nobody when the cache covers every provider, and floods only for an empty result', async () => {
+  it('queries no peer when the cache covers every provider, and floods only if the result is empty', async () => {
     await using net = netOf([1, 2, 3])
     net.gossip(() => true)
     const { done } = await net.search(SONG)
@@ -48,10 +48,10 @@ describe('Searches: coverage', () => {
     assert.deepEqual(outcomeOf(await net.search({ text: 'whale' })), [1])
   })
 
-  it('asks an uncached neighbour without a flood', async () => {
+  it('queries an uncached neighbour without a flood', async () => {
     await using net = netOf([0, 3, 0])
     assert.deepEqual(outcomeOf(await net.search(SONG)), [3])
-    assert.deepEqual([askedOf(net), net.floods], [[1], []])
+    assert.deepEqual([queriedNodes(net), net.floods], [[1], []])
   })
 
   for (const own of [1, 30, 49]) {
@@ -61,7 +61,7 @@ describe('Searches: coverage', () => {
     })
   }
 
-  it('reports more when the page is one place short', async () => {
+  it('reports a `more` gap when the matches exceed the page size by one', async () => {
     await using net = netOf([50, 1])
     const first = await net.search(SONG)
     assert.deepEqual([outcomeOf(first), first.done.truncated], [[50, 'more n0'], true])
@@ -88,7 +88,7 @@ describe('Searches: coverage', () => {
     })
   }
 
-  it('has providers match the whole of a query that a flood must shorten', async () => {
+  it('has providers match the full query even if the flood carries a shortened one', async () => {
     await using net = netOf([0, 0, 0], NO_DIAL)
     const words = Array.from({ length: 20 }, (_, i) => `word${i}`)
     const misses = words.flatMap(word => entries(20, words.filter(each => each !== word).join(' ')))
@@ -98,7 +98,7 @@ describe('Searches: coverage', () => {
     assert.equal(net.floods.length, 1)
   })
 
-  it('floods over five links of 200 ms each way, and over seven', async () => {
+  it('floods across five and seven hops with 200 ms of latency each', async () => {
     for (const links of [5, 7]) {
       await using net = netOf([...new Array(links).fill(0), 3], { ...NO_DIAL, latencyMs: () => 200 })
       assert.deepEqual(outcomeOf(await net.search(SONG)), [3])
@@ -114,7 +114,7 @@ describe('Searches: coverage', () => {
     assert.deepEqual(outcomeOf(await net.search(SONG)), [0, 'horizon n8'])
   })
 
-  it('asks a cached provider whose entries were replaced between two pages', async () => {
+  it('queries a cached provider whose entries were replaced between two pages', async () => {
     await using net = netOf([0, 1_100])
     net.gossip(() => true)
     const first = await net.search({ ...SONG, limit: 1_000 })
@@ -122,7 +122,7 @@ describe('Searches: coverage', () => {
     assert.deepEqual(outcomeOf(await net.search({ after: first.done.next })), [100])
   })
 
-  it('answers for a public subfolder, which has no entry', async () => {
+  it('finds a public subfolder by cid, although it has no catalog entry', async () => {
     const folder = entry('n2/albums')
     const subfolder = (cid: string) => (cid === folder.cid ? folder : undefined)
     await using net = netOf([0, 0, 1], { optionsOf: node => (node === 2 ? { subfolder } : {}) })
@@ -130,7 +130,7 @@ describe('Searches: coverage', () => {
     assert.deepEqual(outcomeOf(await net.search({ text: folder.cid })), [1])
   })
 
-  it('seeks the providers of a cid although the cache names one, and stops at 20', async () => {
+  it('searches for more providers of a cid although the cache has one, and stops at 20', async () => {
     await using net = behindHub(30)
     const film = entry('film.mkv')
     for (const node of net.nodes.slice(1)) node.share([film])
@@ -142,7 +142,7 @@ describe('Searches: coverage', () => {
 
 describe('Searches: gaps', () => {
   for (const listing of ['scanning', 'partial'] as const) {
-    it(`names a provider whose listing is ${listing}, whether cached, asked, flooded or this node`, async () => {
+    it(`reports a provider whose listing is ${listing}, whether it is cached, queried, flooded or this node`, async () => {
       await using net = netOf([1, 1, 1, 1])
       for (const node of net.nodes) node.listing = listing
       net.gossip(node => node === 3)
@@ -154,14 +154,14 @@ describe('Searches: gaps', () => {
     })
   }
 
-  it('floods while joining, and says so', async () => {
+  it('floods while joining, and reports a `joining` gap', async () => {
     await using net = netOf([1, 0, 1])
     net.node(0).heads.clear()
     Object.assign(net.node(0), { isJoining: true, hasHorizon: true })
     assert.deepEqual(outcomeOf(await net.search(SONG)), [2, 'joining', 'horizon'])
   })
 
-  it('does not take a failed read of the store for an empty one', async () => {
+  it('reports a failed store read as a gap instead of an empty result', async () => {
     await using net = netOf([1, 1, 1, 1])
     net.gossip(node => node === 3)
     for (const { store } of net.nodes.slice(0, 3)) store.search = () => ({ offers: [], isFailed: true })
@@ -169,7 +169,7 @@ describe('Searches: gaps', () => {
   })
 
   for (const [way, options] of Object.entries({ dials: {}, floods: NO_DIAL })) {
-    it(`retries a busy provider by ${way}, and names one that stays busy`, async () => {
+    it(`retries a busy provider by ${way}, and reports providers that stay busy`, async () => {
       await using net = netOf([0, 0, 1, 1, 1], options)
       net.node(2).budget.spent('somebody', 1_500, net.now)
       for (const node of [3, 4]) net.node(node).budget.spent('somebody', 1_000_000, net.now)
@@ -192,7 +192,7 @@ describe('Searches: gaps', () => {
     assert.deepEqual([done.hits, done.gaps.map(({ reason, count }) => [reason, count])], [61, [['busy', 8]]])
   })
 
-  it('reports a timeout for a provider that does not answer in time, also on a later page', async () => {
+  it('reports a timeout for a provider that does not respond in time, also on a later page', async () => {
     await using net = netOf([0, 201], { latencyMs: () => 200 })
     const first = await net.search({ ...SONG, limit: 200 })
     assert.deepEqual(gapsOf(await net.search({ after: first.done.next, timeoutMs: 300 })), ['timeout n1'])
@@ -238,12 +238,12 @@ describe('Searches: gaps', () => {
       net.link(1, 2)
       assert.deepEqual(gapsOf(await net.search(SONG)), ['unreachable n2'])
       await retry(60_000)
-      assert.deepEqual([askedOf(net), net.floods], [[], []])
+      assert.deepEqual([queriedNodes(net), net.floods], [[], []])
       assert.deepEqual(outcomeOf(await net.search(SONG)), [2])
     })
   }
 
-  it('shows the hits of a released provider, names it, and reads its whole list for `from`', async () => {
+  it('returns the hits of a legacy provider with an `old-version` gap, and reads its full list for `from`', async () => {
     await using net = netOf([0, 2])
     net.node(1).isReleased = true
     net.gossip()
@@ -255,18 +255,18 @@ describe('Searches: gaps', () => {
     [{}, []],
     [NO_DIAL, ['old-version n2']]
   ] as const) {
-    it(`covers a provider behind a released relay only by a dial: ${JSON.stringify(options)}`, async () => {
+    it(`covers a provider behind a legacy relay only by a dial: ${JSON.stringify(options)}`, async () => {
       await using net = netOf([0, 0, 2], options)
       net.node(1).isReleased = true
       assert.deepEqual(outcomeOf(await net.search(SONG)), [2, ...gaps])
     })
   }
 
-  it('sends a withheld text to nobody, not even with `from`', async () => {
+  it('sends a withheld query to no peer, not even with `from`', async () => {
     await using net = netOf([1, 1, 1])
     assert.deepEqual(outcomeOf(await net.search(SONG, { isLocal: true })), [1, 'withheld n1 n2'])
-    const asked = await net.search({ ...SONG, from: net.node(1).id }, { isLocal: true })
-    assert.deepEqual([gapsOf(asked), net.sent, net.finds], [['withheld n1'], [], []])
+    const directed = await net.search({ ...SONG, from: net.node(1).id }, { isLocal: true })
+    assert.deepEqual([gapsOf(directed), net.sent, net.finds], [['withheld n1'], [], []])
   })
 })
 
@@ -297,7 +297,7 @@ describe('Searches: receipts', () => {
     })
   }
 
-  it('do not cover a provider when a relay repeats the answer to an earlier query', async () => {
+  it('do not cover a provider when a relay replays the receipt of an earlier query', async () => {
     await using net = netOf([0, 0, 1], NO_DIAL)
     await net.search({ text: 'whale' })
     const [receipt] = net.sent.flatMap(({ message }) => (message.type === 'hits' && message.receipt) || [])
@@ -311,7 +311,7 @@ describe('Searches: receipts', () => {
     assert.deepEqual([outcomeOf(await net.search({ text: 'whale' })), net.finds], [[0], []])
   })
 
-  it('reveal the hits that a link had no room for @slow', async () => {
+  it('let the search recover hits that a congested link dropped @slow', async () => {
     await using net = behindHub(8, NO_DIAL)
     for (const [i, node] of net.nodes.slice(2).entries()) node.share(entries(49, `song ${i}`))
     assert.deepEqual(outcomeOf(await net.search({ ...SONG, limit: 1_000 })), [400])
@@ -321,7 +321,7 @@ describe('Searches: receipts', () => {
 describe('Searches: pages', () => {
   const isExpired = ({ fault }: NodeError): boolean => fault.code === 'bad-input' && fault.field === 'after'
 
-  it('lets providers take turns, also those that are tested first', async () => {
+  it('gives each provider an equal share of the page, even while providers are still being tested', async () => {
     await using net = netOf([0, 100, 100, 100], { latencyMs: (_, b) => 20 * b }, star(4))
     for (const search of ['first', 'second']) {
       const { hits } = await net.search({ ...SONG, limit: 30 })
@@ -337,7 +337,7 @@ describe('Searches: pages', () => {
     assert.deepEqual(outcomeOf(await net.search({ after: first.done.next, limit: 50 })), [30])
   })
 
-  it('does not flood everybody again for a provider that has answered', async () => {
+  it('addresses a continuation flood only to the provider that has more hits', async () => {
     await using net = netOf([0, 0, 120, 0, 0], { latencyMs: a => (a < 2 ? 5 : 400), canDial: false })
     const first = await net.search(SONG)
     net.clear()
@@ -360,7 +360,7 @@ describe('Searches: pages', () => {
     await assert.rejects(net.search({ after: 'unknown' }), isExpired)
   })
 
-  it('refuses a token with other words, and that of an administrator for a guest', async () => {
+  it("rejects a token used with a different query or provider, or an administrator's token used by a guest", async () => {
     await using net = netOf([60])
     const after = (await net.search(SONG)).done.next
     await assert.rejects(net.search({ after, text: 'whale' }), /the words differ/)
@@ -369,7 +369,7 @@ describe('Searches: pages', () => {
   })
 
   for (const [who, node] of Object.entries({ 'a neighbour': 1, 'a distant provider': 3, 'this node': 0 })) {
-    it(`asks only ${who} with \`from\``, async () => {
+    it(`queries only ${who} with \`from\``, async () => {
       for (const canDial of [true, false]) {
         await using net = netOf([1, 2, 3, 4], { canDial })
         net.gossip(() => true)
@@ -379,7 +379,7 @@ describe('Searches: pages', () => {
     })
   }
 
-  it('stops asking a provider that answers a decoy, although it sends cursors', async () => {
+  it('stops querying a provider that returns hits for a decoy, even if it sends cursors', async () => {
     await using net = netOf([1, 1])
     let files = 0
     net.node(1).server = (_from, request) => {
@@ -393,7 +393,7 @@ describe('Searches: pages', () => {
 })
 
 describe('Searches: limits', () => {
-  it('dials 32 providers for one page, eight at once', async () => {
+  it('dials at most 32 providers per page, eight concurrently', async () => {
     await using net = behindHub(40)
     net.unlink(0, 1)
     const first = await net.search({ text: 'whale' })
@@ -401,7 +401,7 @@ describe('Searches: limits', () => {
     assert.deepEqual(gapsOf(await net.search({ after: first.done.next })), [])
   })
 
-  it('sends eight continuation floods for one page @slow', async () => {
+  it('sends at most eight continuation floods per page @slow', async () => {
     await using net = behindHub(12, NO_DIAL)
     for (const node of net.nodes.slice(2)) node.share(entries(51, 'song'))
     const { done } = await net.search({ ...SONG, limit: 1_000 })
@@ -416,12 +416,12 @@ describe('Searches: limits', () => {
       await net.pass(pauseMs)
       net.clear()
       assert.deepEqual(outcomeOf(await net.search({ ...SONG, limit: 100 })), [60])
-      dials.push(askedOf(net).length)
+      dials.push(queriedNodes(net).length)
     }
     assert.deepEqual(dials, [1, 0, 1])
   })
 
-  it('floods in the background once in five seconds, and reports what that leaves out', async () => {
+  it('floods at most once per five seconds in the background, and reports the skipped providers as busy', async () => {
     await using net = netOf([0, 0, 1], NO_DIAL)
     const search = () => net.search({ ...SONG, timeoutMs: 2_000 }, { isBackground: true })
     assert.deepEqual(outcomeOf(await search()), [1])
@@ -434,35 +434,35 @@ describe('Searches: limits', () => {
   const find = (net: VirtualSearches, from: string, limit: number) =>
     net.node(0).server?.(from, { type: 'find', text: 'song', limit })
 
-  it('answers 20 requests a second of one requester, after a burst, and names a retry time', async () => {
+  it('limits a requester to 20 requests per second after a burst, and returns a retry delay', async () => {
     await using net = netOf([1])
-    const answered = (): number =>
+    const countAccepted = (): number =>
       Array.from({ length: 100 }, () => find(net, 'ann', 1)?.type).indexOf('busy')
-    assert.equal(answered(), 64)
+    assert.equal(countAccepted(), 64)
     assert.deepEqual(find(net, 'ann', 1), { type: 'busy', retryMs: 50 })
     assert.equal(find(net, 'bob', 1)?.type, 'found')
     await net.pass(1_000)
-    assert.equal(answered(), 20)
+    assert.equal(countAccepted(), 20)
   })
 
-  it('cuts an answer at 256 KiB, and sends one requester 1 MiB a second after a burst @slow', async () => {
+  it('truncates a response at 256 KiB, and limits a requester to 1 MiB per second after a burst @slow', async () => {
     await using net = netOf([0, 0])
     net.node(1).share(entries(1_000, `${'a'.repeat(250)}/${'b'.repeat(250)}/song`))
     const { finds } = net.node(0).searches
-    const ask = (): Promise<FindResponse> =>
+    const request = (): Promise<FindResponse> =>
       finds.findInBackground(net.node(1).id, { ...SONG, limit: 1_000 }, new AbortController().signal)
-    const answers = await net.until(Promise.all(Array.from({ length: 15 }, ask)))
-    const found = answers.filter(answer => answer.kind === 'found')
+    const responses = await net.until(Promise.all(Array.from({ length: 15 }, request)))
+    const found = responses.filter(response => response.kind === 'found')
     assert.ok(found.every(({ bytes, cursor }) => bytes <= 256 * 1024 && cursor !== undefined))
     const mebibytes = found.reduce((sum, { bytes }) => sum + bytes, 0) / 2 ** 20
     assert.ok(mebibytes > 1.9 && mebibytes < 2.4, `${mebibytes} MiB`)
-    assert.equal(answers.at(-1)?.kind, 'busy')
+    assert.equal(responses.at(-1)?.kind, 'busy')
   })
 
-  it('tells a requester that it cannot read the query, instead of answering that nothing matches', async () => {
+  it('responds to an unparsable query with `unsupported` instead of an empty result', async () => {
     await using net = netOf([1])
-    const answer = net.node(0).server?.('ann', { type: 'find', text: 'size:>huge', limit: 1 })
-    assert.deepEqual(answer, { type: 'unsupported' })
+    const response = net.node(0).server?.('ann', { type: 'find', text: 'size:>huge', limit: 1 })
+    assert.deepEqual(response, { type: 'unsupported' })
   })
 })
 
@@ -482,10 +482,10 @@ describe('Searches in a large network', () => {
     return net
   }
 
-  it('asks only the 32 largest providers in the background, and reports the others as beyond the horizon', async () => {
+  it('queries only the 32 largest providers in the background, and reports the rest as beyond the horizon', async () => {
     await using net = largeNet()
     const { done } = await net.search({ ...SONG, limit: 100 }, { isBackground: true })
-    assert.deepEqual([askedOf(net).length, Math.min(...askedOf(net))], [32, 10])
+    assert.deepEqual([queriedNodes(net).length, Math.min(...queriedNodes(net))], [32, 10])
     assert.deepEqual(
       [done.hits, done.gaps.map(({ reason, count }) => [reason, count])],
       [32, [['horizon', 8]]]
@@ -501,14 +501,14 @@ describe('Searches in a large network', () => {
     )
   })
 
-  it('still asks the providers that a background search could not dial', async () => {
+  it('still queries the providers that a background search could not dial', async () => {
     await using net = largeNet(NO_DIAL)
     for (const [number, head] of net.node(0).heads) if (number > 4) head.files = 30
     await net.search({ text: 'whale' }, { isBackground: true })
     assert.deepEqual(outcomeOf(await net.search(SONG)), [40])
   })
 
-  it('leaves that flood to the next page if the first one is full', async () => {
+  it('defers the fallback flood to the next page if the first page is full', async () => {
     await using net = largeNet()
     net.node(0).share(entries(50, 'own/song'))
     const { done } = await net.search(SONG)
@@ -516,7 +516,7 @@ describe('Searches in a large network', () => {
     assert.deepEqual(outcomeOf(await net.search({ after: done.next })), [40])
   })
 
-  it('asks a few large providers directly, without a flood', async () => {
+  it('queries a few large providers directly, without a flood', async () => {
     await using net = largeNet()
     for (const [number, head] of net.node(0).heads) if (number > 4) head.files = 30
     assert.equal((await net.search(SONG)).done.hits, 3)
@@ -526,7 +526,7 @@ describe('Searches in a large network', () => {
     )
   })
 
-  it('asks everybody with `wide`', async () => {
+  it('queries every provider with `wide`', async () => {
     await using net = largeNet()
     assert.deepEqual(outcomeOf(await net.search({ ...SONG, wide: true })), [40])
   })

@@ -3,7 +3,7 @@ import { withoutLink } from '../../../../src/node/search/search-request.ts'
 
 const CID = 'bafkreihdwdcefgh4dqkjv67uzcmw7ojee6xedzdetojuzjevtenxquvyku'
 
-describe('what is searched for', () => {
+describe('the query text after link normalisation', () => {
   for (const [given, text] of [
     [CID, `cid:${CID}`],
     [`p2p:${CID}+p=ip4/10.0.0.1/tcp/4801+size=7`, `cid:${CID}`],

@@ -1,5 +1,5 @@
 /**
- * Whole `Searches` in virtual time. Only the transport, the gossip of heads and the signature scheme are replaced.
+ * Runs real `Searches` instances in virtual time. Only the transport, the head gossip and the signature scheme are faked.
  */
 import assert from 'node:assert/strict'
 import { hash } from 'node:crypto'
@@ -35,16 +35,16 @@ import { tickingClock } from '../../../support/manual-clock.ts'
 import { MemoryEntryStore } from '../../../support/memory-entry-store.ts'
 import { type Edge, peerId } from '../../search/flood/virtual-network.ts'
 
-/** A search that takes longer has failed to end. */
+/** A search that takes longer than this is treated as hung. */
 const LONGEST_SEARCH_MS = 60 * 60_000
 
 export interface VirtualSearchesOptions {
-  /** One way, ms. Default: 5. */
+  /** The one-way latency between two nodes, in ms. Default: 5. */
   latencyMs?: (a: number, b: number) => number
-  /** Default: true. */
+  /** Whether nodes may dial providers. Default: true. */
   canDial?: boolean
   seed?: number
-  /** Replaces options of one node. */
+  /** Returns option overrides for one node. */
   optionsOf?: (node: number) => Partial<SearchesOptions>
 }
 
@@ -60,14 +60,14 @@ export interface SentFind extends FindRequest {
   at: number
 }
 
-/** Real processor time would make runs differ. */
+/** A budget that does not measure CPU time, which would make runs non-deterministic. */
 class UnmeasuredBudget extends ResponseCpuBudget {
-  override charge<Answer>(
+  override charge<Result>(
     _peer: PeerKey,
-    work: () => Answer,
+    work: () => Result,
     _now: () => number,
     _kind?: ResponseKind
-  ): Answer {
+  ): Result {
     return work()
   }
 }
@@ -77,21 +77,21 @@ export class VirtualNode {
   readonly store = new MemoryEntryStore()
   readonly budget: ResponseCpuBudget
   readonly neighbours = new Set<number>()
-  /** Nodes that it has dialled. */
+  /** The nodes that this node has dialled. */
   readonly connected = new Set<number>()
-  /** The heads that it knows. */
+  /** The heads that this node knows, by provider. */
   readonly heads = new Map<number, KnownProvider>()
   readonly entries: Entry[] = []
   searches!: Searches
   listing: ListingState = 'whole'
   isJoining = false
   hasHorizon = false
-  /** It takes connections, and nothing comes out of it. */
+  /** Whether the node keeps its connections open but sends nothing. */
   isFrozen = false
   isDialable = true
-  /** It strips the fields that version 0.3 does not know, and has no library protocol. */
+  /** Whether the node acts as version 0.3: it strips unknown query fields and has no library protocol. */
   isReleased = false
-  /** Changes or drops what it sends to a neighbour. */
+  /** Modifies or drops each message that this node sends to a neighbour. */
   tamper: (message: SearchMessage) => SearchMessage | undefined = message => message
   server: LibraryServer | undefined
   onMessage: Parameters<SearchLinks['onMessage']>[0] = () => {}
@@ -118,7 +118,7 @@ export class VirtualSearches implements AsyncDisposable {
   readonly nodes: VirtualNode[]
   readonly sent: Array<{ from: number; to: number; message: SearchMessage }> = []
   readonly finds: SentFind[] = []
-  /** The most dials that were under way at the same time. */
+  /** The maximum number of concurrent dials so far. */
   mostOpenDials = 0
   readonly #options: VirtualSearchesOptions
   readonly #numbers: Map<PeerKey, number>
@@ -151,13 +151,13 @@ export class VirtualSearches implements AsyncDisposable {
     this.node(b).onJoin(this.node(a).id)
   }
 
-  /** What is under way on the link is lost. */
+  /** Removes a link. Messages in flight on it are lost. */
   unlink(a: number, b: number): void {
     if (this.node(a).neighbours.delete(b)) this.node(a).onLeave(this.node(b).id)
     if (this.node(b).neighbours.delete(a)) this.node(b).onLeave(this.node(a).id)
   }
 
-  /** Its head stays known. */
+  /** Takes a node offline. Other nodes still know its head. */
   kill(number: number): void {
     this.node(number).isDialable = false
     for (const [other, { connected }] of this.nodes.entries()) {
@@ -166,7 +166,7 @@ export class VirtualSearches implements AsyncDisposable {
     }
   }
 
-  /** The shortest way to each node that links lead to, without frozen nodes. */
+  /** Returns the shortest route to each node reachable over links, avoiding frozen nodes. */
   routesFrom(start: number): Map<number, { hops: number; via: number }> {
     const routes = new Map([[start, { hops: 0, via: start }]])
     for (const [node, { hops, via }] of routes)
@@ -176,7 +176,10 @@ export class VirtualSearches implements AsyncDisposable {
     return routes
   }
 
-  /** `at` learns the present head of every provider, and replaces its cache with the entries of those that `isCached` names. */
+  /**
+   * Gives node `at` the current head of every reachable provider, and caches the entries of only the providers selected by
+   * `isCached`.
+   */
   gossip(isCached: (provider: number) => boolean = () => false, at = 0): void {
     const { heads, store } = this.node(at)
     for (const [number, { hops, via }] of this.routesFrom(at)) {
@@ -206,7 +209,7 @@ export class VirtualSearches implements AsyncDisposable {
     await this.until(new Promise<void>(resolve => this.after(ms, resolve)))
   }
 
-  /** Lets time pass until `promise` is settled. */
+  /** Advances virtual time until `promise` settles. */
   async until<Result>(promise: Promise<Result>): Promise<Result> {
     const deadline = this.now + LONGEST_SEARCH_MS
     let isSettled = false
@@ -226,12 +229,12 @@ export class VirtualSearches implements AsyncDisposable {
     return await promise
   }
 
-  /** A search of node 0. */
+  /** Runs a search from node 0 to completion. */
   search(request: SearchQuery, options: Partial<InternalSearchOptions> = {}): Promise<Searched> {
     return this.until(this.begin(request, options))
   }
 
-  /** Like `search`, but the caller lets the time pass. */
+  /** Starts a search like `search`, but leaves advancing the time to the caller. */
   async begin(request: SearchQuery, options: Partial<InternalSearchOptions> = {}): Promise<Searched> {
     const { signal } = new AbortController()
     const events = await Array.fromAsync(this.node(0).searches.search(request, { signal, ...options }))
@@ -239,7 +242,7 @@ export class VirtualSearches implements AsyncDisposable {
     return { events, hits, done: events.at(-1) as SearchDone }
   }
 
-  /** The queries that node 0 has sent, each once. */
+  /** The queries that node 0 has sent, deduplicated by id. */
   get floods(): Array<Extract<SearchMessage, { type: 'query' }>> {
     const queries = this.sent.flatMap(({ from, message }) =>
       from === 0 && message.type === 'query' ? message : []
@@ -247,7 +250,7 @@ export class VirtualSearches implements AsyncDisposable {
     return [...new Map(queries.map(query => [query.id, query])).values()]
   }
 
-  /** Forgets what was sent so far. */
+  /** Clears the recorded messages and find requests. */
   clear(): void {
     this.sent.length = 0
     this.finds.length = 0
@@ -284,7 +287,7 @@ export class VirtualSearches implements AsyncDisposable {
       clock: tickingClock(
         () => this.now,
         (ms, task, options) =>
-          // Only the ticks of a running search are simulated, not the upkeep.
+          // Only the ticks of a running search use virtual time; maintenance timers use the system clock.
           options?.keepAlive ? this.#every(ms, task) : systemClock.timers.every(ms, task)
       ),
       random: seededRandom((this.#options.seed ?? 0) * 1_000 + number),
@@ -351,14 +354,14 @@ export class VirtualSearches implements AsyncDisposable {
         this.finds.push({ ...request, to, isDial: !isConnected(to), at: this.now })
         if (!isConnected(to) && canDial) await dial(to, dialMs)
         if (!isConnected(to)) return { kind: 'unreachable' }
-        const question = encodeLibraryMessage({ type: 'find', ...request })
-        onSent(question.length)
+        const requestBytes = encodeLibraryMessage({ type: 'find', ...request })
+        onSent(requestBytes.length)
         await wait(latencyMs)
-        const answer = provider.server?.(node.id, decodeLibraryMessage(question))
+        const response = provider.server?.(node.id, decodeLibraryMessage(requestBytes))
         await wait(provider.isFrozen ? 12 * latencyMs + 1_250 : latencyMs)
         if (provider.isFrozen) return { kind: 'silent' }
-        if (!isConnected(to) || answer === undefined) return { kind: 'unreachable' }
-        const bytes = encodeLibraryMessage(answer)
+        if (!isConnected(to) || response === undefined) return { kind: 'unreachable' }
+        const bytes = encodeLibraryMessage(response)
         const decoded = decodeLibraryMessage(bytes)
         if (decoded.type === 'found' && !provider.isReleased)
           return { kind: 'found', bytes: bytes.length, ...decoded }

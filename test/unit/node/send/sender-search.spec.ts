@@ -10,30 +10,30 @@ import type { SendMessage } from '../../../../src/wire/send-message.ts'
 const random = seededRandom(3)
 const never = new AbortController().signal
 
-/** The stream to a peer that claims every address, and knows no code. */
-function toLiar(peer: string, onTag: () => void): SendStream {
+/** Returns a stream to a malicious peer that claims every rendezvous address but does not know the code. */
+function streamToImpostor(peer: string, onTag: () => void): SendStream {
   const guard = new CodeGuard({ secret: 'fox-fox', self: peer, keep: true, endsAt: 1, random }, 0)
-  const answers: SendMessage[] = []
+  const responses: SendMessage[] = []
   return {
-    read: async () => answers.shift(),
+    read: async () => responses.shift(),
     write: async message => {
       if (message.type === 'ask')
-        answers.push({ type: 'share', share: guard.onAsk('bob', message, 0) as Uint8Array })
+        responses.push({ type: 'share', share: guard.onAsk('bob', message, 0) as Uint8Array })
       if (message.type !== 'tag') return
       onTag()
-      answers.push({ type: 'tag', tag: new Uint8Array(64) })
+      responses.push({ type: 'tag', tag: new Uint8Array(64) })
     },
     close: async () => undefined
   }
 }
 
-describe('who asks with a code', () => {
-  it('lets five peers at most test a guess @slow', async () => {
+describe('SenderSearch', () => {
+  it('lets at most five peers test a guess of the code @slow', async () => {
     const tested: string[] = []
     let now = 0
     const search = new SenderSearch({
       self: 'bob',
-      links: { open: async peer => toLiar(peer, () => tested.push(peer)) },
+      links: { open: async peer => streamToImpostor(peer, () => tested.push(peer)) },
       sends: { openOwn: () => undefined },
       joins: new ChangeSignal(),
       onError: assert.ifError,

@@ -3,7 +3,7 @@ import { ShareFiles } from '../../../../src/node/share/share-files.ts'
 import type { SavedShare } from '../../../../src/node/share/share-ports.ts'
 
 describe('ShareFiles', () => {
-  it('tells an error once, however often it is found, until the path is looked at again', () => {
+  it('lists a repeated error once, and keeps it until its path is cleared', () => {
     const saved: SavedShare = { id: 's', path: '/s', name: 's', kind: 'share', to: 'all' }
     const files = new ShareFiles(saved)
     const unreadable = { path: 'a/b', message: 'it cannot be read' }

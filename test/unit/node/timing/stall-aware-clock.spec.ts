@@ -5,33 +5,33 @@ describe('StallAwareClock', () => {
   let real = 1_000
   const clock = (): StallAwareClock => new StallAwareClock({ now: () => real })
 
-  it('runs with the other one while timers end when they should, or nearly', () => {
-    const patient = clock()
-    patient.expect(25)
+  it('follows the underlying clock while timers fire on time or nearly so', () => {
+    const stallAware = clock()
+    stallAware.expect(25)
     for (const ms of [25, 60, 120]) {
       real += ms
-      patient.expect(25)
+      stallAware.expect(25)
     }
-    assert.equal(patient.now(), real)
+    assert.equal(stallAware.now(), real)
   })
 
-  it('leaves out what a timer came too late by', () => {
-    const patient = clock()
-    patient.expect(25)
+  it('subtracts the time by which a timer fired late', () => {
+    const stallAware = clock()
+    stallAware.expect(25)
     real += 25 + 700
-    patient.expect(25)
-    assert.equal(patient.now(), real - 700)
+    stallAware.expect(25)
+    assert.equal(stallAware.now(), real - 700)
     real += 25 + 300
-    patient.expect(25)
-    assert.equal(patient.now(), real - 1_000)
+    stallAware.expect(25)
+    assert.equal(stallAware.now(), real - 1_000)
   })
 
-  it('runs on while nothing is expected', () => {
-    const patient = clock()
-    patient.expect(25)
-    patient.rest()
+  it('keeps running while no timer is expected', () => {
+    const stallAware = clock()
+    stallAware.expect(25)
+    stallAware.rest()
     real += 5_000
-    patient.expect(25)
-    assert.equal(patient.now(), real)
+    stallAware.expect(25)
+    assert.equal(stallAware.now(), real)
   })
 })

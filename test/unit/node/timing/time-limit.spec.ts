@@ -8,13 +8,13 @@ import { timeLimit } from '../../../../src/node/timing/time-limit.ts'
 import { eventually } from '../../../../src/testnet/eventually.ts'
 
 describe('a time limit', () => {
-  it('aborts after its time, and says so', async () => {
+  it('aborts with a TimeoutError when it expires', async () => {
     using limit = timeLimit(systemClock, 1)
     await assert.rejects(wait(60_000, undefined, { signal: limit.signal }), { name: 'AbortError' })
     assert.equal(limit.signal.reason.name, 'TimeoutError')
   })
 
-  it('aborts with the first signal that does, and with its reason', () => {
+  it('aborts with the reason of the first parent signal to abort', () => {
     const [first, second] = [new AbortController(), new AbortController()]
     using limit = timeLimit(systemClock, 60_000, first.signal, second.signal)
     second.abort('stopped')
@@ -22,12 +22,12 @@ describe('a time limit', () => {
     assert.equal(limit.signal.reason, 'stopped')
   })
 
-  it('is over at once when a signal has aborted before', () => {
+  it('is aborted immediately if a parent signal is already aborted', () => {
     using limit = timeLimit(systemClock, 60_000, new AbortController().signal, AbortSignal.abort('gone'))
     assert.equal(limit.signal.reason, 'gone')
   })
 
-  it('leaves nothing at a signal that lives as long as the node', () => {
+  it('leaves no listener on a long-lived parent signal', () => {
     const running = new AbortController()
     for (let i = 0; i < 3; i++) {
       using limit = timeLimit(systemClock, 60_000, running.signal)
@@ -37,7 +37,7 @@ describe('a time limit', () => {
     assert.equal(getEventListeners(running.signal, 'abort').length, 0)
   })
 
-  it('goes from memory with the work, also when the work joined it to another signal @slow', async () => {
+  it('is garbage-collected after disposal, even if it was passed to AbortSignal.any @slow', async () => {
     setFlagsFromString('--expose-gc')
     const collect = runInNewContext('gc') as () => void
     const running = new AbortController()
@@ -47,8 +47,8 @@ describe('a time limit', () => {
       return new WeakRef(limit.signal)
     }
     const ended = Array.from({ length: 20 }, work)
-    // A weak reference holds on to its target until the turn in which it was made has ended.
-    // One collection does not always free every object.
+    // A WeakRef keeps its target alive until the end of the event-loop tick in which it was created. One garbage collection does
+    // not always free every object.
     await eventually(async () => {
       await turn()
       collect()

@@ -4,7 +4,7 @@ import { disposableTimer, sleep } from '../../../../src/node/timing/timers.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
 
 describe('the timers of a clock', () => {
-  it('are those of the system when it has only `now`', async () => {
+  it('default to the system timers if the clock has only `now`', async () => {
     const { timers } = completeClock({ now: () => 0 })
     const fired: string[] = []
     timers.after(1, () => fired.push('cancelled'))()
@@ -18,11 +18,11 @@ describe('the timers of a clock', () => {
     const clock = new ManualClock(1_000)
     const { timers } = completeClock(clock)
     const fired: string[] = []
-    const note = (name: string) => () => fired.push(`${name} ${timers.uptime()}`)
-    timers.every(20, note('tick'))
-    timers.after(51, note('late'))
-    timers.after(5, note('cancelled'))()
-    timers.after(10, () => queueMicrotask(() => timers.after(15, note('nested'))))
+    const record = (name: string) => () => fired.push(`${name} ${timers.uptime()}`)
+    timers.every(20, record('tick'))
+    timers.after(51, record('late'))
+    timers.after(5, record('cancelled'))()
+    timers.after(10, () => queueMicrotask(() => timers.after(15, record('nested'))))
     clock.jump(500)
     await clock.advance(50)
     assert.deepEqual(fired, ['tick 20', 'nested 25', 'tick 40'])
@@ -61,7 +61,7 @@ describe('the clock of a node', () => {
     assert.ok(fired < supplied * 1.5, `${fired} for ${supplied}`)
   })
 
-  it('stands still with an exclusive clock', async () => {
+  it('does not advance in real time with an exclusive clock', async () => {
     const clock = nodeClock(new ManualClock())
     const before = clock.steadyNow()
     clock.timers.after(1, assert.fail)

@@ -5,7 +5,7 @@ import type { ServedFile } from '../../../../src/swarm/index.ts'
 
 const FILE = {} as ServedFile
 
-function facts({
+function sourceInfo({
   announcers = ['ann', 'me', 'bob'],
   maySee = true,
   hidden = []
@@ -21,18 +21,19 @@ function facts({
     downloads: { find: async () => (maySee ? FILE : undefined), sourcesOf: () => ['bob'] },
     own: { find: async () => undefined },
     contacts: {
-      addressesFor: async (_asker, peer) => (hidden.includes(peer) ? [] : [`/ip4/1.2.3.4/tcp/1/p2p/${peer}`])
+      addressesFor: async (_requester, peer) =>
+        hidden.includes(peer) ? [] : [`/ip4/1.2.3.4/tcp/1/p2p/${peer}`]
     }
   }
 }
 
-const named = async (given: Parameters<typeof facts>[0], asker = 'dan'): Promise<string[]> =>
-  (await knownSources('bafy', asker, facts(given))).map(({ peer }) => peer)
+const sourcePeers = async (given: Parameters<typeof sourceInfo>[0], requester = 'dan'): Promise<string[]> =>
+  (await knownSources('bafy', requester, sourceInfo(given))).map(({ peer }) => peer)
 
 describe('knownSources', () => {
-  it('names those who announce a file and those who fetch it, each once, but neither asker nor self', async () => {
-    assert.deepEqual(await named({}), ['cleo', 'bob', 'ann'])
-    assert.deepEqual(await named({}, 'ann'), ['cleo', 'bob'])
+  it('lists each announcing or downloading peer once, except the requester and this node', async () => {
+    assert.deepEqual(await sourcePeers({}), ['cleo', 'bob', 'ann'])
+    assert.deepEqual(await sourcePeers({}, 'ann'), ['cleo', 'bob'])
   })
 
   it('looks up addresses in parallel', async () => {
@@ -43,24 +44,27 @@ describe('knownSources', () => {
       assert.equal(started, 3)
       return ['/ip4/1.2.3.4/tcp/1']
     }
-    assert.equal((await knownSources('bafy', 'dan', { ...facts({}), contacts: { addressesFor } })).length, 3)
+    assert.equal(
+      (await knownSources('bafy', 'dan', { ...sourceInfo({}), contacts: { addressesFor } })).length,
+      3
+    )
   })
 
-  it('does not tell who fetches what the asker may not see', async () => {
-    assert.deepEqual(await named({ maySee: false }), ['ann', 'bob'])
+  it('does not reveal the downloaders of a file that the requester may not see', async () => {
+    assert.deepEqual(await sourcePeers({ maySee: false }), ['ann', 'bob'])
   })
 
-  it('does not name the downloaders of restricted content, even to its audience', async () => {
+  it('does not reveal the downloaders of restricted content, even to its audience', async () => {
     const own = { find: async () => ({ ...FILE, restricted: true }) }
-    assert.deepEqual(await knownSources('bafy', 'dan', { ...facts({ announcers: [] }), own }), [])
+    assert.deepEqual(await knownSources('bafy', 'dan', { ...sourceInfo({ announcers: [] }), own }), [])
   })
 
-  it('leaves out those whom the asker could not find', async () => {
-    assert.deepEqual(await named({ hidden: ['cleo', 'bob'] }), ['ann'])
+  it('omits peers without an address that the requester could use', async () => {
+    assert.deepEqual(await sourcePeers({ hidden: ['cleo', 'bob'] }), ['ann'])
   })
 
-  it('names no more than an answer holds', async () => {
+  it('returns at most 20 sources', async () => {
     const announcers = Array.from({ length: 50 }, (_, i) => `p${i}`)
-    assert.equal((await named({ announcers })).length, 20)
+    assert.equal((await sourcePeers({ announcers })).length, 20)
   })
 })

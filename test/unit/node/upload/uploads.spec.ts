@@ -13,7 +13,7 @@ describe('Uploads', () => {
     now = 0
   })
 
-  it('lets as much out as the rate says, whoever asks, first come first served', () => {
+  it('limits the total rate across all peers', () => {
     const uploads = new Uploads({ clock, bytesPerSecond: MIB })
     const part = uploads.partBytes as number
     let sent = 0
@@ -24,20 +24,20 @@ describe('Uploads', () => {
     assert.ok(sent >= 10 * MIB && sent <= 10.6 * MIB, `${sent / MIB} MiB in 10 s`)
   })
 
-  it('bounds each peer for itself', () => {
+  it('limits each peer separately', () => {
     const uploads = new Uploads({ clock, peerBytesPerSecond: MIB })
     assert.equal(uploads.sendWaitMs('ann', MIB / 2), 0)
     assert.equal(uploads.sendWaitMs('ann', MIB / 2), 500)
     assert.equal(uploads.sendWaitMs('bob', MIB / 2), 0)
   })
 
-  it('sends whole blocks where nothing is limited, and small parts where the line is slow', () => {
+  it('sends unsplit blocks without a rate limit, and smaller parts at lower rates', () => {
     assert.equal(new Uploads({ clock }).partBytes, undefined)
     assert.equal(new Uploads({ clock, bytesPerSecond: 64 * 1024 }).partBytes, 8 * 1024)
     assert.equal(new Uploads({ clock, peerBytesPerSecond: 100 * MIB }).partBytes, 64 * 1024)
   })
 
-  it('tells when something goes out after a pause, and not of each block', () => {
+  it('calls onBegan for the first upload after an idle period, not for each block', () => {
     const began: string[] = []
     const uploads = new Uploads({ clock, onBegan: ({ peerId }) => began.push(peerId) })
     for (const [at, peer] of [
@@ -52,20 +52,20 @@ describe('Uploads', () => {
     assert.deepEqual(began, ['ann', 'bob'])
   })
 
-  it('lists what is sent and who waits for what, and forgets both', () => {
+  it('lists active and queued uploads, and expires both', () => {
     const uploads = new Uploads({ clock, slots: 1 })
     uploads.ask('ann', file)
     uploads.sent('ann', file, 5)
     uploads.ask('bob', file)
     uploads.ask('cleo', { root: 'bafk', name: 'b.txt' })
-    const lines = uploads.list().map(({ peerId, name, bytes, state, position }) => ({
+    const rows = uploads.list().map(({ peerId, name, bytes, state, position }) => ({
       peerId,
       name,
       bytes,
       state,
       position
     }))
-    assert.deepEqual(lines, [
+    assert.deepEqual(rows, [
       { peerId: 'ann', name: 'a.txt', bytes: 5, state: 'sending', position: null },
       { peerId: 'bob', name: 'a.txt', bytes: 0, state: 'waiting', position: 1 },
       { peerId: 'cleo', name: 'b.txt', bytes: 0, state: 'waiting', position: 2 }
@@ -75,7 +75,7 @@ describe('Uploads', () => {
     assert.deepEqual(uploads.list(), [])
   })
 
-  it('keeps telling what went out whole, and what the peer has by now', () => {
+  it('keeps listing files that were sent completely or that the peer now shares', () => {
     const offered = new Set<string>()
     const uploads = new Uploads({ clock, offers: (peer, root) => offered.has(`${peer} ${root}`) })
     const states = () => uploads.list().map(({ peerId, state, sentAt }) => `${peerId} ${state} ${sentAt}`)
@@ -85,13 +85,13 @@ describe('Uploads', () => {
     uploads.sent('ann', film, 4)
     offered.add('bob bafy')
     assert.deepEqual(states(), ['bob arrived 0', 'cleo sending 0', 'ann sent 1000'])
-    // Whoever deletes it later has got it all the same.
+    // The upload stays `arrived` even if the peer deletes the file later.
     offered.clear()
     now = 3_600_000
     assert.deepEqual(states(), ['bob arrived 0', 'ann sent 1000'])
   })
 
-  it('gives the slot of a slow line to nobody else while a block is on its way', () => {
+  it('does not reassign the slot of a slow peer while a block is in flight', () => {
     const uploads = new Uploads({ clock, slots: 1 })
     uploads.ask('ann', file)
     uploads.work('ann', 'begins')

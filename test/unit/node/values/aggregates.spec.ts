@@ -16,13 +16,13 @@ import { tickingClock } from '../../../support/manual-clock.ts'
 import { signature } from '../../aggregate/echo-network.ts'
 import { peerId } from '../../search/flood/virtual-network.ts'
 
-/** Nodes in a row whose messages go through the codec; time is turned by hand. */
+/** A chain of nodes whose messages pass through the codec. Time is advanced manually. */
 class Row {
   now = 1_000
   readonly nodes: Aggregates[] = []
   readonly links: TestLinks[] = []
   readonly sent: AggregateMessage[] = []
-  /** What each node holds under any name but the facts. */
+  /** The values of each node, returned for every name except the built-in names. */
   readonly held: string[][]
   readonly #tasks = new Set<() => void>()
 
@@ -80,7 +80,7 @@ class Row {
 
 class TestLinks implements AggregateLinks {
   readonly self: string
-  /** Takes what is sent and loses it. */
+  /** Whether sent messages are silently dropped. */
   isMute = false
   readonly strikes: string[] = []
   readonly #onSent: (message: AggregateMessage) => void
@@ -143,10 +143,10 @@ const refused = (code: string, message: RegExp) => (error: unknown) => {
   return true
 }
 
-describe('questions of a node', () => {
-  it('are answered in the words of the API', async () => {
-    const row = new Row(3)
-    const answer = await row.ask(1, { op: 'mean', name: 'a', audit: true })
+describe('aggregate queries', () => {
+  it('return the answer in the API format', async () => {
+    const chain = new Row(3)
+    const answer = await chain.ask(1, { op: 'mean', name: 'a', audit: true })
     assert.deepEqual(answer, {
       op: 'mean',
       name: 'a',
@@ -164,57 +164,58 @@ describe('questions of a node', () => {
         .map(i => ({ peerId: peerId(i), values: 1, value: `${i + 1}` }))
         .sort((a, b) => (a.peerId < b.peerId ? -1 : 1))
     })
-    assert.equal('contributions' in (await row.ask(1, { name: 'a' })), false)
-    assert.ok(!row.isTicking)
+    assert.equal('contributions' in (await chain.ask(1, { name: 'a' })), false)
+    assert.ok(!chain.isTicking)
   })
 
-  it('are about facts, too, that every node has', async () => {
-    const row = new Row(4)
-    const ask = async (op: 'sum' | 'count' | 'max', name: string) => (await row.ask(0, { op, name })).value
+  it('support the built-in names files, bytes and nodes', async () => {
+    const chain = new Row(4)
+    const query = async (op: 'sum' | 'count' | 'max', name: string) =>
+      (await chain.ask(0, { op, name })).value
     assert.deepEqual(
       [
-        await ask('sum', 'files'),
-        await ask('max', 'bytes'),
-        await ask('count', 'nodes'),
-        await ask('sum', 'nodes')
+        await query('sum', 'files'),
+        await query('max', 'bytes'),
+        await query('count', 'nodes'),
+        await query('sum', 'nodes')
       ],
       ['6', '30', '4', '4']
     )
   })
 
-  it('ask the network every time, and reuse an answer only at the rate limit', async () => {
-    const row = new Row(2)
-    await row.ask(0)
-    row.held[1] = ['100']
-    assert.equal((await row.ask(0, { op: 'max' })).value, '100')
-    for (let i = 0; i < 60; i++) await row.ask(0)
-    const messages = row.sent.length
-    row.turn(5)
-    const again = await row.ask(0, { op: 'max' })
-    assert.deepEqual([again.value, again.ageMs, row.sent.length], ['100', 5, messages])
+  it('query the network every time, and reuse a cached answer only at the rate limit', async () => {
+    const chain = new Row(2)
+    await chain.ask(0)
+    chain.held[1] = ['100']
+    assert.equal((await chain.ask(0, { op: 'max' })).value, '100')
+    for (let i = 0; i < 60; i++) await chain.ask(0)
+    const messages = chain.sent.length
+    chain.turn(5)
+    const again = await chain.ask(0, { op: 'max' })
+    assert.deepEqual([again.value, again.ageMs, chain.sent.length], ['100', 5, messages])
   })
 
-  it('forget what they remembered when own values change, also while an answer is on its way', async () => {
-    const row = new Row(2)
-    const before = row.ask(0)
+  it("discard cached and in-flight answers for later callers when this node's values change", async () => {
+    const chain = new Row(2)
+    const before = chain.ask(0)
     await Promise.resolve()
-    assert.equal(row.sent.length, 1)
-    row.held[0] = ['50']
-    row.nodes[0]?.forget()
+    assert.equal(chain.sent.length, 1)
+    chain.held[0] = ['50']
+    chain.nodes[0]?.forget()
     assert.equal((await before).value, '3')
-    assert.equal((await row.ask(0)).value, '52')
-    const again = row.ask(0, { name: 'b' })
+    assert.equal((await chain.ask(0)).value, '52')
+    const again = chain.ask(0, { name: 'b' })
     await Promise.resolve()
-    row.held[0] = ['0']
-    row.nodes[0]?.forget()
-    const other = row.ask(0, { name: 'b' })
+    chain.held[0] = ['0']
+    chain.nodes[0]?.forget()
+    const other = chain.ask(0, { name: 'b' })
     assert.deepEqual([(await again).value, (await other).value], ['52', '2'])
   })
 
-  it('go out once when several ask the same, and together when they are put at once', async () => {
-    const row = new Row(2)
+  it('are deduplicated and batched when issued concurrently', async () => {
+    const chain = new Row(2)
     const answers = await Promise.all(
-      ['a', 'b', 'a', 'c', 'b'].map(name => row.ask(0, { name, op: name === 'c' ? 'count' : 'sum' }))
+      ['a', 'b', 'a', 'c', 'b'].map(name => chain.ask(0, { name, op: name === 'c' ? 'count' : 'sum' }))
     )
     assert.deepEqual(
       answers.map(({ name, value }) => [name, value]),
@@ -226,28 +227,28 @@ describe('questions of a node', () => {
         ['b', '3']
       ]
     )
-    assert.equal(row.sent.length, 2)
+    assert.equal(chain.sent.length, 2)
   })
 
-  it('are not remembered when something is missing', async () => {
-    const row = new Row(3)
-    ;(row.links[1] as TestLinks).isMute = true
-    const lost = row.ask(0, { timeoutMs: 1_000 })
+  it('are not cached if the answer is incomplete', async () => {
+    const chain = new Row(3)
+    ;(chain.links[1] as TestLinks).isMute = true
+    const lost = chain.ask(0, { timeoutMs: 1_000 })
     await new Promise(setImmediate)
-    assert.ok(row.isTicking)
-    row.turn(1_000)
+    assert.ok(chain.isTicking)
+    chain.turn(1_000)
     const { complete, missing, failedLinks } = await lost
     assert.deepEqual([complete, missing, failedLinks[0]?.reason], [false, [peerId(1)], 'silent'])
-    ;(row.links[1] as TestLinks).isMute = false
-    assert.equal((await row.ask(0)).value, '6')
+    ;(chain.links[1] as TestLinks).isMute = false
+    assert.equal((await chain.ask(0)).value, '6')
   })
 
-  it('name a neighbour that leaves on the way', async () => {
-    const row = new Row(2)
-    ;(row.links[1] as TestLinks).isMute = true
-    const lost = row.ask(0)
+  it('report a neighbour that disconnects during the query', async () => {
+    const chain = new Row(2)
+    ;(chain.links[1] as TestLinks).isMute = true
+    const lost = chain.ask(0)
     await new Promise(setImmediate)
-    row.links[0]?.leave(row.links[1] as TestLinks)
+    chain.links[0]?.leave(chain.links[1] as TestLinks)
     assert.deepEqual((await lost).failedLinks, [{ from: peerId(0), to: peerId(1), reason: 'gone' }])
   })
 
@@ -260,7 +261,7 @@ describe('questions of a node', () => {
     [{ timeoutMs: 120_001 }, 'timeoutMs', /from 1 to 120000/]
   ]
   for (const [request, field, message] of wrong) {
-    it(`are refused for a wrong ${field}: ${JSON.stringify(request).slice(0, 40)}`, async () => {
+    it(`are rejected for an invalid ${field}: ${JSON.stringify(request).slice(0, 40)}`, async () => {
       await assert.rejects(new Row(1).ask(0, request), error => {
         refused('bad-input', message)(error)
         assert.equal((error as NodeError & { fault: { field: string } }).fault.field, field)
@@ -269,53 +270,53 @@ describe('questions of a node', () => {
     })
   }
 
-  it('are refused when the neighbours were asked too much, until they have room again', async () => {
-    const row = new Row(2)
-    for (let i = 0; i < 50; i++) await row.ask(0, { name: `${i}` })
-    await assert.rejects(row.ask(0, { name: 'one more' }), refused('conflict', /again in 2 s/))
-    row.turn(1_250)
-    assert.equal((await row.ask(0, { name: 'one more' })).value, '3')
+  it("are rejected while the neighbours' rate limit is exhausted", async () => {
+    const chain = new Row(2)
+    for (let i = 0; i < 50; i++) await chain.ask(0, { name: `${i}` })
+    await assert.rejects(chain.ask(0, { name: 'one more' }), refused('conflict', /again in 2 s/))
+    chain.turn(1_250)
+    assert.equal((await chain.ask(0, { name: 'one more' })).value, '3')
   })
 
-  it('are refused when too many are out', async () => {
-    const row = new Row(1)
-    // A neighbour that never answers, so that nothing ends.
-    row.links[0]?.join(new TestLinks(peerId(100), () => {}))
-    const asks: Promise<unknown>[] = []
+  it('are rejected when too many are running', async () => {
+    const chain = new Row(1)
+    // A neighbour that never responds, so that no query ends.
+    chain.links[0]?.join(new TestLinks(peerId(100), () => {}))
+    const queries: Promise<unknown>[] = []
     for (let i = 0; i < MAX_RUNNING_QUESTIONS; i++) {
-      asks.push(row.ask(0, { name: `${i}`, timeoutMs: 120_000 }))
+      queries.push(chain.ask(0, { name: `${i}`, timeoutMs: 120_000 }))
       await Promise.resolve()
-      if (i >= 40) row.now += 1_250
+      if (i >= 40) chain.now += 1_250
     }
-    await assert.rejects(row.ask(0), refused('conflict', /64 aggregate queries are already running/))
-    row.turn(120_000)
-    await Promise.all(asks)
+    await assert.rejects(chain.ask(0), refused('conflict', /64 aggregate queries are already running/))
+    chain.turn(120_000)
+    await Promise.all(queries)
   })
 
-  it('end for who gives up, and go on for the others', async () => {
-    const row = new Row(2)
-    const impatient = new AbortController()
-    const given = row.ask(0, {}, impatient.signal)
-    const kept = row.ask(0)
-    impatient.abort(new Error('enough'))
+  it('reject for a caller that aborts, and continue for other callers', async () => {
+    const chain = new Row(2)
+    const controller = new AbortController()
+    const given = chain.ask(0, {}, controller.signal)
+    const kept = chain.ask(0)
+    controller.abort(new Error('enough'))
     await assert.rejects(given, /enough/)
     assert.equal((await kept).value, '3')
-    await assert.rejects(row.ask(0, {}, impatient.signal), /enough/)
+    await assert.rejects(chain.ask(0, {}, controller.signal), /enough/)
   })
 
-  it('end with the node', async () => {
-    const row = new Row(2)
-    ;(row.links[1] as TestLinks).isMute = true
-    const lost = assert.rejects(row.ask(0), /stopping/)
+  it('are rejected when the node stops', async () => {
+    const chain = new Row(2)
+    ;(chain.links[1] as TestLinks).isMute = true
+    const lost = assert.rejects(chain.ask(0), /stopping/)
     await new Promise(setImmediate)
-    const gathered = assert.rejects(row.ask(0, { name: 'other' }), /stopping/)
-    await row.nodes[0]?.stop()
+    const gathered = assert.rejects(chain.ask(0, { name: 'other' }), /stopping/)
+    await chain.nodes[0]?.stop()
     await Promise.all([lost, gathered])
-    assert.ok(!row.isTicking)
-    await assert.rejects(row.ask(0), /stopping/)
+    assert.ok(!chain.isTicking)
+    await assert.rejects(chain.ask(0), /stopping/)
   })
 
-  it('are not possible where a node takes no part', async () => {
+  it('are rejected on a node with --aggregate off', async () => {
     const node = new Aggregates({
       self: peerId(0),
       neighbours: new TestLinks(peerId(0), () => {}),

@@ -33,7 +33,7 @@ const badInput = (field: string, message: RegExp) => (error: unknown) => {
 }
 
 describe('the values of a node', () => {
-  it('are kept in their shortest form, under a name or under `value`', async () => {
+  it('are stored in canonical form, under the given name or under `value`', async () => {
     const { store, values, changes } = await started()
     assert.deepEqual(await values.add(undefined, ['12.50', '-03']), [
       { name: 'value', value: '12.5' },
@@ -46,7 +46,7 @@ describe('the values of a node', () => {
     assert.equal(changes(), 2)
   })
 
-  it('are there again after a restart', async () => {
+  it('persist across a restart', async () => {
     const { store, values } = await started()
     await values.add('a', ['1', '2'])
     const again = await started(store)
@@ -54,7 +54,7 @@ describe('the values of a node', () => {
     assert.equal(formatDecimal(again.values.figure('a').sum), '3')
   })
 
-  it('have a figure for each name, which follows every change', async () => {
+  it('have a summary for each name that reflects every change', async () => {
     const { values } = await started()
     await values.add('a', ['1', '-2', '4'])
     const { values: count, sum, min, max } = values.figure('a')
@@ -64,7 +64,7 @@ describe('the values of a node', () => {
     assert.equal(values.figure('b').values, 0)
   })
 
-  it('are removed one by one, however they are written, or all of a name', async () => {
+  it('are removed individually in any notation, or all under one name', async () => {
     const { values } = await started()
     await values.add('a', ['1', '1.0', '2'])
     await values.add('b', ['1'])
@@ -78,7 +78,7 @@ describe('the values of a node', () => {
     assert.deepEqual(await values.remove('a', 'all'), [])
   })
 
-  it('stay as they were when one of those to be removed is not there', async () => {
+  it('are unchanged if any value to be removed does not exist', async () => {
     const { values } = await started()
     await values.add('a', ['1', '2'])
     await assert.rejects(values.remove('a', ['1', '1']), /there is no value "1" stored under the name a/)
@@ -94,14 +94,14 @@ describe('the values of a node', () => {
     ['an exponent', ['1e9'], /not a number/]
   ]
   for (const [name, texts, message] of wrong) {
-    it(`are not ${name}, and nothing is added with it`, async () => {
+    it(`reject ${name} and add nothing`, async () => {
       const { values, changes } = await started()
       await assert.rejects(values.add('a', texts), badInput('values', message))
       assert.deepEqual([values.list(), changes()], [[], 0])
     })
   }
 
-  it('are at most 10,000', async () => {
+  it('are limited to 10,000', async () => {
     const { values } = await started()
     await values.add('a', Array(9_999).fill('1'))
     await assert.rejects(
@@ -111,7 +111,7 @@ describe('the values of a node', () => {
     await values.add('b', ['1'])
   })
 
-  it('do not count when they cannot be saved', async () => {
+  it('are not added if saving fails', async () => {
     const { store, values, changes } = await started()
     store.isFull = true
     await assert.rejects(values.add('a', ['1']), /full/)
@@ -121,7 +121,7 @@ describe('the values of a node', () => {
     assert.deepEqual(store.saved, [{ name: 'a', value: '2' }])
   })
 
-  it('change one after the other', async () => {
+  it('are updated in order by concurrent calls', async () => {
     const { store, values } = await started()
     await Promise.all(Array.from({ length: 20 }, (_, i) => values.add('a', [`${i}`])))
     assert.deepEqual(
@@ -130,14 +130,14 @@ describe('the values of a node', () => {
     )
   })
 
-  it('cannot have the names of what every node tells of itself', async () => {
+  it('cannot use the built-in names', async () => {
     const { values } = await started()
     for (const name of ['nodes', 'files', 'bytes']) {
       await assert.rejects(values.add(name, ['1']), badInput('name', /choose another name/))
     }
   })
 
-  it('have a name of up to 64 bytes without control characters, composed', () => {
+  it('have an NFC-normalised name of up to 64 bytes without control characters', () => {
     for (const name of ['', ' a', 'a\n', 'a\u202eb', 'ñ'.repeat(33), '\ud800']) {
       assert.throws(() => checkName(name), badInput('name', /1 to 64 bytes/))
     }

@@ -7,13 +7,13 @@ const PUBLIC = { hasPublicAddress: true, knowsPublicPeer: true }
 const MINUTE = 60_000
 
 describe('DhtRoleRule', () => {
-  it('serves on a LAN and on the Internet, not behind a NAT', () => {
+  it('is a server on a LAN or with a public address, and a client behind a NAT', () => {
     assert.equal(new DhtRoleRule().decide(LAN, 0), 'server')
     assert.equal(new DhtRoleRule().decide(PUBLIC, 0), 'server')
     assert.equal(new DhtRoleRule().decide(NATTED, 0), 'client')
   })
 
-  it('changes only when the facts have held for ten minutes (SPEC, section 7)', () => {
+  it('changes the role only after the new conditions have held for ten minutes (SPEC, section 7)', () => {
     const rule = new DhtRoleRule()
     rule.decide(LAN, 0)
     assert.equal(rule.decide(NATTED, 10 * MINUTE), 'server')
@@ -23,7 +23,7 @@ describe('DhtRoleRule', () => {
     assert.equal(rule.decide(NATTED, 30 * MINUTE), 'client')
   })
 
-  it('is a client as soon as a node that has just started meets a public peer, and stays one (SPEC, section 7)', () => {
+  it('becomes a client immediately if a newly started node connects to a public peer, and stays one for ten minutes (SPEC, section 7)', () => {
     const rule = new DhtRoleRule()
     assert.equal(rule.decide(LAN, 0), 'server')
     assert.equal(rule.decide(NATTED, MINUTE), 'client')

@@ -9,7 +9,10 @@ import { ManualClock } from '../../../support/manual-clock.ts'
 const cidOf = (name: string, codec: 'raw' | 'dag-pb' = 'raw'): string =>
   cidText(codec, sha256(Buffer.from(name)))
 
-/** A node with three shares. The DHT repeats what was provided or tried, and what `left` says. */
+/**
+ * Creates the records of a node with three shares. The fake DHT lists every cid that was provided or attempted, plus the cids in
+ * `left`.
+ */
 function writer(
   options: {
     isReady?: boolean
@@ -48,38 +51,38 @@ function writer(
     clock,
     onError: error => errors.push(error)
   })
-  const lose = (name: string): void => {
+  const unshare = (name: string): void => {
     shares = shares.filter(other => other !== name)
   }
-  return { clock, records, written, own, errors, lose }
+  return { clock, records, written, own, errors, lose: unshare }
 }
 
 describe('ProviderRecords', () => {
-  it('writes each once, tries again what failed, and takes back what is gone', async () => {
-    const { clock, records, written, own, errors, lose } = writer({ failures: 1 })
+  it('publishes each cid once, retries failures, and withdraws cids that are no longer shared', async () => {
+    const { clock, records, written, own, errors, lose: unshare } = writer({ failures: 1 })
     records.start()
     await clock.advance(60_000)
     assert.deepEqual(written.toSorted(), ['folder', 'one', 'two'])
     assert.equal(errors.length, 1)
-    lose('one')
+    unshare('one')
     await clock.advance(1_000)
     assert.equal(own.has(cidOf('one')), false)
     assert.deepEqual([records.counts.get('withdrawn'), records.counts.get('provided')], [1, 3])
     await records.stop()
   })
 
-  it('takes back what failed and is gone', async () => {
-    const { clock, records, own, lose } = writer({ failures: Number.POSITIVE_INFINITY })
+  it('withdraws an unshared cid even if publishing it had failed', async () => {
+    const { clock, records, own, lose: unshare } = writer({ failures: Number.POSITIVE_INFINITY })
     records.start()
     await clock.advance(60_000)
     assert.ok(own.has(cidOf('one')))
-    lose('one')
+    unshare('one')
     await clock.advance(1_000)
     assert.ok(!own.has(cidOf('one')))
     await records.stop()
   })
 
-  it('waits longer and longer where nobody takes records', async () => {
+  it('backs off exponentially while publishing fails', async () => {
     const { clock, records, errors } = writer({ failures: Number.POSITIVE_INFINITY })
     records.start()
     const failedAt: number[] = []
@@ -92,7 +95,7 @@ describe('ProviderRecords', () => {
   })
 
   for (const facts of [{ isReady: false }, { isNeeded: false }]) {
-    it(`writes nothing with ${JSON.stringify(facts)}, and gives up what an earlier run has left`, async () => {
+    it(`publishes nothing with ${JSON.stringify(facts)}, and withdraws stale records of an earlier run`, async () => {
       const { clock, records, own, written } = writer({
         ...facts,
         left: ['folder', 'one', 'gone', 'gone, too']
@@ -109,7 +112,7 @@ describe('ProviderRecords', () => {
     })
   }
 
-  it('stops in the midst of giving up', async () => {
+  it('can be stopped in the middle of withdrawing records', async () => {
     const { clock, records, own } = writer({
       left: ['gone', 'gone, too'],
       onWithdraw: () => void records.stop()
@@ -123,7 +126,7 @@ describe('ProviderRecords', () => {
 })
 
 describe('ProviderFinder', () => {
-  /** Finds nothing by searching, and then only `routed`. */
+  /** Returns a finder whose searches find nothing, so that all results come from `find`. */
   const finder = (find: ContentRouting['find']) =>
     new ProviderFinder({
       clock: systemClock,
@@ -139,14 +142,14 @@ describe('ProviderFinder', () => {
   const found = async (it: ProviderFinder, signal = new AbortController().signal) =>
     await Array.fromAsync(it.find('cid', signal))
 
-  it('tells whom the DHT names, each once and not this node', async () => {
+  it('yields each provider from the DHT once, except this node', async () => {
     const it = finder(async function* () {
       yield* ['ann', 'self', 'ann', 'bob']
     })
     assert.deepEqual(await found(it), ['ann', 'bob'])
   })
 
-  it('looks for words of the name in the index, beside the cid: who keeps words knows their cids', async () => {
+  it('also searches the word index for the cid, using words of the file name', async () => {
     const searched: unknown[] = []
     const it = new ProviderFinder({
       clock: systemClock,
@@ -173,7 +176,7 @@ describe('ProviderFinder', () => {
     assert.ok(Buffer.byteLength(long?.text ?? '') <= 128, long?.text)
   })
 
-  it('goes on without a DHT that fails', async () => {
+  it('keeps the providers found so far if the DHT lookup fails', async () => {
     const it = finder(async function* () {
       yield 'ann'
       throw new Error('nobody there')

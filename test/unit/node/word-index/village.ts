@@ -1,5 +1,6 @@
 /**
- * Nodes with a word index whose requests go through the codec at once; time is turned by hand. Everybody may ask everybody.
+ * An in-memory cluster of word-index nodes. Requests pass through the codec without latency, time is advanced manually, and every
+ * node can reach every other.
  */
 import { setImmediate as turn } from 'node:timers/promises'
 import { seededRandom } from '../../../../src/base/random.ts'
@@ -33,17 +34,17 @@ export class Village {
   readonly stores: MemoryEntryStore[] = []
   readonly answerTimes: ResponseCpuBudget[] = []
   readonly requests: IndexMessage[] = []
-  /** Who was asked, in order. */
+  /** The recipient of each request, in order. */
   readonly asked: string[] = []
-  /** Stores under way at once, and the most there ever were. */
+  /** The current and maximum number of concurrent store requests. */
   readonly storing = { now: 0, most: 0 }
   readonly facts = { complete: true, providers: 512 }
   readonly #tasks = new Map<() => void, number>()
 
   static async of(count: number): Promise<Village> {
-    const village = new Village()
-    for (let i = 0; i < count; i++) await village.add()
-    return village
+    const cluster = new Village()
+    for (let i = 0; i < count; i++) await cluster.add()
+    return cluster
   }
 
   async add(): Promise<number> {
@@ -86,7 +87,7 @@ export class Village {
     this.nodes[node]?.onEntriesChanged()
   }
 
-  /** Turns the clock, and lets what was asked be answered. */
+  /** Advances the clock by `ms`, and lets pending requests complete. */
   async pass(ms: number): Promise<void> {
     const step = ms > 60_000 ? 5_000 : 500
     for (const end = this.now + ms; this.now < end; ) {
@@ -112,9 +113,9 @@ export class Village {
       isLiar: peer => liars.includes(peer),
       onSent: () => void sent++,
       onHits: (_from: string, hits: IndexHit[]) => {
-        const fitting = hits.filter(hit => matches(query, hit.entry))
-        for (const hit of fitting) names.add(hit.entry.name)
-        return fitting.length
+        const matching = hits.filter(hit => matches(query, hit.entry))
+        for (const hit of matching) names.add(hit.entry.name)
+        return matching.length
       },
       onDone: resolve
     }
@@ -145,12 +146,12 @@ export class VillageLinks implements IndexLinks {
   readonly number: number
   server: IndexServer | undefined
   isDead = false
-  readonly #village: Village
+  readonly #cluster: Village
   #onServer: (peer: string, isServer: boolean) => void = () => {}
 
-  constructor(number: number, village: Village) {
+  constructor(number: number, cluster: Village) {
     this.number = number
-    this.#village = village
+    this.#cluster = cluster
   }
 
   meet(other: number, isServer = true): void {
@@ -167,17 +168,17 @@ export class VillageLinks implements IndexLinks {
     options: { signal: AbortSignal; onSent?: ((bytes: number) => void) | undefined }
   ): Promise<IndexReply> {
     const bytes = encodeIndexMessage(message)
-    this.#village.requests.push(message)
-    this.#village.asked.push(peer)
+    this.#cluster.requests.push(message)
+    this.#cluster.asked.push(peer)
     options.onSent?.(bytes.length)
-    const { storing } = this.#village
+    const { storing } = this.#cluster
     if (message.type === 'store') storing.most = Math.max(storing.most, ++storing.now)
     await turn()
     if (message.type === 'store') storing.now--
-    const other = this.#village.links.find(({ number }) => peerId(number) === peer)
+    const other = this.#cluster.links.find(({ number }) => peerId(number) === peer)
     if (other === undefined || other.isDead || other.server === undefined) throw new Error('nobody there')
-    const answer = other.server.answer(peerId(this.number), decodeIndexMessage(bytes))
-    const reply = encodeIndexMessage(answer)
+    const response = other.server.answer(peerId(this.number), decodeIndexMessage(bytes))
+    const reply = encodeIndexMessage(response)
     return { message: decodeIndexMessage(reply), bytes: reply.length }
   }
 

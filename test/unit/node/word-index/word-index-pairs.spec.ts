@@ -5,7 +5,7 @@ import { peerId } from '../../search/flood/virtual-network.ts'
 import { cidOf } from '../../wire/samples.ts'
 import { Village } from './village.ts'
 
-/** Of one name, each with other content. */
+/** Returns `count` entries with the same name and different cids. */
 function files(name: string, count: number, from = 0): Entry[] {
   return Array.from({ length: count }, (_, i) => {
     const digest = new Uint8Array(32)
@@ -14,16 +14,16 @@ function files(name: string, count: number, from = 0): Entry[] {
   })
 }
 
-/** Eight servers that keep as much of some words as they may: 25 providers said 200 files each to all of them. */
-async function fullVillage(...words: string[]): Promise<Village> {
-  const village = await Village.of(8)
-  // They are new to each other, but have nothing to give yet.
-  await village.pass(2_000)
-  for (const word of words) fill(village, word)
-  return village
+/** Returns eight servers that are at their record limit for `words`: 25 providers have each stored 200 files on every server. */
+async function fullCluster(...words: string[]): Promise<Village> {
+  const cluster = await Village.of(8)
+  // Lets the nodes discover each other while they have no records to hand over.
+  await cluster.pass(2_000)
+  for (const word of words) fill(cluster, word)
+  return cluster
 }
 
-function fill(village: Village, word: string): void {
+function fill(cluster: Village, word: string): void {
   for (let i = 0; i < 25; i++) {
     const entries = files(`${word}.txt`, 200, 200 * i)
     const store = {
@@ -34,32 +34,32 @@ function fill(village: Village, word: string): void {
       nickname: '',
       addresses: []
     }
-    for (const { server } of village.links) {
-      const answer = server?.answer(peerId(100 + i), store)
-      assert.ok(answer?.type === 'stored' && answer.verdicts.every(verdict => verdict === 'stored'))
+    for (const { server } of cluster.links) {
+      const response = server?.answer(peerId(100 + i), store)
+      assert.ok(response?.type === 'stored' && response.verdicts.every(verdict => verdict === 'stored'))
     }
   }
 }
 
-describe('WordIndex: words that are full', () => {
+describe('WordIndex: words at the record limit', () => {
   const TEXT = 'live concert size:>1kB'
   const rare: Entry = { ...(files('live concert.txt', 1, 9_999)[0] as Entry), size: 5_000 }
-  const asked = (village: Village): string[] =>
-    village.requests.flatMap(message => (message.type === 'find' && message.text !== '' ? [message.key] : []))
+  const queriedKeys = (cluster: Village): string[] =>
+    cluster.requests.flatMap(message => (message.type === 'find' && message.text !== '' ? [message.key] : []))
 
-  it('are said, and looked up, in pairs @slow', async () => {
-    const village = await fullVillage('live', 'concert')
-    village.share(0, rare)
-    await village.pass(20_000)
-    const { 'full-words': full, 'published-pairs': pairs } = village.nodes[0]?.stats() ?? {}
+  it('are published and looked up in pairs @slow', async () => {
+    const cluster = await fullCluster('live', 'concert')
+    cluster.share(0, rare)
+    await cluster.pass(20_000)
+    const { 'full-words': full, 'published-pairs': pairs } = cluster.nodes[0]?.stats() ?? {}
     assert.deepEqual([full, pairs], [2, 1])
-    // No holder of one word alone has it, and the provider is not asked.
-    assert.equal(village.sum(), 8 * 10_000 + 5)
-    const before = asked(village).length
-    const { names, holders } = await village.lookUp(5, TEXT, [peerId(0)])
+    // No holder of a single word has the file, and the provider is not queried.
+    assert.equal(cluster.sum(), 8 * 10_000 + 5)
+    const before = queriedKeys(cluster).length
+    const { names, holders } = await cluster.lookUp(5, TEXT, [peerId(0)])
     assert.deepEqual(names, ['live concert.txt'])
     assert.ok(holders >= 3)
-    const keys = new Set(asked(village).slice(before))
+    const keys = new Set(queriedKeys(cluster).slice(before))
     assert.deepEqual(keys, new Set([['concert'], ['live'], ['live', 'concert']].map(wordKey)))
   })
 
@@ -68,28 +68,28 @@ describe('WordIndex: words that are full', () => {
     { full: 'concert', keys: [['concert'], ['live', 'concert'], ['live']] }
   ]
   for (const { full, keys } of oneFull) {
-    it(`come in no pair with a word that has room: it is found by that, when '${full}' is the full one @slow`, async () => {
-      const village = await fullVillage(full)
-      village.share(0, rare)
-      await village.pass(20_000)
-      const { 'full-words': words, 'published-pairs': pairs } = village.nodes[0]?.stats() ?? {}
+    it(`are not paired with a word below the limit, which finds the file by itself, when '${full}' is full @slow`, async () => {
+      const cluster = await fullCluster(full)
+      cluster.share(0, rare)
+      await cluster.pass(20_000)
+      const { 'full-words': words, 'published-pairs': pairs } = cluster.nodes[0]?.stats() ?? {}
       assert.deepEqual([words, pairs], [1, 0])
-      const before = asked(village).length
-      const { names, holders } = await village.lookUp(5, TEXT, [peerId(0)])
+      const before = queriedKeys(cluster).length
+      const { names, holders } = await cluster.lookUp(5, TEXT, [peerId(0)])
       assert.deepEqual(names, ['live concert.txt'])
       assert.ok(holders >= 3)
-      assert.deepEqual(new Set(asked(village).slice(before)), new Set(keys.map(wordKey)))
+      assert.deepEqual(new Set(queriedKeys(cluster).slice(before)), new Set(keys.map(wordKey)))
     })
   }
 
-  it('take their pairs back, too, when the file is gone @slow', async () => {
-    const village = await fullVillage('live', 'concert')
-    village.share(0, rare)
-    await village.pass(20_000)
-    village.stores[0]?.dropProvider(peerId(0))
-    village.nodes[0]?.onEntriesChanged()
-    await village.pass(20_000)
-    assert.equal(village.sum(), 8 * 10_000)
-    assert.deepEqual((await village.lookUp(5, TEXT, [peerId(0)])).names, [])
+  it('have their pairs withdrawn when the file is no longer shared @slow', async () => {
+    const cluster = await fullCluster('live', 'concert')
+    cluster.share(0, rare)
+    await cluster.pass(20_000)
+    cluster.stores[0]?.dropProvider(peerId(0))
+    cluster.nodes[0]?.onEntriesChanged()
+    await cluster.pass(20_000)
+    assert.equal(cluster.sum(), 8 * 10_000)
+    assert.deepEqual((await cluster.lookUp(5, TEXT, [peerId(0)])).names, [])
   })
 })

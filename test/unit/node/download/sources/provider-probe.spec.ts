@@ -47,7 +47,7 @@ describe('ProviderProbe', () => {
     { name: 'no answer', answer: new Error('gone'), has: null }
   ]
   for (const { name, answer, has } of cases) {
-    it(`classifies a provider that has ${name} as ${has}`, async () => {
+    it(`for a provider that has ${name}, returns ${has}`, async () => {
       const { check, state } = provider(answer)
       assert.equal(await check.has('peer', 'cid', NEVER), has)
       assert.deepEqual([state.isClosed, state.reached], [true, ['peer']])

@@ -27,7 +27,7 @@ function build(tree: FolderTree): ServedFile {
   return tree.find(tree.cid!)!
 }
 
-/** From nothing. A folder hides a file of the same name. */
+/** Builds the folder from scratch. A subfolder hides a file of the same name. */
 function fullBuild(files: Files, rule: ShardRule): Directory {
   const entries = new Map<string, DirectoryEntry>()
   const folders = new Map<string, Files>()
@@ -50,7 +50,7 @@ function fullBuild(files: Files, rule: ShardRule): Directory {
   return buildDirectory([...entries.values()], rule)
 }
 
-/** Breadth first, one request each. */
+/** Returns the folder's nodes in breadth-first order, requesting each node by its slot path. */
 async function nodesBySlots(folder: ServedFile): Promise<Uint8Array[]> {
   const nodes: Uint8Array[] = []
   const paths: number[][] = [[]]
@@ -62,7 +62,9 @@ async function nodesBySlots(folder: ServedFile): Promise<Uint8Array[]> {
   return nodes
 }
 
-/** Links of about 875 bytes: 300 of them reach the sharding threshold, and 1,200 the limit of a node. */
+/**
+ * Returns a name whose link takes about 875 bytes, so 300 links reach the sharding threshold and 1,200 reach the node size limit.
+ */
 function longName(i: number): string {
   return `${['a', 'é', '\uffee', '😀'][i % 4]}${i}`.padEnd(826, '-')
 }
@@ -73,7 +75,7 @@ describe('FolderTree: nodes', () => {
     { title: 'subfolders at the sharding threshold', count: 299, suffix: '/a', rule: isSharded },
     { title: 'subfolders at the threshold of version 0.1.0', count: 1_196, suffix: '/a', rule: wasSharded }
   ]) {
-    it(`are those of a full build, with ${title} @slow`, async () => {
+    it(`match a build from scratch, with ${title} @slow`, async () => {
       const hasShards = new Set<boolean>()
       for (let size = count - 12; size <= count + 12; size += 4) {
         const files: Files = new Map()
@@ -83,15 +85,15 @@ describe('FolderTree: nodes', () => {
           tree.set(`in/${path}`, fileOf(content))
         }
         for (let i = 0; i < size; i++) put(`${longName(i)}${suffix}`, Buffer.from(`${i}`))
-        // A file that is replaced, and a name that is both a file and a folder.
+        // Also covers a replaced file, and a name that is both a file and a folder.
         put(`${longName(0)}${suffix}`, Buffer.alloc(300))
         for (const end of ['', '/a']) put(`${longName(1)}${end}`, Buffer.from('x'))
         build(tree)
         for (const each of [isSharded, wasSharded]) {
           const { cid, digest, dagSize, nodes } = fullBuild(files, each)
-          const around = buildDirectory([{ name: 'in', codec: 'dag-pb', digest, dagSize, isFolder: true }])
-          assert.ok(tree.find(around.cid))
-          if (each === isSharded) assert.equal(tree.cid, around.cid)
+          const parent = buildDirectory([{ name: 'in', codec: 'dag-pb', digest, dagSize, isFolder: true }])
+          assert.ok(tree.find(parent.cid))
+          if (each === isSharded) assert.equal(tree.cid, parent.cid)
           assert.deepEqual(await tree.find(cid)!.innerNodes(), nodes)
           assert.deepEqual(await nodesBySlots(tree.find(cid)!), nodes)
           if (each === rule) hasShards.add(nodes.length > 1)
@@ -101,7 +103,7 @@ describe('FolderTree: nodes', () => {
     })
   }
 
-  it('give the cid of ipfs-unixfs-importer, with and without shards @slow', async () => {
+  it('have the same cid as in ipfs-unixfs-importer, with and without shards @slow', async () => {
     for (const [seed, count] of [900, 400, 700, 100].entries()) {
       const picked = fc.sample(fc.uniqueArray(fc.nat(1_500), { minLength: count, maxLength: count }), {
         seed,
@@ -114,7 +116,7 @@ describe('FolderTree: nodes', () => {
     }
   })
 
-  it('do not exist for a path without a shard', async () => {
+  it('are undefined for a slot path without a shard', async () => {
     const [small, large] = [new FolderTree(), new FolderTree()]
     small.set('a', fileOf(Buffer.from('a')))
     assert.equal(await build(small).directoryNode!([0]), undefined)

@@ -5,14 +5,14 @@ import { buildDirectory, cidText, sha256 } from '../../../../../src/content/inde
 import { FolderTree } from '../../../../../src/node/share/entries/folder-tree.ts'
 
 const CID = 'bafkreigh2akiscaildcqabsyg3dfr6chu3fgpregiymsck7e7aqa4s52zy'
-/** `x` and a line end. */
+/** A file that contains `x` and a newline. */
 const FILE = { cid: cidText('raw', sha256(Buffer.from('x\n'))), size: 2 }
 
-/** Turns of the event loop that somebody else gets. */
-async function turnsUntil(isOver: AbortSignal): Promise<number> {
-  let turns = 0
-  for (; !isOver.aborted; turns++) await nextTurn()
-  return turns
+/** Counts the event-loop ticks that other tasks get until `isOver` aborts. */
+async function ticksUntil(isOver: AbortSignal): Promise<number> {
+  let ticks = 0
+  for (; !isOver.aborted; ticks++) await nextTurn()
+  return ticks
 }
 
 describe('FolderTree', () => {
@@ -25,23 +25,23 @@ describe('FolderTree', () => {
     }
   })
 
-  it('makes the nodes of a large folder in turns with others, once for all who ask @slow', async () => {
+  it("yields to the event loop while encoding a large folder's nodes, and shares the result among concurrent callers @slow", async () => {
     const tree = new FolderTree()
     for (let i = 0; i < 4_000; i++) tree.set(`file ${i}`, { cid: CID, size: i })
     for (const _ of tree.build());
     const isOver = new AbortController()
-    const turns = turnsUntil(isOver.signal)
-    // On a slow machine, whatever this one is.
+    const ticks = ticksUntil(isOver.signal)
+    // Simulates a slow machine, regardless of the real speed.
     let ms = 0
     mock.method(performance, 'now', () => (ms += 5))
     const [one, other] = await Promise.all([1, 2].map(() => tree.find(tree.cid!)!.innerNodes()))
     mock.restoreAll()
     isOver.abort()
-    assert.ok((await turns) > 1)
+    assert.ok((await ticks) > 1)
     assert.equal(one, other)
   })
 
-  it('is the same folder whatever the order of the files', () => {
+  it('has the same cid regardless of insertion order', () => {
     const [one, other] = [new FolderTree(), new FolderTree()]
     const paths = Array.from({ length: 50 }, (_, i) => `folder ${i % 7}/file ${i}`)
     for (const path of paths) one.set(path, { cid: CID, size: 1 })
@@ -50,7 +50,7 @@ describe('FolderTree', () => {
     assert.equal(one.cid, other.cid)
   })
 
-  it('is served under the cid that version 0.1.0 gave it, too @slow', async () => {
+  it('is also served under the cid that version 0.1.0 computed @slow', async () => {
     const tree = new FolderTree()
     // More than 256 KiB of links, all to folders, which that version did not count.
     for (let i = 0; i < 5_000; i++) tree.set(`in/folder-${String(i).padStart(5, '0')}/a.txt`, FILE)
@@ -60,8 +60,8 @@ describe('FolderTree', () => {
     const [node, ...more] = await tree.find(earlier)!.innerNodes()
     assert.equal(cidText('dag-pb', sha256(node!)), earlier)
     assert.equal(more.length, 0)
-    // The folder around it had another cid, too.
-    const around = buildDirectory([
+    // The parent folder also had a different cid in that version.
+    const parent = buildDirectory([
       {
         name: 'in',
         codec: 'dag-pb',
@@ -70,7 +70,7 @@ describe('FolderTree', () => {
         isFolder: true
       }
     ])
-    assert.deepEqual(await tree.find(around.cid)!.innerNodes(), around.nodes)
-    assert.notEqual(tree.cid, around.cid)
+    assert.deepEqual(await tree.find(parent.cid)!.innerNodes(), parent.nodes)
+    assert.notEqual(tree.cid, parent.cid)
   })
 })

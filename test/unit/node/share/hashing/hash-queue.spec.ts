@@ -14,7 +14,7 @@ const hasher: HashQueuePorts['hasher'] = { hash: async () => digests, pause: () 
 const clock = completeClock({ now: () => 1_000_000 })
 const signal = new AbortController().signal
 const old: FileMetadata = { absolute: '/s/old', size: 1, mtimeNs: 0n, inode: 1n, birthtimeNs: 0n }
-/** Written this moment. */
+/** A file that was modified just now. */
 const fresh: FileMetadata = { ...old, absolute: '/s/fresh', mtimeNs: 1_000_000n * 1_000_000n }
 
 function outcomeOf(queue: HashQueue, file: FileMetadata): Promise<HashOutcome> {
@@ -22,7 +22,7 @@ function outcomeOf(queue: HashQueue, file: FileMetadata): Promise<HashOutcome> {
 }
 
 describe('HashQueue', () => {
-  it('hashes a file 200 ms after it was last written, whenever that was noticed, and looks at it twice', async () => {
+  it('hashes a file at the first check that is at least 200 ms after its last write, regardless of when it was queued', async () => {
     mock.timers.enable({ apis: ['setInterval'] })
     try {
       let now = 1_000_000
@@ -39,7 +39,7 @@ describe('HashQueue', () => {
       })
       const hashed: string[] = []
       for (const file of files) void outcomeOf(queue, file).then(() => hashed.push(`${file.absolute} ${now}`))
-      for (let look = 0; look < 5; look++) {
+      for (let check = 0; check < 5; check++) {
         now += 50
         mock.timers.tick(50)
         await turn()
@@ -51,18 +51,18 @@ describe('HashQueue', () => {
     }
   })
 
-  it('goes on after a look that threw, and tells of it @slow', async () => {
+  it('reports an error thrown by a metadata check, and continues @slow', async () => {
     const errors: unknown[] = []
     const bug = new Error('a bug')
-    const looks = [() => Promise.reject(bug), async () => fresh]
-    const scanner = { facts: () => looks[errors.length]!() }
+    const checks = [() => Promise.reject(bug), async () => fresh]
+    const scanner = { facts: () => checks[errors.length]!() }
     const queue = new HashQueue({ scanner, hasher, clock, onError: error => errors.push(error) })
     assert.deepEqual(await outcomeOf(queue, fresh), { kind: 'hashed', file: fresh, digests })
     assert.deepEqual(errors, [bug])
     queue.stop()
   })
 
-  it('goes on after a file whose owner threw, and tells of it', async () => {
+  it('reports an error thrown by a `done` callback, and continues', async () => {
     const errors: unknown[] = []
     const bug = new Error('a bug')
     const scanner = { facts: async () => undefined }
