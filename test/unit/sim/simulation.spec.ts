@@ -152,7 +152,7 @@ describe('a virtual flood', () => {
 
 describe('virtual liars', () => {
   for (const gang of [false, true]) {
-    it(`are found out${gang ? ' although they are a gang' : ''}: hardly an invention is shown, and what exists is found @slow`, () => {
+    it(`are detected${gang ? ' although they are a gang' : ''}, so few fakes are shown and real files are found @slow`, () => {
       const report = reportOf({ nodes: 400, seed: 2, spammers: 0.3, gang, strategies: [AUTO], queries: 20 })
       const [singleton, rare, , none] = report.strategies[0]?.classes ?? []
       // Files that only liars announced and signed are shown, and count as fakes here.

@@ -16,13 +16,13 @@ import { run, type ScriptedSource } from './virtual-sources.ts'
 
 const MIB = 1024 * 1024
 
-function some(size: number, ...blocks: number[]): Bitset {
+function bitsetOf(size: number, ...blocks: number[]): Bitset {
   const set = new Bitset(size)
   for (const block of blocks) set.add(block)
   return set
 }
 
-/** Flags that count how often they are looked at. */
+/** A bitset that counts the calls to `has`. */
 class CountedBitset extends Bitset {
   looks = 0
 
@@ -39,13 +39,13 @@ function requested(swarm: Swarm, now: number): Map<string, number[]> {
 }
 
 describe('Swarm', () => {
-  it('is covered when its sources have all that is missing, together', () => {
-    const swarm = new Swarm({ blocks: 4, done: some(4, 0) }, seededRandom(1))
+  it('is covered when its sources together have every missing block', () => {
+    const swarm = new Swarm({ blocks: 4, done: bitsetOf(4, 0) }, seededRandom(1))
     assert.equal(swarm.isCovered, false)
-    swarm.addSource('ann', some(4, 0, 1), 0)
-    swarm.addSource('bob', some(4, 2), 0)
+    swarm.addSource('ann', bitsetOf(4, 0, 1), 0)
+    swarm.addSource('bob', bitsetOf(4, 2), 0)
     assert.equal(swarm.isCovered, false)
-    swarm.onHave('bob', some(4, 2, 3))
+    swarm.onHave('bob', bitsetOf(4, 2, 3))
     assert.equal(swarm.isCovered, true)
     swarm.removeSource('ann')
     assert.equal(swarm.isCovered, false)
@@ -62,7 +62,7 @@ describe('Swarm', () => {
     assert.ok(wasted <= 4, `${wasted} blocks came twice`)
   })
 
-  it('does not wait for the slowest at the end', () => {
+  it('does not wait for the slowest source at the end', () => {
     const scripts = [
       { peer: 'fast', rate: 8 * MIB },
       { peer: 'slow', rate: MIB / 16 }
@@ -71,7 +71,7 @@ describe('Swarm', () => {
     assert.ok(now < 11_000, `took ${now} ms; one block of the slow source alone takes 16 s`)
   })
 
-  it('drops who sends a wrong block, keeps its good ones and ends without it', () => {
+  it('drops a source that sends a bad block, and completes without it', () => {
     const scripts: ScriptedSource[] = [
       { peer: 'good', rate: 4 * MIB },
       { peer: 'liar', rate: 4 * MIB, answer: block => (block % 5 === 0 ? 'bad' : 'good') }
@@ -81,7 +81,7 @@ describe('Swarm', () => {
     assert.deepEqual(dropped, [{ peer: 'liar', reason: 'bad-block' }])
   })
 
-  it('asks another for a wrong block whose sender has left', () => {
+  it('requests a bad block from another source after its sender has left', () => {
     const swarm = new Swarm({ blocks: 1 }, seededRandom(1))
     swarm.addSource('liar', 'all', 0)
     swarm.tick(0)
@@ -92,7 +92,7 @@ describe('Swarm', () => {
     assert.deepEqual(requested(swarm, 5).get('good'), [0])
   })
 
-  it('gives the blocks of a silent source to another after 5 s', () => {
+  it('reassigns the blocks of a silent source after 5 s', () => {
     const scripts: ScriptedSource[] = [
       { peer: 'good', rate: MIB },
       { peer: 'mute', rate: MIB, answer: () => 'silent' }
@@ -115,13 +115,13 @@ describe('Swarm', () => {
     assert.deepEqual(Array.from({ length: 5 }, secondsUntilDropped), [5, 10, 20, 30, 30])
   })
 
-  it('does not drop a slow source that sends all the time', () => {
+  it('does not drop a slow source that keeps sending', () => {
     const { swarm, dropped } = run([{ peer: 'slow', rate: 40_000 }], { blocks: 3 })
     assert.ok(swarm.isDone)
     assert.deepEqual(dropped, [])
   })
 
-  it('blames nobody for a silence in which it did not run itself', () => {
+  it('does not time out sources for a period in which it was not ticked', () => {
     const swarm = new Swarm({ blocks: 4 }, seededRandom(1))
     swarm.addSource('ann', 'all', 0)
     swarm.tick(0)
@@ -131,9 +131,9 @@ describe('Swarm', () => {
     )
   })
 
-  it('asks partial sources only for what they have, and ends with all parts', () => {
-    const lower = some(10, 0, 1, 2, 3, 4)
-    const upper = some(10, 5, 6, 7, 8, 9)
+  it('requests only the blocks that partial sources have, and completes from them', () => {
+    const lower = bitsetOf(10, 0, 1, 2, 3, 4)
+    const upper = bitsetOf(10, 5, 6, 7, 8, 9)
     const { swarm, sent } = run(
       [
         { peer: 'low', rate: MIB, have: lower },
@@ -146,22 +146,22 @@ describe('Swarm', () => {
     assert.deepEqual(sent.get('up')?.toSorted(), [5, 6, 7, 8, 9])
   })
 
-  it('asks a partial source for what it has got since', () => {
+  it('requests blocks that a partial source announces later', () => {
     const swarm = new Swarm({ blocks: 4 }, seededRandom(1))
-    swarm.addSource('ann', some(4), 0)
+    swarm.addSource('ann', bitsetOf(4), 0)
     assert.equal(requested(swarm, 0).size, 0)
-    swarm.onHave('ann', some(4, 2))
+    swarm.onHave('ann', bitsetOf(4, 2))
     assert.deepEqual(requested(swarm, 1).get('ann'), [2])
   })
 
-  it('asks for the rarest block first', () => {
+  it('requests the rarest block first', () => {
     const swarm = new Swarm({ blocks: 8 }, seededRandom(3))
-    swarm.addSource('ann', some(8, 0, 1, 2, 3, 4, 5, 6, 7), 0)
-    swarm.addSource('bob', some(8, 0, 1, 2, 3, 4, 6, 7), 0)
+    swarm.addSource('ann', bitsetOf(8, 0, 1, 2, 3, 4, 5, 6, 7), 0)
+    swarm.addSource('bob', bitsetOf(8, 0, 1, 2, 3, 4, 6, 7), 0)
     assert.equal(requested(swarm, 0).get('ann')?.[0], 5)
   })
 
-  it('looks at a bounded number of blocks at once, and comes to the last one all the same', () => {
+  it('scans a bounded number of blocks per tick, but still reaches the last one', () => {
     const blocks = 5 * PICK_STEPS
     for (const sequential of [true, false]) {
       const have = new CountedBitset(blocks)
@@ -171,18 +171,18 @@ describe('Swarm', () => {
       swarm.readAt(reader, 0)
       swarm.addSource('ann', have, 0)
       let ticks = 0
-      for (let asked: number[] | undefined; asked === undefined; ticks++) {
+      for (let requests: number[] | undefined; requests === undefined; ticks++) {
         have.looks = 0
-        asked = requested(swarm, ticks * 250).get('ann')
-        // For each block of its window one search for the reader and one for the file.
+        requests = requested(swarm, ticks * 250).get('ann')
+        // Each slot in the source's window takes one search for the reader and one for the file.
         assert.ok(have.looks <= START_WINDOW * 2 * PICK_STEPS, `${have.looks} looks`)
-        if (asked !== undefined) assert.deepEqual(asked, [blocks - 1])
+        if (requests !== undefined) assert.deepEqual(requests, [blocks - 1])
       }
       assert.ok(ticks <= 6, `${ticks} ticks`)
     }
   })
 
-  it('asks in the order of the file when told to', () => {
+  it('requests blocks in file order in sequential mode', () => {
     const { sent } = run([{ peer: 'ann', rate: 4 * MIB }], { blocks: 12, sequential: true })
     assert.deepEqual(
       sent.get('ann'),
@@ -190,12 +190,12 @@ describe('Swarm', () => {
     )
   })
 
-  it('never asks for blocks that are on disk', () => {
-    const { sent } = run([{ peer: 'ann', rate: 4 * MIB }], { blocks: 6, done: some(6, 0, 2, 4) })
+  it('never requests blocks that are already on disk', () => {
+    const { sent } = run([{ peer: 'ann', rate: 4 * MIB }], { blocks: 6, done: bitsetOf(6, 0, 2, 4) })
     assert.deepEqual(sent.get('ann')?.toSorted(), [1, 3, 5])
   })
 
-  it('asks a busy source again later', () => {
+  it('retries a busy source later', () => {
     const { swarm, now } = run(
       [{ peer: 'busy', rate: MIB, answer: (_, at) => (at < 3_000 ? 'busy' : 'good') }],
       { blocks: 2 }
@@ -204,12 +204,12 @@ describe('Swarm', () => {
     assert.ok(now >= 5_000 && now < 8_000, `took ${now} ms`)
   })
 
-  it('drops a source that twice refuses what it claims to have', () => {
+  it('drops a source that twice refuses blocks that it claims to have', () => {
     const { dropped } = run([{ peer: 'boaster', rate: MIB, answer: () => 'refused' }], { blocks: 8 }, 5_000)
     assert.deepEqual(dropped, [{ peer: 'boaster', reason: 'not-found' }])
   })
 
-  it('cancels the second copy of a block of the end game', () => {
+  it('cancels the duplicate request for a block in the endgame', () => {
     const swarm = new Swarm({ blocks: 1 }, seededRandom(1))
     swarm.addSource('ann', 'all', 0)
     swarm.tick(0)
@@ -220,14 +220,14 @@ describe('Swarm', () => {
     assert.equal(swarm.onBlock('ann', 0, 1_700), false)
   })
 
-  it('bounds what is asked of one source, of all, and their number', () => {
+  it('limits the requests per source, the requests in total and the number of sources', () => {
     const swarm = new Swarm({ blocks: 1_000 }, seededRandom(1))
     for (let i = 0; i < MAX_SOURCES + 5; i++) swarm.addSource(`p${i}`, 'all', 0)
     assert.equal(swarm.sources(0).length, MAX_SOURCES)
     for (let i = 0; i < 5; i++) swarm.onBytes('p0', 100 * MIB, i * 100)
-    const asked = requested(swarm, 500)
-    assert.ok((asked.get('p0')?.length ?? 0) <= MAX_SOURCE_WINDOW)
-    assert.equal([...asked.values()].flat().length, MAX_IN_FLIGHT_BLOCKS)
+    const requests = requested(swarm, 500)
+    assert.ok((requests.get('p0')?.length ?? 0) <= MAX_SOURCE_WINDOW)
+    assert.equal([...requests.values()].flat().length, MAX_IN_FLIGHT_BLOCKS)
   })
 
   it('stops requesting while received blocks wait to be verified', () => {
@@ -245,20 +245,20 @@ describe('Swarm', () => {
     assert.ok(requested(swarm, 50).has('ann'))
   })
 
-  /** Blocks that lie with a source of this rate and round trip in the middle of a long file. */
+  /** Returns the peak number of blocks in flight to a source with this rate and round-trip time, midway through a long file. */
   function windowAt(rate: number, roundTripMs: number): number {
     const swarm = new Swarm({ blocks: 3_000 }, seededRandom(1))
     swarm.addSource('ann', 'all', 0)
     swarm.onRoundTrip('ann', roundTripMs)
-    const asked: number[] = []
+    const requests: number[] = []
     let [credit, most] = [0, 0]
     for (let now = 0; now < 30_000; now += 10) {
-      asked.push(...(requested(swarm, now).get('ann') ?? []))
-      if (now >= 20_000) most = Math.max(most, asked.length)
-      // The next block is on its way before the last one has come, so the line never rests.
+      requests.push(...(requested(swarm, now).get('ann') ?? []))
+      if (now >= 20_000) most = Math.max(most, requests.length)
+      // Requests are pipelined, so the link is never idle.
       swarm.onBytes('ann', rate / 100, now)
       for (credit += rate / 100; credit >= BLOCK_BYTES; credit -= BLOCK_BYTES)
-        swarm.onBlock('ann', asked.shift() as number, now)
+        swarm.onBlock('ann', requests.shift() as number, now)
     }
     return most
   }
@@ -272,26 +272,26 @@ describe('Swarm', () => {
     { rate: 80 * MIB, roundTripMs: 1, expect: MAX_SOURCE_WINDOW }
   ]
   for (const { rate, roundTripMs, expect } of windows) {
-    it(`has ${expect} blocks asked of a source with ${rate / MIB} MiB/s and ${roundTripMs} ms`, () => {
+    it(`keeps ${expect} blocks in flight for a source with ${rate / MIB} MiB/s and ${roundTripMs} ms`, () => {
       assert.equal(windowAt(rate, roundTripMs), expect)
     })
   }
 
-  it('asks less of a source that becomes slow, and more when it is quick again', () => {
+  it('shrinks the window of a source that slows down, and grows it when the source recovers', () => {
     const rateAt = (now: number): number => (now > 10_000 && now < 90_000 ? MIB / 16 : 20 * MIB)
     const swarm = new Swarm({ blocks: 1_000 }, seededRandom(1))
     swarm.addSource('ann', 'all', 0)
     swarm.onRoundTrip('ann', 20)
-    const asked: number[] = []
+    const requests: number[] = []
     const seen = new Map<number, number>()
     let credit = 0
     for (let now = 0; now <= 99_500; now += 10) {
-      asked.push(...(requested(swarm, now).get('ann') ?? []))
-      seen.set(now, asked.length)
+      requests.push(...(requested(swarm, now).get('ann') ?? []))
+      seen.set(now, requests.length)
       const bytes = rateAt(now) / 100
       swarm.onBytes('ann', bytes, now)
       for (credit += bytes; credit >= BLOCK_BYTES; credit -= BLOCK_BYTES)
-        swarm.onBlock('ann', asked.shift() as number, now)
+        swarm.onBlock('ann', requests.shift() as number, now)
     }
     assert.deepEqual(
       [9_500, 89_500, 99_500].map(now => seen.get(now)),
@@ -299,7 +299,7 @@ describe('Swarm', () => {
     )
   })
 
-  it('ends for any mix of sources as long as one honest one has everything', () => {
+  it('completes with any mix of sources, provided that one honest source has every block', () => {
     const answers = ['good', 'bad', 'silent', 'refused', 'busy'] as const
     const hostile = fc.record({
       rate: fc.integer({ min: 20_000, max: 20 * MIB }),
@@ -326,7 +326,7 @@ describe('Swarm', () => {
 })
 
 describe('Swarm with readers', () => {
-  it('asks for what lies before a reader first, then as ever', () => {
+  it('requests the blocks ahead of a reader first, then resumes the normal order', () => {
     const swarm = new Swarm({ blocks: 10, sequential: true }, seededRandom(1))
     swarm.readAt(Symbol('reader'), 8)
     swarm.addSource('ann', 'all', 0)
@@ -335,15 +335,15 @@ describe('Swarm with readers', () => {
     assert.equal(requested(swarm, 100).get('ann')?.[0], 0)
   })
 
-  it('serves the reader first that comes to a missing block soonest', () => {
-    const swarm = new Swarm({ blocks: 10, done: some(10, 2, 3) }, seededRandom(1))
+  it('prioritises the reader that is closest to a missing block', () => {
+    const swarm = new Swarm({ blocks: 10, done: bitsetOf(10, 2, 3) }, seededRandom(1))
     swarm.readAt(Symbol('far'), 2)
     swarm.readAt(Symbol('near'), 7)
     swarm.addSource('ann', 'all', 0)
     assert.deepEqual(requested(swarm, 0).get('ann'), [7, 8])
   })
 
-  it('drops what was asked for elsewhere when a reader jumps, but not what is on its way', () => {
+  it('cancels queued requests when a reader seeks, but not the block being received', () => {
     const swarm = new Swarm({ blocks: 30, sequential: true }, seededRandom(1))
     const reader = Symbol('reader')
     swarm.addSource('ann', 'all', 0)
@@ -358,20 +358,20 @@ describe('Swarm with readers', () => {
     assert.equal(requested(swarm, 100).get('ann')?.[0], 1)
   })
 
-  it('asks a second source for the block before a reader when the first is slow', () => {
+  it('requests a reader’s next block from a second source if the first is slow', () => {
     const swarm = new Swarm({ blocks: 100 }, seededRandom(1))
     swarm.readAt(Symbol('reader'), 0)
-    swarm.addSource('slow', some(100, 0), 0)
+    swarm.addSource('slow', bitsetOf(100, 0), 0)
     assert.deepEqual(requested(swarm, 0).get('slow'), [0])
     swarm.addSource('fast', 'all', 1_500)
     assert.equal(requested(swarm, 1_500).get('fast')?.[0], 0)
   })
 
-  it('asks for no more blocks than it may', () => {
+  it('requests no more blocks than the caller allows', () => {
     const swarm = new Swarm({ blocks: 100 }, seededRandom(1))
     for (const peer of ['ann', 'bob', 'cleo']) swarm.addSource(peer, 'all', 0)
-    const asked = (mayAsk: number): number =>
-      swarm.tick(0, mayAsk).flatMap(action => (action.kind === 'request' ? action.blocks : [])).length
-    assert.deepEqual([asked(0), asked(1), asked(3), asked(100)], [0, 1, 3, 2])
+    const requests = (maxRequests: number): number =>
+      swarm.tick(0, maxRequests).flatMap(action => (action.kind === 'request' ? action.blocks : [])).length
+    assert.deepEqual([requests(0), requests(1), requests(3), requests(100)], [0, 1, 3, 2])
   })
 })

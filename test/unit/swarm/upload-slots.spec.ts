@@ -9,7 +9,7 @@ import {
 import { UploadSlots } from '../../../src/swarm/index.ts'
 
 describe('UploadSlots', () => {
-  it('serves as many peers as it has slots and tells the others their place', () => {
+  it('serves as many peers as it has slots, and returns a queue position to the rest', () => {
     const slots = new UploadSlots(2)
     assert.deepEqual(slots.ask('ann', 0), { kind: 'go' })
     assert.deepEqual(slots.ask('bob', 0), { kind: 'go' })
@@ -18,7 +18,7 @@ describe('UploadSlots', () => {
     assert.deepEqual(slots.ask('ann', 1), { kind: 'go' })
   })
 
-  it('gives a free slot to the first in the queue, not to the first who asks', () => {
+  it('gives a free slot to the head of the queue, not to the next peer that requests one', () => {
     const slots = new UploadSlots(1)
     slots.ask('ann', 0)
     slots.ask('bob', 0)
@@ -29,7 +29,7 @@ describe('UploadSlots', () => {
     assert.deepEqual(slots.ask('cleo', 2), { kind: 'busy', position: 1 })
   })
 
-  it('takes a slot back after its turn, but only while others wait', () => {
+  it('reclaims a slot after its time slice, but only if other peers are waiting', () => {
     const slots = new UploadSlots(1)
     for (let now = 0; now <= 2 * SLOT_TIME_SLICE_MS; now += 1_000) slots.ask('ann', now)
     assert.deepEqual(slots.ask('ann', 2 * SLOT_TIME_SLICE_MS), { kind: 'go' })
@@ -38,7 +38,7 @@ describe('UploadSlots', () => {
     assert.deepEqual(slots.ask('bob', 2 * SLOT_TIME_SLICE_MS + 2), { kind: 'go' })
   })
 
-  it('forgets who holds a slot or a place and does not ask again', () => {
+  it('expires idle slots and queue positions', () => {
     const slots = new UploadSlots(1)
     slots.ask('ann', 0)
     slots.ask('bob', 0)
@@ -46,7 +46,7 @@ describe('UploadSlots', () => {
     assert.deepEqual(slots.ask('cleo', QUEUE_IDLE_MS + 1), { kind: 'go' })
   })
 
-  it('keeps a slot whose blocks are still going out', () => {
+  it('keeps a slot whose blocks are still being sent', () => {
     const slots = new UploadSlots(1)
     slots.ask('ann', 0)
     slots.work('ann', 'begins', 0)
@@ -54,7 +54,7 @@ describe('UploadSlots', () => {
     assert.deepEqual(slots.ask('bob', SLOT_IDLE_MS + 1), { kind: 'busy', position: 1 })
   })
 
-  it('gives the slot of a peer that has all it asked for to one that waits, the longest resting first', () => {
+  it('gives the slot of the longest-idle peer to a waiting peer after the grace period', () => {
     const slots = new UploadSlots(2)
     for (const [at, peer] of ['ann', 'bob'].entries()) {
       slots.ask(peer, at)
@@ -67,7 +67,7 @@ describe('UploadSlots', () => {
     assert.deepEqual(slots.ask('ann', SLOT_GRACE_MS + 2), { kind: 'busy', position: 1 })
   })
 
-  it('leaves the slot of a peer that rests to it while nobody waits, and when one of its streams works', () => {
+  it('lets a peer keep its slot while one of its streams is active or no peer is waiting', () => {
     const slots = new UploadSlots(1)
     slots.ask('ann', 0)
     slots.work('ann', 'begins', 0)

@@ -1,5 +1,5 @@
 /**
- * Scripted sources in virtual time: each sends what it was asked, in order, at its own rate.
+ * Scripted sources in virtual time. Each sends the requested blocks in order, at its own rate.
  */
 import { seededRandom } from '../../../src/base/random.ts'
 import { type BlockAvailability, Swarm, type SwarmOptions } from '../../../src/swarm/index.ts'
@@ -7,17 +7,17 @@ import { BLOCK_BYTES } from '../../../src/wire/limits.ts'
 
 export interface ScriptedSource {
   peer: string
-  /** Bytes/s. */
+  /** The upload rate, in bytes/s. */
   rate: number
   have?: BlockAvailability
-  /** What it does with a block: sends it, sends wrong bytes, says nothing, or refuses. */
+  /** Returns how the source handles a block request: it sends the block, sends bad bytes, stays silent, refuses or is busy. */
   answer?: (block: number, now: number) => 'good' | 'bad' | 'silent' | 'refused' | 'busy'
 }
 
 export interface Run {
   swarm: Swarm
   now: number
-  /** Good blocks that each source sent, twice sent ones included. */
+  /** The good blocks that each source sent, including duplicates. */
   sent: Map<string, number[]>
   dropped: Array<{ peer: string; reason: string }>
 }
@@ -25,7 +25,7 @@ export interface Run {
 const STEP_MS = 50
 const CHUNK_BYTES = 64 * 1024
 
-/** Runs a download to its end, or to `untilMs`. */
+/** Runs a download until it completes or `untilMs` is reached. */
 export function run(scripts: ScriptedSource[], options: SwarmOptions, untilMs = 600_000, seed = 7): Run {
   const swarm = new Swarm(options, seededRandom(seed))
   const queues = new Map(

@@ -8,7 +8,7 @@ const write = (pipe: Pipe<unknown>, length: number, now: number) =>
 const read = (pipe: Pipe<unknown>, now: number) =>
   pipe.read(now).reduce((sum, { bytes }) => sum + bytes.length, 0)
 
-describe('an emulated line', () => {
+describe('an emulated link', () => {
   it('delays every write by the same time, however many are in flight', () => {
     const pipe = new Pipe({ delayMs: 50, rate: Number.POSITIVE_INFINITY })
     for (const now of [0, 1, 2]) write(pipe, 1_000_000, now)
@@ -29,7 +29,7 @@ describe('an emulated line', () => {
     assert.deepEqual([read(pipe, 100), read(pipe, 105)], [10_000, 990_000])
   })
 
-  it('holds data during a cut, and sends it at its rate afterwards', () => {
+  it('holds data during an outage, and sends it at its rate afterwards', () => {
     const pipe = new Pipe({ delayMs: 0, rate: 100_000 })
     pipe.cut()
     write(pipe, 100_000, 0)
@@ -38,7 +38,7 @@ describe('an emulated line', () => {
     assert.deepEqual([read(pipe, 5_500), read(pipe, 6_000)], [50_000, 50_000])
   })
 
-  it('loses and reorders nothing, whatever happens to the line', () => {
+  it('never loses or reorders data, however the link conditions change', () => {
     const conditions = fc.record({ delayMs: fc.nat(200), rate: fc.integer({ min: 100, max: 1e6 }) })
     const step = fc.oneof(fc.uint8Array({ maxLength: 300 }), conditions, fc.constantFrom('cut', 'restore'))
     fc.assert(
@@ -68,7 +68,7 @@ describe('an emulated line', () => {
 })
 
 describe('a trace', () => {
-  it('keeps the latest messages in order, and refuses a period of which some were dropped', () => {
+  it('keeps the latest messages in order, and throws for a period whose messages were partly dropped', () => {
     const trace = new Trace(3)
     const times = (since: number) => trace.since(since).map(({ at }) => at)
     for (const at of [1, 2]) trace.add({ at, from: 0, to: 1, protocol: '/a/1', type: 'ping', bytes: 1 })

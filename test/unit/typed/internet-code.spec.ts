@@ -8,7 +8,7 @@ const LAN = '4821-apricot-fox-violin'
 const INTERNET = '4821-apricot-laptop-fox-violin'
 
 describe('an Internet code', () => {
-  it('has a second address word, and only it has a topic', () => {
+  it('has a second address word and, unlike a LAN code, a topic', () => {
     const code = newCode({ next: Math.random, bytes: length => randomBytes(length) }, 'internet')
     assert.deepEqual(readCode(formatCode(code)), code)
     assert.deepEqual(readCode(INTERNET), { address: '4821-apricot-laptop', secret: 'fox-violin' })
@@ -44,11 +44,11 @@ describe('an Internet code', () => {
     `laptop-${LAN}`,
     'use 4821 apricot fox violin laptop'
   ])
-    it(`is not made of a LAN code by ${JSON.stringify(text)}`, () => {
+    it(`is not formed from a LAN code and adjacent text in ${JSON.stringify(text)}`, () => {
       assert.equal(parseTarget(text).text, LAN)
     })
 
-  it('counts as one of several beside a LAN code', () => {
+  it('is flagged as one of several codes if the text also has a LAN code', () => {
     assert.deepEqual(parseTarget(`${LAN} or ${INTERNET}`), {
       kind: 'code',
       text: INTERNET,
@@ -56,14 +56,14 @@ describe('an Internet code', () => {
     })
   })
 
-  it('is hidden whole in logs, however it was typed', () => {
+  it('is fully redacted in logs, however it was typed', () => {
     for (const separator of ['-', ' ', '%20', '+'])
       assert.equal(withoutSecrets(`get ${INTERNET.replaceAll('-', separator)} failed`), 'get [hidden] failed')
     assert.equal(withoutSecrets('get 4821-apricot-laptop-fox-vviolinn'), 'get [hidden]')
     assert.equal(withoutSecrets(`get ${LAN} failed`), 'get [hidden] failed')
   })
 
-  it('brings the DHT of a pasted command along', () => {
+  it('can be pasted as a command, from which the --rendezvous addresses are read', () => {
     assert.deepEqual(rendezvousIn(`get ${INTERNET} --bootstrap a:1 --rendezvous b:2 --rendezvous=c:3`), [
       'b:2',
       'c:3'

@@ -12,8 +12,8 @@ const PEER = '12D3KooWBtp1AcgwQyaJ7ZWyKQ3HRDUYdKdUqYjzJNqRj5nXXRYL'
 const CODE = '4821-apricot-fox-violin'
 const LINK = { cid: CID, name: 'Photos', size: 7, addresses: [`/ip4/10.0.0.1/tcp/4801/p2p/${PEER}`] }
 
-describe('what people type or paste', () => {
-  it('is a whole link, at whatever width it was wrapped', () => {
+describe('parsing typed or pasted text', () => {
+  it('recovers a complete link at any line-wrap width', () => {
     const key = new Uint8Array(32).map((_, i) => i * 37)
     for (const name of ['Photos', 'beach day.jpeg', 'a_rather_long_name_of_a_folder_without_any_spaces'])
       for (const link of [formatPlainLink({ ...LINK, name }), formatEncryptedLink({ ...LINK, name, key })])
@@ -21,7 +21,7 @@ describe('what people type or paste', () => {
           for (const gap of ['\n', '\r\n> ', ' ']) {
             const text = link.replace(new RegExp(`.{${width}}(?=.)`, 'g'), `$&${gap}`)
             assert.equal(parseText(text).text, link, text)
-            // After a full last line, only the reader can tell that the next word is no part of the name.
+            // If the last line is full width, the parser cannot tell whether the next word is part of the name.
             if (link.length % width !== 0) assert.equal(parseText(`${text}\nthanks`).text, link, text)
           }
   })
@@ -35,14 +35,14 @@ describe('what people type or paste', () => {
       }
   })
 
-  it('does not choose among several links or codes', () => {
+  it('flags text that contains several links or codes', () => {
     const other = formatPlainLink({ ...LINK, name: 'Films' })
     for (const text of [`${formatPlainLink(LINK)}\n${other}`, `${CODE} or 1234-fox-fox-fox`])
       assert.partialDeepStrictEqual(parseText(text), { isOneOfSeveral: true })
     assert.partialDeepStrictEqual(parseText(`${CODE}\np2pnode get ${CODE}`), { isOneOfSeveral: false })
   })
 
-  it('is a name, unless it resembles a code', () => {
+  it('treats text as a name unless it resembles a code or a cid', () => {
     const names = [
       'Makefile',
       '01 intro song.mp3',
@@ -65,12 +65,12 @@ describe('what people type or paste', () => {
     assert.equal(parseText(`holiday cid:${CID}`).kind, 'words')
   })
 
-  it('is a code without its separators', () => {
+  it('recognises a code without its separators', () => {
     for (const text of ['4821apricotfoxviolin', '4821 ApricotFoxViolin', 'get 4821apricotfoxvoilin now'])
       assert.partialDeepStrictEqual(parseText(text), { kind: 'code', text: CODE })
   })
 
-  it('is no query if it consists of parts of a code', () => {
+  it('never treats parts of a code as a query', () => {
     const parts = [
       'voicemail-wielder',
       '“Voicemail_Wielder”.',
@@ -86,7 +86,7 @@ describe('what people type or paste', () => {
     for (const text of parts) assert.equal(parseText(text).kind, 'code', text)
   })
 
-  it('is a query if it only shares words with a code', () => {
+  it('treats text as a query if it only shares words with a code', () => {
     const queries = [
       '2024-family',
       '2019 zebra safari',
@@ -107,7 +107,7 @@ describe('what people type or paste', () => {
     for (const text of queries) assert.equal(parseText(text).kind, 'words', text)
   })
 
-  it('is no query if it is a short piece of a key or an invitation', () => {
+  it('rarely treats a short fragment of a key or an invitation as a query', () => {
     for (const length of [24, 30, 36]) {
       const pieces = Array.from({ length: 1_000 }, (_, i) =>
         createHash('sha256').update(String(i)).digest('base64url').slice(0, length)
@@ -131,14 +131,14 @@ describe('what people type or paste', () => {
     for (const name of names) assert.equal(parseText(name).kind, 'words', name)
   })
 
-  it('gives the addresses of a pasted command', () => {
+  it('extracts the bootstrap addresses from a pasted command', () => {
     const command = `npx p2pnode get ${CODE} --bootstrap a.example:4801 --bootstrap '[::1]:9'`
     const bootstrap = ['a.example:4801', '[::1]:9']
     assert.deepEqual(bootstrapIn(command), bootstrap)
     assert.deepEqual(readTyped(command), { action: 'fetch', target: CODE, isCode: true, bootstrap })
   })
 
-  it('gives the DHT of a pasted command only for an Internet code', () => {
+  it('extracts the rendezvous addresses from a pasted command only for an Internet code', () => {
     const target = `${CODE}-apricot`
     const fetch = { action: 'fetch', target, isCode: true, bootstrap: [] }
     const flag = '--rendezvous dht.example:49737'
@@ -150,7 +150,7 @@ describe('what people type or paste', () => {
     assert.deepEqual(readTyped(`p2pnode get ${CODE} ${flag}`), { ...fetch, target: CODE })
   })
 
-  it('is classified without an error, whatever it is', () => {
+  it('classifies arbitrary input without throwing', () => {
     const pieces = fc.constantFrom(
       'p2p:',
       'p2pe%3A',
@@ -171,7 +171,7 @@ describe('what people type or paste', () => {
   })
 })
 
-describe('the name of a peer', () => {
+describe('resolving a peer name', () => {
   const peers = [
     { peerId: 'id1111', nickname: 'Ana' },
     { peerId: 'id2222', nickname: 'ana' },
@@ -190,7 +190,7 @@ describe('the name of a peer', () => {
     '': []
   }
   for (const [text, expected] of Object.entries(cases))
-    it(`${JSON.stringify(text)} means ${expected.join(' or ') || 'nobody'}`, () =>
+    it(`${JSON.stringify(text)} resolves to ${expected.join(' or ') || 'nobody'}`, () =>
       assert.deepEqual(
         peersNamed(text, peers).map(({ peerId }) => peerId),
         expected

@@ -44,7 +44,7 @@ const flag = fc.constant(true as const)
 const cursor = text(16, 1)
 const listing = fc.constantFrom('whole' as const, 'scanning' as const, 'partial' as const)
 
-/** `base` with any of the `optional` fields. */
+/** Generates `base` with any subset of the `optional` fields. */
 function withSome<Base extends object, Optional>(
   base: fc.Arbitrary<Base>,
   optional: { [Key in keyof Optional]: fc.Arbitrary<Optional[Key]> }
@@ -309,7 +309,7 @@ const anyDecimal = fc
   .tuple(fc.constantFrom('', '-'), digits(30), digits(30))
   .map(([sign, whole, fraction]) => parseDecimal(`${sign}0${whole}.${fraction}`))
 
-const anyFigure: fc.Arbitrary<ValueSummary> = fc.array(anyDecimal, { maxLength: 5 }).map(values => {
+const anyValueSummary: fc.Arbitrary<ValueSummary> = fc.array(anyDecimal, { maxLength: 5 }).map(values => {
   const sorted = values.toSorted(compareDecimals)
   return {
     values: values.length,
@@ -318,7 +318,7 @@ const anyFigure: fc.Arbitrary<ValueSummary> = fc.array(anyDecimal, { maxLength: 
     max: sorted.at(-1) ?? null
   }
 })
-export const figures = fc.array(anyFigure, { maxLength: 8 })
+export const figures = fc.array(anyValueSummary, { maxLength: 8 })
 
 export const anyAggregateMessage: fc.Arbitrary<AggregateMessage> = fc.oneof(
   fc
@@ -341,7 +341,7 @@ export const anyAggregateMessage: fc.Arbitrary<AggregateMessage> = fc.oneof(
         fc.record({
           peer,
           statement: fc
-            .array(anyFigure, { minLength: 1, maxLength: 8 })
+            .array(anyValueSummary, { minLength: 1, maxLength: 8 })
             .map(list => new Uint8Array(encodeStatement(list))),
           signature: bytes(64)
         }),

@@ -4,7 +4,7 @@ import { base32 } from 'multiformats/bases/base32'
 import { base32Decode, base32Encode } from '../../../src/wire/base32.ts'
 
 describe('base 32', () => {
-  it('gives the text of multiformats, and takes it back', () => {
+  it('encodes like multiformats, and decodes its output', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 80 }), bytes => {
         assert.equal(base32Encode(bytes), base32.encode(bytes))
@@ -13,7 +13,7 @@ describe('base 32', () => {
     )
   })
 
-  it('takes no text but that of some bytes', () => {
+  it('accepts only canonical encodings', () => {
     const character = fc.constantFrom(...'abz27=1A-é\u{1f600}')
     fc.assert(
       fc.property(fc.string({ unit: character, maxLength: 12 }), text => {

@@ -1,5 +1,5 @@
 /**
- * All codecs in one table, for what must hold for each of them.
+ * A table of all codecs, for properties that must hold for each of them.
  */
 import fc from 'fast-check'
 import { decodeAggregateMessage, encodeAggregateMessage } from '../../../src/wire/aggregate-message.ts'
@@ -65,7 +65,7 @@ function codec<T>(
   encode: (message: T) => Uint8Array,
   decode: (bytes: Uint8Array) => T
 ): AnyCodec {
-  // fast-check's records have no prototype; a clone has the usual one.
+  // fast-check's records have a null prototype; cloning restores the default one.
   const plain = any.map(message => structuredClone(message))
   return { name, any: plain, encode: message => encode(message as T), decode }
 }

@@ -8,7 +8,7 @@ import type { WireFault } from '../../../src/wire/errors.ts'
 import * as pb from '../../../src/wire/generated/call.js'
 import { fault } from './faults.ts'
 
-// A change here is a change of the wire format: SPEC.md, "Versions".
+// Changing these bytes changes the wire format; see SPEC.md, "Versions".
 const GOLDEN: Array<[DialBackMessage, string]> = [
   [{ type: 'call', addresses: ['/ip4/5.6.7.8/tcp/4801'] }, `0a170a15${hex('/ip4/5.6.7.8/tcp/4801')}`],
   [{ type: 'called' }, '1200'],
@@ -28,15 +28,15 @@ const REFUSED: Array<[name: string, code: WireFault['code'], field: string, deco
   ['a refusal for no known reason', 'out-of-range', 'reason', () => read({ declined: { reason: 4 } })]
 ]
 
-describe('messages of the call protocol', () => {
+describe('dial-back messages', () => {
   for (const [message, golden] of GOLDEN) {
-    it(`have a stable form: ${message.type}`, () => {
+    it(`have a stable encoding: ${message.type}`, () => {
       assert.equal(Buffer.from(encodeCallMessage(message)).toString('hex'), golden)
       assert.deepEqual(decodeCallMessage(Buffer.from(golden, 'hex')), message)
     })
   }
   for (const [name, code, field, decode] of REFUSED) {
-    it(`are refused with ${name}`, () => assert.throws(decode, fault(code, field)))
+    it(`are rejected with ${name}`, () => assert.throws(decode, fault(code, field)))
   }
 })
 

@@ -19,7 +19,7 @@ const END = {
 }
 const GOLDEN_END = `0a046162636412166533626f535938666f745548786630717a4f585a516d1a20${'0f'.repeat(32)}22022f61`
 
-// A change here is a change of the wire format: SPEC.md, "Versions".
+// Changing these bytes changes the wire format; see SPEC.md, "Versions".
 const GOLDEN: Array<[DirectMessage, string]> = [
   [{ type: 'offer', end: END }, `0a44${GOLDEN_END}`],
   [{ type: 'answer', end: END }, `1244${GOLDEN_END}`],
@@ -54,31 +54,31 @@ const REFUSED: Array<[name: string, code: WireFault['code'], field: string, deco
   ]
 ]
 
-describe('messages about direct paths', () => {
+describe('direct-path messages', () => {
   for (const [message, golden] of GOLDEN) {
-    it(`have a stable form: ${message.type}`, () => {
+    it(`have a stable encoding: ${message.type}`, () => {
       assert.equal(Buffer.from(encodeDirectMessage(message)).toString('hex'), golden)
       assert.deepEqual(decodeDirectMessage(Buffer.from(golden, 'hex')), message)
     })
   }
   for (const [name, code, field, decode] of REFUSED) {
-    it(`are refused with ${name}`, () => assert.throws(decode, fault(code, field)))
+    it(`are rejected with ${name}`, () => assert.throws(decode, fault(code, field)))
   }
 })
 
-describe('messages about TCP hole punching', () => {
+describe('TCP hole-punching messages', () => {
   const golden: Array<[PunchMessage, string]> = [
     [{ type: 'offer', end: { address: '/a', hasRandomPorts: false } }, '0a040a022f61'],
     [{ type: 'answer', end: { address: '/a', hasRandomPorts: true } }, '12060a022f611001'],
     [{ type: 'declined', reason: 'over-rate' }, '1a020802']
   ]
   for (const [message, hex] of golden) {
-    it(`have a stable form: ${message.type}`, () => {
+    it(`have a stable encoding: ${message.type}`, () => {
       assert.equal(Buffer.from(encodePunchMessage(message)).toString('hex'), hex)
       assert.deepEqual(decodePunchMessage(Buffer.from(hex, 'hex')), message)
     })
   }
-  it('are refused when too long, empty or without an address', () => {
+  it('are rejected if too long, empty or without an address', () => {
     assert.throws(() => decodePunchMessage(new Uint8Array(2_049)), fault('too-long', 'frame'))
     assert.throws(() => decodePunchMessage(new Uint8Array()), fault('unknown-message', 'frame'))
     assert.throws(() => decodePunchMessage(Uint8Array.of(10, 0)), fault('malformed', 'addresses'))

@@ -42,8 +42,8 @@ type Case = [name: string, code: WireFault['code'], field: string, encode: () =>
 const zeros = (length: number) => new Uint8Array(length)
 const long: Entry = { ...ENTRY, path: `${'a/'.repeat(32)}b` }
 
-/** What a user's files and words can cause must not leave the node. */
-const UNSENT: Case[] = [
+/** Invalid values that a user's files or queries can produce, which must never be sent. */
+const UNENCODABLE: Case[] = [
   ['a path of 33 parts', 'too-many', 'path', () => checkEntry(long)],
   ['a path with half a character', 'malformed', 'path', () => checkEntry({ ...ENTRY, path: 'a\ud800' })],
   ['a time before 1970', 'out-of-range', 'modified', () => checkEntry({ ...ENTRY, modified: -1 })],
@@ -113,11 +113,11 @@ const UNSENT: Case[] = [
 ]
 
 describe('encoders', () => {
-  for (const [name, code, field, encode] of UNSENT) {
+  for (const [name, code, field, encode] of UNENCODABLE) {
     it(`refuse ${name}`, () => assert.throws(encode, fault(code, field)))
   }
 
-  it('tell a count that is too large as the largest', () => {
+  it('clamp an oversized count to the maximum', () => {
     const counts = { nodes: 2 ** 40, queries: 0, answers: 0, bytes: 0, duplicates: 0, truncated: false }
     const report: SearchMessage = { type: 'report', id: ID, ...counts }
     assert.deepEqual(decodeSearchMessage(encodeSearchMessage(report)), { ...report, nodes: 0xffff_ffff })
@@ -135,7 +135,7 @@ describe('encoders', () => {
     encodeCatalogMessage({ type: 'page', bytes: zeros(255 * 1024) })
     const source = { peer: PEER, addresses: Array(6).fill(address) }
     encodeFileMessage({ type: 'sources', id: 0xffff_ffff, sources: Array(20).fill(source) })
-    // An identity multihash of 64 bytes, the longest PeerId that is taken from anybody.
+    // A 64-byte identity multihash, the longest PeerId that is accepted.
     const longest = base58btc.encode(Uint8Array.of(0, 62, ...new Uint8Array(62).fill(255))).slice(1)
     const visit = { peer: longest, from: longest, hops: 7, hits: 200, again: true }
     const counts = { nodes: 0, queries: 0, answers: 0, bytes: 0, duplicates: 0, truncated: false }
@@ -143,7 +143,7 @@ describe('encoders', () => {
   })
 })
 
-describe('the size of an answer', () => {
+describe('the size of an aggregate answer', () => {
   const longest = '9'.repeat(MAX_VALUE_DIGITS)
   const widest = {
     values: MAX_NODE_VALUES,
@@ -152,7 +152,7 @@ describe('the size of an answer', () => {
     max: parseDecimal(`${'9'.repeat(999)}9`)
   }
 
-  it('is told before it is encoded, and never too small', () => {
+  it('is estimated before encoding, and never underestimated', () => {
     for (const figures of [[FIGURE], Array(8).fill(FIGURE)]) {
       for (const [nodes, links] of [
         [1, 0],
@@ -172,16 +172,16 @@ describe('the size of an answer', () => {
           failed,
           moreFailed: 0xffff_ffff
         }
-        const told =
+        const estimate =
           answerBytes(answer) + contributions.reduce((sum, given) => sum + contributionBytes(given), 0)
-        if (told > 65_536) continue
+        if (estimate > 65_536) continue
         const { length } = encodeAggregateMessage({ type: 'answer', ...answer })
-        assert.ok(length <= told && told < 2 * length, `${told} for ${length}`)
+        assert.ok(length <= estimate && estimate < 2 * length, `${estimate} for ${length}`)
       }
     }
   })
 
-  it('leaves room for the largest subtotal with as many failed links as are named', () => {
+  it('leaves space for the largest subtotal with the maximum number of failed links', () => {
     const subtotal = {
       nodes: 1_000_000_000,
       figures: Array(8).fill({ ...widest, sum: widest.max, min: widest.max, values: 1 })
@@ -192,7 +192,7 @@ describe('the size of an answer', () => {
     encodeAggregateMessage({ type: 'answer', ...answer })
   })
 
-  it('refuses to send what does not fit', () => {
+  it('is checked by the encoder, which rejects an oversized frame', () => {
     const statement = encodeStatement(
       Array(8).fill({ ...FIGURE, values: 1, sum: widest.max, min: widest.max, max: widest.max })
     )

@@ -1,5 +1,5 @@
 /**
- * Checks for what a codec throws.
+ * Assertion helpers for the errors that codecs throw.
  */
 import assert from 'node:assert/strict'
 import { WireError, type WireFault } from '../../../src/wire/errors.ts'

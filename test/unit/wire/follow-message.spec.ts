@@ -18,7 +18,7 @@ import {
 } from '../../../src/wire/limits.ts'
 import { CID, PEER } from '../../support/api-samples.ts'
 
-/** Key, signature and payload type. */
+/** The size of an envelope's key, signature and payload type, in bytes. */
 const ENVELOPE_OVERHEAD = 160
 const LARGEST = {
   share: 's'.repeat(MAX_SHARE_ID_BYTES),
@@ -65,12 +65,12 @@ describe('follow messages', () => {
 
   it('fit the largest version into an envelope', () => {
     assert.deepEqual(decodeVersion(encodeVersion(LARGEST)), LARGEST)
-    const forReleased = { ...LARGEST, unreadable: LARGEST.unreadable.slice(0, DEFAULT_UNREADABLE_PATHS) }
-    assert.ok(encodeVersion(forReleased).length + ENVELOPE_OVERHEAD <= MAX_ENVELOPE_BYTES)
+    const forLegacy = { ...LARGEST, unreadable: LARGEST.unreadable.slice(0, DEFAULT_UNREADABLE_PATHS) }
+    assert.ok(encodeVersion(forLegacy).length + ENVELOPE_OVERHEAD <= MAX_ENVELOPE_BYTES)
     assert.ok(encodeVersion(LARGEST).length + ENVELOPE_OVERHEAD <= MAX_VERSION_BYTES)
   })
 
-  it('reject a version beyond a limit', () => {
+  it('reject a version that exceeds a limit', () => {
     const wire = pb.Version.decode(encodeVersion(LARGEST))
     const faults = [
       { share: new Uint8Array() },

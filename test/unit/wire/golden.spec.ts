@@ -40,7 +40,7 @@ import {
   SEARCH
 } from './samples.ts'
 
-// A change here is a change of the wire format: SPEC.md, "Versions".
+// Changing these bytes changes the wire format; see SPEC.md, "Versions".
 
 const CID_HEX = '01551220e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855'
 const PEER_HEX = `002408011220${'07'.repeat(32)}`
@@ -78,7 +78,7 @@ const SEARCH_HEX: Record<string, string> = {
 
 const COUNTS = { nodes: 0, queries: 0, answers: 0, bytes: 0, duplicates: 0, truncated: false }
 
-/** Messages with the optional fields that released nodes do not know. */
+/** Messages with optional fields that legacy nodes do not support. */
 const EXTENDED_SEARCH: Array<[SearchMessage, string]> = [
   [{ type: 'hello', nickname: 'ana', library: true }, '0a070a03616e611001'],
   [{ type: 'welcome', nickname: 'bob', library: true }, '12070a03626f621001'],
@@ -195,7 +195,7 @@ describe('the wire format', () => {
     assert.notEqual(questionId(NONCE, ['ab', 'c']), questionId(NONCE, ['a', 'bc']))
   })
 
-  it('signs a statement with the protocol and the question before it', () => {
+  it('prefixes a statement with the protocol and the question id for signing', () => {
     const bytes = Buffer.from(bytesToSign(ID_HEX, Uint8Array.of(1, 2)))
     assert.equal(bytes.subarray(0, 25).toString(), '/p2pnode/aggregate/1.0.0\n')
     assert.equal(bytes.subarray(25).toString('hex'), `${ID_HEX}0102`)
@@ -205,14 +205,14 @@ describe('the wire format', () => {
     assert.equal(queryId(NONCE, 'blue whale'), ID_HEX)
   })
 
-  it('signs a receipt with the question and the length of each part', () => {
+  it('signs a receipt together with its query, with each part length-prefixed', () => {
     assert.equal(
       Buffer.from(receiptPayload(ID, { wholeText: 'ñ', cursor: 'a:9' }, RECEIPT)).toString(),
       `/p2pnode/receipt/1\n32:${ID_HEX}2:ñ3:a:91:132:${'55'.repeat(16)}1:11:13:3003:a:7`
     )
   })
 
-  it('digests the entries of a receipt in any order', () => {
+  it('digests the entries of a receipt independently of their order', () => {
     const other = { ...ENTRY, size: 1 }
     const lines = [1, 300].map(size =>
       [CID_TEXT, 'music/ñ.txt', size, 'text/plain', '1700000000000\0'].join('\0')

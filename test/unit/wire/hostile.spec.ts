@@ -5,7 +5,7 @@ import { type AnyCodec, CODECS } from './codecs.ts'
 
 describe('codecs', () => {
   for (const codec of CODECS) {
-    it(`give back ${codec.name} as it was`, () => {
+    it(`round-trip ${codec.name}`, () => {
       fc.assert(
         fc.property(codec.any, message => {
           assert.deepEqual(codec.decode(codec.encode(message)), message)
@@ -13,7 +13,7 @@ describe('codecs', () => {
       )
     })
 
-    it(`read ${codec.name} out of a larger buffer and keep nothing of it`, () => {
+    it(`decode ${codec.name} from a larger buffer without retaining a view of it`, () => {
       fc.assert(
         fc.property(codec.any, message => {
           const encoded = codec.encode(message)
@@ -26,14 +26,14 @@ describe('codecs', () => {
       )
     })
 
-    it(`throw nothing but WireError for random bytes in place of ${codec.name}`, () => {
+    it(`throw only WireError when decoding random bytes as ${codec.name}`, () => {
       fc.assert(
         fc.property(fc.uint8Array({ maxLength: 200 }), bytes => decodesOrRefuses(codec, bytes)),
         { numRuns: 1_000 }
       )
     })
 
-    it(`throw nothing but WireError for a damaged form of ${codec.name} @slow`, () => {
+    it(`throw only WireError for a corrupted encoding of ${codec.name} @slow`, () => {
       fc.assert(
         fc.property(codec.any, damages, (message, list) => {
           decodesOrRefuses(codec, list.reduce(damage, codec.encode(message)))
@@ -42,7 +42,7 @@ describe('codecs', () => {
       )
     })
 
-    it(`refuse groups nested without end in place of ${codec.name}`, () => {
+    it(`reject endlessly nested protobuf groups when decoding ${codec.name}`, () => {
       const groups = new Uint8Array(2_000_000).fill(0xfb)
       for (const length of [1, 1_000, 60_000, 250_000, 2_000_000]) {
         assert.throws(() => codec.decode(groups.subarray(0, length)), WireError)
@@ -52,7 +52,7 @@ describe('codecs', () => {
   }
 })
 
-/** What is accepted is good enough to be sent on, and then says the same. */
+/** Asserts that decoding either throws a WireError or yields a message that survives a round trip. */
 function decodesOrRefuses(codec: AnyCodec, bytes: Uint8Array): void {
   let message: unknown
   try {
@@ -76,8 +76,8 @@ const damages = fc.array(
 )
 
 function damage(bytes: Uint8Array, { kind, at, byte }: Damage): Uint8Array {
-  const place = Math.floor(at * Math.max(0, bytes.length - 1))
-  const [head, tail] = [bytes.subarray(0, place), bytes.subarray(place)]
+  const offset = Math.floor(at * Math.max(0, bytes.length - 1))
+  const [head, tail] = [bytes.subarray(0, offset), bytes.subarray(offset)]
   switch (kind) {
     case 'set':
       return Uint8Array.from([...head, byte, ...tail.subarray(1)])

@@ -15,7 +15,7 @@ import { fault } from './faults.ts'
 import { INDEX, KEY } from './index-samples.ts'
 import { ENTRY, entries, PEER, peerOf } from './samples.ts'
 
-// A change here is a change of the wire format: SPEC.md, "Versions".
+// Changing these bytes changes the wire format; see SPEC.md, "Versions".
 const CID_HEX = '01551220e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855'
 const PEER_HEX = `002408011220${'07'.repeat(32)}`
 const ENTRY_HEX = `0a24${CID_HEX}120c6d757369632fc3b12e74787418ac02220a746578742f706c61696e2880d095ffbc31`
@@ -119,9 +119,9 @@ const REFUSED: Array<[name: string, code: WireFault['code'], field: string, deco
   ['a refusal for no reason', 'out-of-range', 'reason', () => read({ declined: { reason: 2 } })]
 ]
 
-describe('messages of the word index', () => {
+describe('word index messages', () => {
   for (const message of INDEX) {
-    it(`of the kind ${message.type} are stable`, () => {
+    it(`have a stable encoding: ${message.type}`, () => {
       const hex = GOLDEN[message.type] as string
       assert.equal(Buffer.from(encodeIndexMessage(message)).toString('hex'), hex)
       assert.deepEqual(decodeIndexMessage(Buffer.from(hex, 'hex')), message)
@@ -129,15 +129,15 @@ describe('messages of the word index', () => {
   }
 
   for (const [name, code, field, decode] of REFUSED) {
-    it(`refuse ${name}`, () => assert.throws(decode, fault(code, field)))
+    it(`are rejected with ${name}`, () => assert.throws(decode, fault(code, field)))
   }
 
-  it('know the records of others that version 0.1.0 hands over, and skip them', () => {
+  it('recognise the hand-over message of version 0.1.0, and skip its records', () => {
     const records = `0a20${KEY}127b0a4a${ENTRY_HEX}1226${PEER_HEX}1a03616e61203c1a400a26${PEER_HEX}${ADDRESS_HEX}`
     assert.deepEqual(decodeIndexMessage(Buffer.from(`32e101${records}`, 'hex')), { type: 'hand-over' })
   })
 
-  it('take a query of 128 bytes and one that is empty', () => {
+  it('accept a 128-byte query and an empty query', () => {
     inFind({ text: utf8('a'.repeat(128)) })
     inFind({ text: zeros(0) })
   })
@@ -157,7 +157,7 @@ describe('packFound', () => {
         .map(id => ({ peer: id, nickname: 'n'.repeat(64) }))
     }))
 
-  it('tells all when they fit, each provider once', () => {
+  it('includes all hits if they fit, and lists each provider once', () => {
     const hits = hitsOf(50)
     const found = packFound({ hits, full: false, closer }, contactOf)
     assert.deepEqual(found.hits, hits)
@@ -165,7 +165,7 @@ describe('packFound', () => {
     assert.equal(found.providers.length, 8)
   })
 
-  it('tells those that fit, in their order, and that there are more @slow', () => {
+  it('includes the hits that fit, in order, and sets `full` @slow', () => {
     for (const hits of [hitsOf(200), hitsOf(40).map(hit => ({ ...hit, entry: long }))]) {
       const found = packFound({ hits, full: false, closer }, contactOf)
       assert.ok(found.hits.length > 10 && found.hits.length < hits.length)

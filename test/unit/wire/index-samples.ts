@@ -1,5 +1,5 @@
 /**
- * One small message of every kind of the word index, and a generator of any valid one.
+ * One small sample of each word index message type, and a generator of arbitrary valid messages.
  */
 import fc from 'fast-check'
 import type { IndexMessage } from '../../../src/wire/index-message.ts'

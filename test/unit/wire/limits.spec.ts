@@ -11,7 +11,7 @@ describe('decoders', () => {
     it(`refuse ${name}`, () => assert.throws(decode, fault(code, field)))
   }
 
-  it('name the limit that was passed', () => {
+  it('report the limit that was exceeded', () => {
     const isFault = (error: WireError) => {
       assert.deepEqual(error.fault, { code: 'too-many', field: 'hits', limit: 50 })
       return true
@@ -19,20 +19,20 @@ describe('decoders', () => {
     assert.throws(() => inSearch({ hits: { id, hits: Array(51).fill(wireHit) } }), isFault)
   })
 
-  it('take a backslash for a character', () => {
+  it('treat a backslash as an ordinary character', () => {
     assert.equal(inPath('a\\..\\b').added[0]?.name, 'a\\..\\b')
   })
 
-  it('skip fields that they do not know', () => {
+  it('skip unknown fields', () => {
     const ping = encodeSearchMessage({ type: 'ping', nonce: 7 })
     assert.deepEqual(decodeSearchMessage(Uint8Array.of(...ping, 122, 1, 0)), { type: 'ping', nonce: 7 })
   })
 
-  it('take a library message of an unknown kind for unsupported', () => {
+  it('decode an unknown library message type as unsupported', () => {
     assert.deepEqual(decodeLibraryMessage(Uint8Array.of(122, 0)), { type: 'unsupported' })
   })
 
-  it('take an unknown listing state for partial', () => {
+  it('decode an unknown listing state as partial', () => {
     assert.equal(inHead({ listing: 9 }).listing, 'partial')
     assert.deepEqual(inFound({ listing: 9 }), { type: 'found', entries: [], listing: 'partial', files: 0 })
   })

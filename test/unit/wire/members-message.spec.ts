@@ -18,10 +18,10 @@ import {
 import { PEER } from '../../support/api-samples.ts'
 
 const bytes = (length: number) => new Uint8Array(length).fill(7)
-const place = { secret: bytes(32), nodes: ['dht.example.org:49737', '11.1.0.1:1'] }
+const rendezvous = { secret: bytes(32), nodes: ['dht.example.org:49737', '11.1.0.1:1'] }
 
-describe('the messages about members', () => {
-  it('survive encoding at their largest size', () => {
+describe('group member messages', () => {
+  it('survive a round trip at their maximum size', () => {
     const message = {
       states: Array(MAX_DEVICE_STATES).fill({ peer: PEER, seq: 2 ** 52, hops: 8, seenS: 2 ** 31 }),
       records: Array(MAX_DEVICE_RECORDS).fill(bytes(4096)),
@@ -29,7 +29,7 @@ describe('the messages about members', () => {
       wanted: [PEER]
     }
     assert.deepEqual(decodeMembersMessage(encodeMembersMessage(message)), message)
-    const option = { ...place, seq: 3, isOn: true }
+    const option = { ...rendezvous, seq: 3, isOn: true }
     assert.deepEqual(decodeInternetOption(encodeInternetOption(option)), option)
     const ticket = { invitation: bytes(200), membership: bytes(200) }
     const record = {
@@ -45,7 +45,7 @@ describe('the messages about members', () => {
     assert.deepEqual(decodeFolderAnnouncement(encodeFolderAnnouncement(folder)), folder)
   })
 
-  it('fail only with a WireError, whatever the bytes', () => {
+  it('throw only WireError for arbitrary bytes', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 64 }), input => {
         for (const decode of [
@@ -63,18 +63,18 @@ describe('the messages about members', () => {
     )
   })
 
-  it('carry a DHT in an invitation, but nothing else than HOST:PORT', () => {
+  it('carry DHT nodes in an invitation, but only as HOST:PORT', () => {
     const link = {
       invitation: bytes(100),
       secret: bytes(32),
       name: 'family',
       addresses: [],
-      rendezvous: place
+      rendezvous: rendezvous
     }
     assert.deepEqual(parseInvitation(formatInvitation(link)), link)
     for (const node of ['1.2.3.4@host:1', 'host', 'host:0', 'host:65536', 'host:1\n', '[::1]:1'])
       assert.throws(
-        () => parseInvitation(formatInvitation({ ...link, rendezvous: { ...place, nodes: [node] } })),
+        () => parseInvitation(formatInvitation({ ...link, rendezvous: { ...rendezvous, nodes: [node] } })),
         WireError
       )
   })

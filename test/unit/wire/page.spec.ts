@@ -18,11 +18,11 @@ const hex = (bytes: Uint8Array) => Buffer.from(bytes).toString('hex')
 const sha256 = (data: string | Uint8Array) => hash('sha256', data, 'hex')
 
 describe('pageKey', () => {
-  it('is the digest of the cid, then that of the path', () => {
+  it('is the cid’s digest followed by the path’s digest', () => {
     assert.equal(hex(pageKey({ cid: CID_TEXT, path: 'a/ñ' })), sha256('') + sha256('a/ñ'))
   })
 
-  it('hashes a cid whose digest has another length', () => {
+  it('hashes a cid whose digest is not 32 bytes long', () => {
     const bytes = Uint8Array.of(1, 0x55, 0x00, 2, 7, 7)
     assert.equal(hex(pageKey({ cid: base32.encode(bytes), path: 'a' })), sha256(bytes) + sha256('a'))
   })
@@ -35,12 +35,12 @@ describe('pageKey', () => {
 })
 
 describe('encodePage', () => {
-  it('gives the same bytes for any order', () => {
+  it('produces the same bytes for any input order', () => {
     const some = entries(40)
     assert.deepEqual(encodePage(some), encodePage(some.toReversed()))
   })
 
-  it('writes what the generated codec would', () => {
+  it('matches the output of the generated codec', () => {
     const numbers = [0, 1, 127, 128, 2 ** 32, Number.MAX_SAFE_INTEGER]
     const some = numbers.flatMap((size, i) =>
       ['', 'a/b', `x/${'y'.repeat(200)}`].map(mime => ({
@@ -55,7 +55,7 @@ describe('encodePage', () => {
     assert.deepEqual(encodePage(some), pb.Page.encode({ entries: sorted.map(entryToWire) }))
   })
 
-  it('takes 256 entries and no more', () => {
+  it('accepts at most 256 entries', () => {
     assert.equal(decodePage(encodePage(entries(256))).length, 256)
     assert.throws(() => encodePage(entries(257)), fault('too-many', 'entries'))
   })
@@ -65,11 +65,11 @@ describe('encodePage', () => {
     assert.throws(() => decodePage(new Uint8Array(0)), fault('out-of-range', 'entries'))
   })
 
-  it('refuses one entry twice', () => {
+  it('refuses a duplicate entry', () => {
     assert.throws(() => encodePage([ENTRY, { ...ENTRY, size: 1 }]), fault('malformed', 'entries'))
   })
 
-  it('refuses paths that are too long together', () => {
+  it('refuses entries whose paths exceed the page size in total', () => {
     const long = entries(256).map(entry => ({ ...entry, path: `${'a'.repeat(2_000)}/${entry.name}` }))
     assert.throws(() => encodePage(long), fault('too-long', 'page'))
   })
@@ -80,12 +80,12 @@ describe('decodePage', () => {
     .sort((a, b) => comparePageKeys(pageKey(a), pageKey(b)))
     .map(entryToWire)
 
-  it('gives the entries in page order', () => {
+  it('returns the entries in page order', () => {
     const keys = decodePage(encodePage(entries(20))).map(pageKey)
     assert.deepEqual(keys, keys.toSorted(comparePageKeys))
   })
 
-  it('refuses another order', () => {
+  it('refuses unsorted entries', () => {
     const bytes = pb.Page.encode({ entries: wires.toReversed() })
     assert.throws(() => decodePage(bytes), fault('malformed', 'entries'))
   })
@@ -95,22 +95,22 @@ describe('decodePage', () => {
     assert.throws(() => decodePage(bytes), fault('too-many', 'entries'))
   })
 
-  it('refuses bytes over the limit of a page', () => {
+  it('refuses input larger than the page size limit', () => {
     assert.throws(() => decodePage(new Uint8Array(255 * 1024 + 1)), fault('too-long', 'page'))
   })
 
-  it('refuses fields that it does not know, because they would change the hash', () => {
+  it('refuses unknown fields, because they would change the hash', () => {
     const bytes = Uint8Array.of(...pb.Page.encode({ entries: wires }), 0x78, 1)
     assert.throws(() => decodePage(bytes), fault('malformed', 'page'))
   })
 
-  it('refuses a default that is written out', () => {
+  it('refuses an explicitly encoded default value', () => {
     const bytes = Uint8Array.of(...pb.Entry.encode({ ...entryToWire(ENTRY), modified: 0 }), 0x28, 0)
     assert.throws(() => decodePage(Uint8Array.of(0x0a, bytes.length, ...bytes)), fault('malformed', 'page'))
   })
 
-  it('refuses a number written longer than need be', () => {
-    // Size 2, as 0x82 0x00.
+  it('refuses a non-minimal varint', () => {
+    // Encodes size 2 as 0x82 0x00.
     const { size: _, ...rest } = entryToWire(ENTRY)
     const bytes = Uint8Array.of(...pb.Entry.encode(rest), 0x18, 0x82, 0x00)
     assert.throws(() => decodePage(Uint8Array.of(0x0a, bytes.length, ...bytes)), fault('malformed', 'page'))
@@ -123,7 +123,7 @@ describe('pagesRoot', () => {
     assert.equal(hex(pagesRoot([HASH, HASH])), sha256(new Uint8Array(64).fill(0x11)))
   })
 
-  it('takes what pageHash gives', () => {
+  it('accepts the output of pageHash', () => {
     const page = encodePage([{ ...ENTRY, cid: cidOf(new Uint8Array(32)) }])
     assert.equal(pageHash(page), sha256(page))
     assert.equal(hex(pagesRoot([pageHash(page)])), sha256(Buffer.from(sha256(page), 'hex')))

@@ -80,7 +80,7 @@ export const REFUSED: Case[] = [
     'a size that is not a safe integer',
     'malformed',
     'announcement',
-    // A size of eight bytes, each full.
+    // The size is an eight-byte varint with all bits set.
     () => decodeAnnouncement(Uint8Array.of(0x1a, 10, 0x18, 255, 255, 255, 255, 255, 255, 255, 255, 0x7f))
   ],
 

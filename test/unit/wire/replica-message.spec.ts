@@ -14,7 +14,7 @@ import { fault } from './faults.ts'
 import { ORDER, REPLICAS } from './replica-samples.ts'
 import { CID_TEXT, PEER } from './samples.ts'
 
-// A change here is a change of the wire format: SPEC.md, "Versions".
+// Changing these bytes changes the wire format; see SPEC.md, "Versions".
 const CID_HEX = Buffer.from(cidToBytes(CID_TEXT)).toString('hex')
 const PEER_HEX = Buffer.from(peerToBytes(PEER)).toString('hex')
 const GOLDEN: Record<ReplicaMessage['type'], string> = {
@@ -88,20 +88,20 @@ const REFUSED: Array<[name: string, code: WireFault['code'], field: string, deco
   ['a name that leads out', 'malformed', 'path', () => ordered({ name: utf8('..') })]
 ]
 
-describe('messages of the replica protocol', () => {
+describe('replica protocol messages', () => {
   for (const message of REPLICAS) {
-    it(`have a stable form: ${message.type}`, () => {
+    it(`have a stable encoding: ${message.type}`, () => {
       assert.equal(Buffer.from(encodeReplicaMessage(message)).toString('hex'), GOLDEN[message.type])
       assert.deepEqual(decodeReplicaMessage(Buffer.from(GOLDEN[message.type], 'hex')), message)
     })
   }
 
-  it('have a stable form: an order', () => {
+  it('have a stable encoding: an order', () => {
     assert.equal(Buffer.from(encodeOrder(ORDER)).toString('hex'), GOLDEN_ORDER)
     assert.deepEqual(decodeOrder(Buffer.from(GOLDEN_ORDER, 'hex')), ORDER)
   })
 
-  it('have a stable form: a dated order, and a revocation', () => {
+  it('have a stable encoding: a dated order and a revocation', () => {
     const order = { ...ORDER, issuedAt: 5, origins: [{ pathId: '01'.repeat(8), name: 'a', putAt: 4 }] }
     assert.equal(
       Buffer.from(encodeOrder(order)).toString('hex'),
@@ -117,6 +117,6 @@ describe('messages of the replica protocol', () => {
   })
 
   for (const [name, code, field, decode] of REFUSED) {
-    it(`are refused with ${name}`, () => assert.throws(decode, fault(code, field)))
+    it(`are rejected with ${name}`, () => assert.throws(decode, fault(code, field)))
   }
 })

@@ -1,5 +1,5 @@
 /**
- * One small message of every kind of the replica protocol, and a generator of any valid one.
+ * One small sample of each replica protocol message type, and a generator of arbitrary valid messages.
  */
 import fc from 'fast-check'
 import type { ReplicaMessage, ReplicaOrder } from '../../../src/wire/replica-message.ts'

@@ -45,14 +45,14 @@ const REFUSED: Array<[name: string, code: WireFault['code'], field: string, mess
     ]
   ]
 
-describe('messages of the restricted protocol', () => {
+describe('restricted protocol messages', () => {
   for (const [message, golden] of GOLDEN)
-    it(`have a stable form: ${message.type}${'listing' in message ? ' with a listing state' : ''}`, () => {
+    it(`have a stable encoding: ${message.type}${'listing' in message ? ' with a listing state' : ''}`, () => {
       assert.equal(Buffer.from(encodeRestrictedMessage(message)).toString('hex'), golden)
       assert.deepEqual(decodeRestrictedMessage(Buffer.from(golden, 'hex')), message)
     })
 
   for (const [name, code, field, message] of REFUSED)
-    it(`are refused with ${name}`, () =>
+    it(`are rejected with ${name}`, () =>
       assert.throws(() => decodeRestrictedMessage(pb.RestrictedMessage.encode(message)), fault(code, field)))
 })

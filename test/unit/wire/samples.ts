@@ -1,5 +1,5 @@
 /**
- * One small message of every kind, and generators of any valid one.
+ * One small sample of each message type.
  */
 import { hash } from 'node:crypto'
 import { base32 } from 'multiformats/bases/base32'
@@ -56,8 +56,8 @@ export const ANNOUNCEMENT: Announcement = {
   removed: [{ cid: CID_TEXT, path: 'music/old.txt' }]
 }
 
-/** The values 12 and -3.5. */
-export const FIGURE: ValueSummary = figureOf(['12', '-3.5'])
+/** The summary of the values 12 and -3.5. */
+export const FIGURE: ValueSummary = summaryOf(['12', '-3.5'])
 export const NO_FIGURE: ValueSummary = { values: 0, sum: ZERO, min: null, max: null }
 
 export const AGGREGATE: AggregateMessage[] = [
@@ -170,7 +170,7 @@ export function peerOf(key: Uint8Array): string {
   return base58btc.encode(Uint8Array.of(0, 36, 8, 1, 18, 32, ...key)).slice(1)
 }
 
-/** `count` entries that differ. */
+/** Returns `count` distinct entries. */
 export function entries(count: number): Entry[] {
   return Array.from({ length: count }, (_, i) => {
     const name = `${i}.txt`
@@ -178,7 +178,7 @@ export function entries(count: number): Entry[] {
   })
 }
 
-function figureOf(texts: string[]): ValueSummary {
+function summaryOf(texts: string[]): ValueSummary {
   const values = texts.map(value => parseDecimal(value)).sort(compareDecimals)
   const [min = null, max = null] = [values[0], values.at(-1)]
   return { values: values.length, sum: values.reduce(addDecimals, ZERO), min, max }

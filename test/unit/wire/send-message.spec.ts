@@ -7,7 +7,7 @@ import { fault } from './faults.ts'
 import { CID_TEXT } from './samples.ts'
 import { SEND } from './send-samples.ts'
 
-// A change here is a change of the wire format: SPEC.md, "Versions".
+// Changing these bytes changes the wire format; see SPEC.md, "Versions".
 const CID_HEX = '01551220e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855'
 const GOLDEN: Record<SendMessage['type'], string> = {
   ask: `0a5a0a24${CID_HEX}1210${'01'.repeat(16)}1a20${'02'.repeat(32)}`,
@@ -45,14 +45,14 @@ const REFUSED: Array<[name: string, code: WireFault['code'], field: string, deco
   ]
 ]
 
-describe('messages of the send protocol', () => {
+describe('send protocol messages', () => {
   for (const message of SEND) {
-    it(`have a stable form: ${message.type}`, () => {
+    it(`have a stable encoding: ${message.type}`, () => {
       assert.equal(Buffer.from(encodeSendMessage(message)).toString('hex'), GOLDEN[message.type])
       assert.deepEqual(decodeSendMessage(Buffer.from(GOLDEN[message.type], 'hex')), message)
     })
   }
   for (const [name, code, field, decode] of REFUSED) {
-    it(`are refused with ${name}`, () => assert.throws(decode, fault(code, field)))
+    it(`are rejected with ${name}`, () => assert.throws(decode, fault(code, field)))
   }
 })

@@ -1,5 +1,5 @@
 /**
- * One small message of every kind of the send protocol, and a generator of any valid one.
+ * One small sample of each send protocol message type, and a generator of arbitrary valid messages.
  */
 import fc from 'fast-check'
 import { type SendMessage, stopMessage } from '../../../src/wire/send-message.ts'
