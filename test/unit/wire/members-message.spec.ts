@@ -18,7 +18,7 @@ import {
 import { PEER } from '../../support/api-samples.ts'
 
 const bytes = (length: number) => new Uint8Array(length).fill(7)
-const rendezvous = { secret: bytes(32), nodes: ['dht.example.org:49737', '11.1.0.1:1'] }
+const dht = { secret: bytes(32), nodes: ['dht.example.org:49737', '11.1.0.1:1'] }
 
 describe('group member messages', () => {
   it('survive a round trip at their maximum size', () => {
@@ -29,7 +29,7 @@ describe('group member messages', () => {
       wanted: [PEER]
     }
     assert.deepEqual(decodeMembersMessage(encodeMembersMessage(message)), message)
-    const option = { ...rendezvous, seq: 3, isOn: true }
+    const option = { ...dht, seq: 3, isOn: true }
     assert.deepEqual(decodeInternetOption(encodeInternetOption(option)), option)
     const ticket = { invitation: bytes(200), membership: bytes(200) }
     const record = {
@@ -69,12 +69,12 @@ describe('group member messages', () => {
       secret: bytes(32),
       name: 'family',
       addresses: [],
-      rendezvous: rendezvous
+      rendezvous: dht
     }
     assert.deepEqual(parseInvitation(formatInvitation(link)), link)
     for (const node of ['1.2.3.4@host:1', 'host', 'host:0', 'host:65536', 'host:1\n', '[::1]:1'])
       assert.throws(
-        () => parseInvitation(formatInvitation({ ...link, rendezvous: { ...rendezvous, nodes: [node] } })),
+        () => parseInvitation(formatInvitation({ ...link, rendezvous: { ...dht, nodes: [node] } })),
         WireError
       )
   })
