@@ -26,12 +26,12 @@ async function createFilledStore(folder: TemporaryFolder): Promise<string> {
 
 describe('A data folder', () => {
   const corruptions: Record<string, (path: string) => Promise<void>> = {
-    'cut in half': async path => {
+    'truncated by half': async path => {
       const bytes = await readFile(path)
       await writeFile(path, bytes.subarray(0, bytes.length >> 1))
     },
     empty: path => writeFile(path, ''),
-    'full of other bytes': async path => writeFile(path, Buffer.alloc((await readFile(path)).length, 'x\n')),
+    'overwritten with garbage': async path => writeFile(path, Buffer.alloc((await readFile(path)).length, 'x\n')),
     gone: path => rm(path)
   }
   const files = { 'CURRENT file': /^CURRENT$/, manifest: /^MANIFEST-/, table: /\.ldb$/ }

@@ -30,8 +30,8 @@ class FailingScanner extends Scanner {
 
 describe('Shares whose disk is unmounted or fails', () => {
   const scanTriggers = {
-    'all is looked through': (net: ShareFixture, _files: string[]) => net.scan(),
-    'changed files are looked at': async (_net: ShareFixture, files: string[]) => {
+    'the whole share is scanned': (net: ShareFixture, _files: string[]) => net.scan(),
+    'changed files are rescanned': async (_net: ShareFixture, files: string[]) => {
       for (const file of files) utimesSync(file, 1, 1)
     }
   }

@@ -125,9 +125,9 @@ describe('Resharing a finished download', () => {
 
   const changes: Array<{ what: string; change(path: string): Promise<void> }> = [
     { what: 'is edited', change: path => appendFile(path, 'mine') },
-    { what: 'is edited and as long as before', change: path => writeFile(path, 'ours!') },
+    { what: 'is edited without a change of size', change: path => writeFile(path, 'ours!') },
     {
-      what: 'makes room for a file of its owner',
+      what: 'is replaced by a file of the user',
       change: async path => {
         await writeFile(`${path}.mine`, 'mine')
         await rename(`${path}.mine`, path)

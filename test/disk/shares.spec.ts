@@ -136,7 +136,7 @@ describe('Shares', () => {
     await net.until(() => net.paths.join() === 's/link,s/real/a')
   })
 
-  itUnprivileged('tells a file that it may not read', async () => {
+  itUnprivileged('reports a permission error for an unreadable file', async () => {
     await using net = await ShareFixture.start()
     await chmod(await net.folder.write('s/closed', 'x'), 0)
     await net.shares.share(net.folder.join('s'))
@@ -241,14 +241,14 @@ describe('Shares', () => {
 
   describe('refuses to share', () => {
     const refused: Array<{ name: string; path: string; message: RegExp }> = [
-      { name: 'what is missing', path: 'nothing', message: /does not exist/ },
+      { name: 'a missing path', path: 'nothing', message: /does not exist/ },
       { name: 'the data folder', path: 'data', message: /data folder/ },
-      { name: 'what lies in the data folder', path: 'data/shares.json', message: /data folder/ },
-      { name: 'what contains the data folder', path: '', message: /contains the data folder/ },
-      { name: 'what is shared already', path: 'out/s', message: /already shared/ },
-      { name: 'the same through a link', path: 'link', message: /already shared/ },
-      { name: 'what lies in a share', path: 'out/s/a', message: /is inside .*, which is already shared/ },
-      { name: 'what contains a share', path: 'out', message: /contains the share .*; unshare .* first/ }
+      { name: 'a path inside the data folder', path: 'data/shares.json', message: /data folder/ },
+      { name: 'a folder that contains the data folder', path: '', message: /contains the data folder/ },
+      { name: 'a path that is already shared', path: 'out/s', message: /already shared/ },
+      { name: 'a symlink to a path that is already shared', path: 'link', message: /already shared/ },
+      { name: 'a path inside a share', path: 'out/s/a', message: /is inside .*, which is already shared/ },
+      { name: 'a folder that contains a share', path: 'out', message: /contains the share .*; unshare .* first/ }
     ]
     for (const { name, path, message } of refused) {
       it(name, async function () {

@@ -172,9 +172,9 @@ describe('Wants', () => {
   })
 
   const later: Array<{ name: string; next(it: Awaited<ReturnType<typeof start>>): void; times: number }> = [
-    { name: 'not at once', next: () => {}, times: 1 },
+    { name: 'only later, not immediately', next: () => {}, times: 1 },
     {
-      name: 'when somebody else has it',
+      name: 'when another provider announces it',
       next: it => it.wants.onEntries('bob', [entry('word', 'c')]),
       times: 2
     },

@@ -35,7 +35,7 @@ describe(`homes without a public node${whyNoHomes ? ` (skipped: ${whyNoHomes})` 
   for (const [name, from, to, kbit] of [
     ['to a home with random ports', 'plain', 'random-ports'],
     ['from a home with random ports', 'random-ports', 'plain'],
-    ['over a line of 128 kbit/s', 'plain', 'plain', 128]
+    ['over a 128 kbit/s link', 'plain', 'plain', 128]
   ] as const)
     it(`send a folder by code ${name}`, async () => {
       await using homes = await internetHomes(from, to)

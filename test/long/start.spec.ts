@@ -289,8 +289,8 @@ describe('p2pnode start', function () {
     })
 
     const outputs = [
-      ['nobody reads its output any more', '> >(head -1)'],
-      ['the disk under its log is full', '> /dev/full 2>&1']
+      ['the reader of its stdout has exited', '> >(head -1)'],
+      ['the disk that holds its log is full', '> /dev/full 2>&1']
     ] as const
     for (const [what, redirection] of outputs) {
       it(`when ${what}`, async function () {

@@ -238,13 +238,13 @@ describe('TLS directly on the socket handle', () => {
   describe('refuses a certificate', () => {
     const certificates: Array<[name: string, make: NonNullable<DirectTlsOptions['certificate']>]> = [
       ['that has expired', key => at(Date.now() - 101 * 365 * DAY_MS, () => generateCertificate(key))],
-      ['whose key somebody else has signed', forged],
-      ['whose signature is noise', key => generateCertificate(signing(key, async () => garbage(64)))],
-      ['of no libp2p peer', plainCertificate],
+      ['that is signed with another peer\'s key', forged],
+      ['whose signature is garbage', key => generateCertificate(signing(key, async () => garbage(64)))],
+      ['that does not identify a libp2p peer', plainCertificate],
       // libp2p TLS spec, Peer Authentication: exactly one certificate, and no unknown critical extension.
       ['that comes with another one', withAnother],
-      ['with a critical extension that nobody knows', key => certificateWith(key, { after: [UNKNOWN] })],
-      ['that is not there', async () => ({})]
+      ['with an unknown critical extension', key => certificateWith(key, { after: [UNKNOWN] })],
+      ['that is missing', async () => ({})]
     ]
     for (const [name, certificate] of certificates) {
       it(`${name}, on outbound and inbound connections`, async function () {

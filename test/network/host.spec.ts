@@ -180,10 +180,10 @@ describe('the libp2p host', () => {
   })
 
   const starts: Array<{ who: string; bootstrap: string[]; met: string[]; role: string }> = [
-    { who: 'is told of nobody', bootstrap: [], met: [], role: 'server' },
-    { who: 'is told of a node on its LAN', bootstrap: ['/ip4/10.1.1.7/tcp/4801'], met: [], role: 'server' },
-    { who: 'is told of a public node', bootstrap: ['/ip4/8.8.4.4/tcp/4801'], met: [], role: 'client' },
-    { who: 'has met a public node', bootstrap: [], met: ['/ip4/8.8.4.4/tcp/4801'], role: 'client' }
+    { who: 'has no bootstrap peer', bootstrap: [], met: [], role: 'server' },
+    { who: 'has a bootstrap peer on its LAN', bootstrap: ['/ip4/10.1.1.7/tcp/4801'], met: [], role: 'server' },
+    { who: 'has a public bootstrap peer', bootstrap: ['/ip4/8.8.4.4/tcp/4801'], met: [], role: 'client' },
+    { who: 'has a public peer in its peer store', bootstrap: [], met: ['/ip4/8.8.4.4/tcp/4801'], role: 'client' }
   ]
   for (const { who, bootstrap, met, role } of starts) {
     it(`starts as a DHT ${role} when it has no public address and ${who} (SPEC, section 7)`, async () => {

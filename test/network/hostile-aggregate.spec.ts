@@ -105,7 +105,7 @@ describe('an aggregate query among hostile peers', () => {
     lie: (host: HostileHost, question: Question, stream: RawStream) => Promise<unknown> | unknown
   }> = [
     {
-      name: 'a value signed by nobody',
+      name: 'a value with an invalid signature',
       strike: 'strike-bad-signature',
       lie: async (host, { id }, stream) => {
         const honest = await contribution(host, id, '100')
@@ -113,13 +113,13 @@ describe('an aggregate query among hostile peers', () => {
       }
     },
     {
-      name: 'a value signed for another question',
+      name: 'a value signed for another query',
       strike: 'strike-bad-signature',
       lie: async (host, { id }, stream) =>
         stream.sendFrame(anAnswer(id, { contributions: [await contribution(host, 'ab'.repeat(16), '100')] }))
     },
     {
-      name: 'a value in the name of somebody else',
+      name: 'a value attributed to another peer',
       strike: 'strike-bad-signature',
       lie: async (host, { id }, stream) => {
         const own = await contribution(host, id, '100')
@@ -137,7 +137,7 @@ describe('an aggregate query among hostile peers', () => {
       }
     },
     {
-      name: 'an answer that leaves itself out',
+      name: 'an answer without the sender\'s own contribution',
       strike: 'strike-bad-answer',
       lie: async (host, { id }, stream) =>
         stream.sendFrame(

@@ -58,7 +58,7 @@ export const REFUSED: Array<{
       provider.announce(await provider.state([], { provider: multihash(honest.peerId) }))
   },
   {
-    name: 'a signature that does not fit',
+    name: 'an invalid signature',
     counts: { 'announcement-bad-signature': 1 },
     async say(provider) {
       const statement = await provider.state([PAGE])
@@ -114,7 +114,7 @@ export const REFUSED: Array<{
     }
   },
   {
-    name: 'changes without what they change',
+    name: 'changes but no base seq',
     counts: { 'announcement-malformed': 1 },
     say: async provider =>
       provider.announce(await provider.state([PAGE]), { added: [rawEntry('bait/one.txt')] })
@@ -147,12 +147,12 @@ export const BAD_PAGES: Array<{
   onPages?: Answer
 }> = [
   {
-    name: 'a page list that does not hash to what was signed',
+    name: 'a page list that does not hash to the signed root',
     counts: { 'page-list-wrong-root': 1 },
     spoiled: { pagesRoot: sha256(utf8('something else')) }
   },
   {
-    name: 'a page list that is longer than the head says',
+    name: 'a page list that is longer than the head declares',
     counts: { 'page-list-wrong-root': 1 },
     spoiled: { pageCount: 1, hashes: new Uint8Array(64) }
   },
@@ -161,8 +161,8 @@ export const BAD_PAGES: Array<{
     counts: { 'page-list-malformed': 1, partial: 1 },
     pages: Array.from({ length: 8_000 }, () => PAGE)
   },
-  { name: 'more entries than its head says', counts: { 'page-malformed': 1 }, spoiled: { files: 1 } },
-  { name: 'fewer entries than its head says', counts: { 'page-malformed': 1 }, spoiled: { files: 3 } },
+  { name: 'more entries than its head declares', counts: { 'page-malformed': 1 }, spoiled: { files: 1 } },
+  { name: 'fewer entries than its head declares', counts: { 'page-malformed': 1 }, spoiled: { files: 3 } },
   {
     name: 'a page list of 8,001 pages',
     counts: { 'pull-failed': 1 },
@@ -173,7 +173,7 @@ export const BAD_PAGES: Array<{
       )
   },
   {
-    name: 'a page list under the head of somebody else',
+    name: 'a page list under another peer\'s head',
     counts: { 'pull-failed': 1 },
     async onList(stream, { hashes, head, pages }) {
       const other = {
@@ -188,7 +188,7 @@ export const BAD_PAGES: Array<{
     }
   },
   {
-    name: 'a page that nobody listed',
+    name: 'a page that is not in its page list',
     counts: { 'page-unasked': 1 },
     onPages: stream =>
       void stream.sendFrame(pb.CatalogMessage.encode({ page: { encoded: pageOf([rawEntry('bait/other')]) } }))
@@ -209,7 +209,7 @@ export const BAD_PAGES: Array<{
       void stream.sendFrame(pb.CatalogMessage.encode({ pageList: { envelope, hashes } }))
   },
   {
-    name: 'an end without pages',
+    name: 'an end message before any page',
     counts: { 'pull-failed': 1 },
     onPages: stream => void stream.sendFrame(encodeCatalogMessage({ type: 'end' }))
   },
@@ -231,13 +231,13 @@ export const BAD_PAGES: Array<{
     }
   },
   {
-    name: 'garbage for pages',
+    name: 'garbage instead of pages',
     counts: { 'pull-failed': 1 },
     strikes: 1,
     onPages: stream => void stream.sendFrame(garbage(500))
   },
   {
-    name: 'a frame over 256 KiB for pages',
+    name: 'a frame over 256 KiB instead of pages',
     counts: { 'pull-failed': 1 },
     strikes: 1,
     onPages: stream => void stream.sendFrame(new Uint8Array(262_145))
@@ -259,7 +259,7 @@ export const BAD_PAGES: Array<{
     pages: [pageOf([rawEntry('bait/one.txt'), rawEntry('bait/one.txt')])]
   },
   {
-    name: 'a page with a field that nobody knows',
+    name: 'a page with an unknown field',
     counts: { 'page-malformed': 1 },
     pages: [Uint8Array.from([...PAGE, 0x7a, 0x01, 0x00])]
   },
@@ -274,7 +274,7 @@ export const BAD_PAGES: Array<{
     ['../x', '../x'],
     ['a/../../etc/x', 'a path with .. inside'],
     ['/etc/passwd', 'an absolute path'],
-    ['a//b', 'an empty part'],
+    ['a//b', 'an empty path component'],
     ['./a', 'the path ./a'],
     ['', 'no path'],
     ['a\0b', 'NUL in a path'],
@@ -292,12 +292,12 @@ export const BAD_PAGES: Array<{
     pages: [pageOf([rawEntry(Uint8Array.from([0x61, 0xff]))])]
   },
   {
-    name: 'an entry whose cid is none',
+    name: 'an entry with an invalid cid',
     counts: { 'page-malformed': 1 },
     pages: [pageOf([rawEntry('bait/x', { cid: Uint8Array.from(garbage(36)) })])]
   },
   {
-    name: 'an entry whose type breaks HTTP headers',
+    name: 'an entry whose MIME type would inject HTTP headers',
     counts: { 'page-malformed': 1 },
     pages: [pageOf([rawEntry('bait/x', { mime: utf8('text/html\r\nSet-Cookie: x') })])]
   }
@@ -313,14 +313,14 @@ export const BAD_REQUESTS: Array<{
   { name: 'garbage', bytes: () => frameOf(garbage(300)), strikes: 1, end: 'reset' },
   { name: 'a frame over 256 KiB', bytes: () => frameOf(new Uint8Array(262_145)), strikes: 1, end: 'reset' },
   {
-    name: 'the promise of a frame of 256 MiB',
+    name: 'a length prefix of 256 MiB',
     bytes: () => frameOf(new Uint8Array(), 2 ** 28 - 1),
     strikes: 1,
     end: 'reset'
   },
-  { name: 'a length that never ends', bytes: () => new Uint8Array(50).fill(0xff), strikes: 1, end: 'reset' },
+  { name: 'an unterminated length prefix', bytes: () => new Uint8Array(50).fill(0xff), strikes: 1, end: 'reset' },
   {
-    name: 'no known message',
+    name: 'an unknown message type',
     bytes: () => frameOf(Uint8Array.from([0xfa, 0x01, 0x00])),
     strikes: 1,
     end: 'reset'
@@ -351,7 +351,7 @@ export const BAD_REQUESTS: Array<{
     end: 'reset'
   },
   {
-    name: 'a request for somebody who is no peer',
+    name: 'a request with an invalid provider PeerId',
     bytes: () => frameOf(pb.CatalogMessage.encode({ getPageList: { provider: Uint8Array.from([1, 2, 3]) } })),
     strikes: 1,
     end: 'reset'
@@ -368,13 +368,13 @@ export const BAD_REQUESTS: Array<{
     end: 'reset'
   },
   {
-    name: 'a page that nobody asked for',
+    name: 'an unsolicited page',
     bytes: () => frameOf(pb.CatalogMessage.encode({ page: { encoded: PAGE } })),
     strikes: 0,
     end: 'closed'
   },
   {
-    name: 'a request for a provider that nobody knows',
+    name: 'a request for an unknown provider',
     bytes: () => frameOf(pb.CatalogMessage.encode({ getPageList: { provider: multihash(UNKNOWN_PEER) } })),
     strikes: 0,
     end: 'closed'

@@ -37,25 +37,25 @@ export const BAD_REQUESTS: Array<{
     bytes: () => [frameOf(new Uint8Array(65_537))]
   },
   {
-    name: 'the promise of a frame of 256 MiB',
+    name: 'a length prefix of 256 MiB',
     counts: { 'frame-too-long': 1 },
     strikes: 1,
     bytes: () => [frameOf(new Uint8Array(), 2 ** 28 - 1)]
   },
   {
-    name: 'a length that never ends',
+    name: 'an unterminated length prefix',
     counts: { 'frame-too-long': 1 },
     strikes: 1,
     bytes: () => [new Uint8Array(50).fill(0xff)]
   },
   {
-    name: 'no known message',
+    name: 'an unknown message type',
     counts: { malformed: 1 },
     strikes: 1,
     bytes: () => [frameOf(Uint8Array.from([0xfa, 0x01, 0x00]))]
   },
   {
-    name: 'an answer instead of a request',
+    name: 'a response instead of a request',
     counts: { malformed: 1 },
     strikes: 1,
     bytes: () => [request({ type: 'end', id: 1 })]
@@ -67,13 +67,13 @@ export const BAD_REQUESTS: Array<{
     bytes: root => [request({ type: 'watch', id: 1, root })]
   },
   {
-    name: 'a block above 16 Mi',
+    name: 'a block index of 16 Mi',
     counts: { malformed: 1 },
     strikes: 1,
     bytes: root => [wire({ getBlocks: { id: 1, root: cidToBytes(root), blocks: [16 * MIB] } })]
   },
   {
-    name: '65 blocks at once',
+    name: '65 blocks in one request',
     counts: { malformed: 1 },
     strikes: 1,
     bytes: root => [
@@ -87,25 +87,25 @@ export const BAD_REQUESTS: Array<{
     bytes: root => [wire({ getBlocks: { id: 1, root: cidToBytes(root), blocks: [1, 1] } })]
   },
   {
-    name: 'no block at all',
+    name: 'an empty block list',
     counts: { malformed: 1 },
     strikes: 1,
     bytes: root => [wire({ getBlocks: { id: 1, root: cidToBytes(root), blocks: [] } })]
   },
   {
-    name: 'a root that is no cid',
+    name: 'a root that is not a cid',
     counts: { malformed: 1 },
     strikes: 1,
     bytes: () => [wire({ getManifest: { id: 1, root: Uint8Array.from(garbage(36)) } })]
   },
   {
-    name: 'a window of have that begins anywhere',
+    name: 'a misaligned have window',
     counts: { malformed: 1 },
     strikes: 1,
     bytes: root => [wire({ getHave: { id: 1, root: cidToBytes(root), first: 5 } })]
   },
   {
-    name: '17 requests at once',
+    name: '17 concurrent requests',
     counts: { 'too-many-requests': 1 },
     strikes: 0,
     deaf: true,
@@ -115,7 +115,7 @@ export const BAD_REQUESTS: Array<{
     ]
   },
   {
-    name: 'more than 2 MiB at once',
+    name: 'more than 2 MiB of outstanding requests',
     counts: { 'too-much-asked': 1 },
     strikes: 0,
     deaf: true,
@@ -140,7 +140,7 @@ export type Lie = (message: FileMessage, stream: RawStream, file: Offer) => bool
 
 export const BAD_SERVERS: Array<{ name: string; state: RegExp; strikes?: number; lie: Lie }> = [
   {
-    name: 'sends other bytes than the cid names',
+    name: 'sends bytes that do not match the cid',
     state: /^banned: bad-block$/,
     lie: onBlocks((stream, { id, blocks }) => {
       stream.send(request({ type: 'block', id, block: blocks[0]!, length: lengthOf(blocks[0]!) }))
@@ -164,7 +164,7 @@ export const BAD_SERVERS: Array<{ name: string; state: RegExp; strikes?: number;
     }
   },
   {
-    name: 'promises a block of 4 GiB',
+    name: 'declares a block of 4 GiB',
     state: /^banned: malformed$/,
     strikes: 1,
     lie: onBlocks((stream, { id, blocks }) =>
@@ -172,14 +172,14 @@ export const BAD_SERVERS: Array<{ name: string; state: RegExp; strikes?: number;
     )
   },
   {
-    name: 'sends a block that nobody asked for',
+    name: 'sends an unrequested block',
     state: /^banned: unasked-block$/,
     lie: onBlocks((stream, { id, blocks }) =>
       stream.send(request({ type: 'block', id, block: blocks[0]! + 7, length: MIB }))
     )
   },
   {
-    name: 'answers requests that were never made',
+    name: 'responds to requests that were never made',
     state: /^banned: unasked$/,
     lie: onBlocks((stream, { id }) => stream.send(request({ type: 'end', id: id + 1_000 })))
   },
@@ -196,7 +196,7 @@ export const BAD_SERVERS: Array<{ name: string; state: RegExp; strikes?: number;
     lie: onBlocks(stream => stream.sendFrame(new Uint8Array(65_537)))
   },
   {
-    name: 'asks instead of answering',
+    name: 'sends a request instead of a response',
     state: /^banned: /,
     lie: onBlocks((stream, { id }) => stream.send(request({ type: 'get-manifest', id, root: UNKNOWN })))
   },
@@ -219,21 +219,21 @@ export const BAD_SERVERS: Array<{ name: string; state: RegExp; strikes?: number;
     })
   },
   {
-    name: 'refuses what it says it has',
+    name: 'refuses blocks that it claims to have',
     state: /^left: (not-found|changed)$/,
     lie: onBlocks((stream, { id, blocks }) => {
       for (const block of blocks) stream.send(request({ type: 'refused', id, reason: 'not-found', block }))
     })
   },
   {
-    name: 'says that the file has another size',
+    name: 'reports the wrong file size',
     state: /^banned: wrong-size$/,
     lie: on('get-have', (stream, { id }) =>
       stream.send(request({ type: 'have', id, first: 0, bits: Uint8Array.from([7]), total: 5 * MIB }))
     )
   },
   {
-    name: 'says less than all of what it has',
+    name: 'sends a truncated have bitmap',
     state: /^banned: wrong-length$/,
     lie: on('get-have', (stream, { id }, { bytes }) =>
       stream.send(request({ type: 'have', id, first: 0, bits: new Uint8Array(), total: bytes.length }))
@@ -250,7 +250,7 @@ export const BAD_SERVERS: Array<{ name: string; state: RegExp; strikes?: number;
     })
   },
   {
-    name: 'sends the same node again and again',
+    name: 'sends the same node repeatedly',
     state: /^banned: (bad-node|unexpected)$/,
     lie: on('get-manifest', (stream, { id }, { manifest }) => {
       const node = manifest.innerNodes[0]!
@@ -261,13 +261,13 @@ export const BAD_SERVERS: Array<{ name: string; state: RegExp; strikes?: number;
     })
   },
   {
-    name: 'promises a node of 4 GiB',
+    name: 'declares a node of 4 GiB',
     state: /^banned: malformed$/,
     strikes: 1,
     lie: on('get-manifest', (stream, { id }) => stream.send(wire({ node: { id, length: 2 ** 32 - 1 } })))
   },
   {
-    name: 'ends its manifest before it has begun',
+    name: 'ends its manifest before the first node',
     state: /^banned: short-manifest$/,
     lie: on('get-manifest', (stream, { id }) => stream.send(request({ type: 'end', id })))
   }

@@ -24,8 +24,8 @@ const MALFORMED: Array<{ name: string; bytes: () => Uint8Array }> = [
   { name: 'garbage', bytes: () => frameOf(garbage(500)) },
   { name: 'an empty frame', bytes: () => frameOf(new Uint8Array()) },
   { name: 'a frame over 64 KiB', bytes: () => frameOf(new Uint8Array(65_537)) },
-  { name: 'a length that never ends', bytes: () => new Uint8Array(100).fill(0xff) },
-  { name: 'an answer in place of a request', bytes: () => message({ type: 'taken', records: 1 }) },
+  { name: 'an unterminated length prefix', bytes: () => new Uint8Array(100).fill(0xff) },
+  { name: 'a response instead of a request', bytes: () => message({ type: 'taken', records: 1 }) },
   {
     name: 'a key of 31 bytes',
     bytes: () =>
@@ -166,7 +166,7 @@ describe('the word index with a hostile peer', () => {
     { name: 'garbage', bytes: () => frameOf(garbage(300)) },
     { name: 'a frame over 64 KiB', bytes: () => frameOf(new Uint8Array(), 65_537) },
     {
-      name: 'nine nearer servers',
+      name: 'nine closer servers',
       bytes: () => {
         const contact = { peer: Uint8Array.from([0x12, 0x20, ...garbage(32)]), addresses: [] }
         const found = { hits: [], full: false, closer: Array(9).fill(contact), providers: [] }

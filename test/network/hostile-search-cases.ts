@@ -52,8 +52,8 @@ export const NO_HELLO: Array<{ name: string; bytes: () => Uint8Array }> = [
   { name: 'garbage instead of protobuf', bytes: () => frameOf(garbage(500)) },
   { name: 'an empty frame', bytes: () => frameOf(new Uint8Array()) },
   { name: 'a frame over 64 KiB', bytes: () => frameOf(new Uint8Array(65_537)) },
-  { name: 'the promise of a frame of 256 MiB', bytes: () => frameOf(new Uint8Array(), 2 ** 28 - 1) },
-  { name: 'a length that never ends', bytes: () => new Uint8Array(100).fill(0xff) },
+  { name: 'a length prefix of 256 MiB', bytes: () => frameOf(new Uint8Array(), 2 ** 28 - 1) },
+  { name: 'an unterminated length prefix', bytes: () => new Uint8Array(100).fill(0xff) },
   {
     name: 'a nickname of 65 bytes',
     bytes: () =>
@@ -70,15 +70,15 @@ export const NO_HELLO: Array<{ name: string; bytes: () => Uint8Array }> = [
 export const MALFORMED: Array<{ name: string; bytes: () => Uint8Array }> = [
   { name: 'garbage', bytes: () => frameOf(garbage(500)) },
   { name: 'a frame over 64 KiB', bytes: () => frameOf(new Uint8Array(65_537)) },
-  { name: 'a length that never ends', bytes: () => new Uint8Array(100).fill(0x80) },
+  { name: 'an unterminated length prefix', bytes: () => new Uint8Array(100).fill(0x80) },
   { name: 'a second hello', bytes: () => frameOf(HELLO) },
-  { name: 'no known message', bytes: () => frameOf(Uint8Array.from([0xfa, 0x01, 0x00])) },
+  { name: 'an unknown message type', bytes: () => frameOf(Uint8Array.from([0xfa, 0x01, 0x00])) },
   { name: 'ttl 0', bytes: () => frameOf(query({ ttl: 0 })) },
   { name: 'ttl 8', bytes: () => frameOf(query({ ttl: 8 })) },
-  { name: 'ttl and hops of 9 together', bytes: () => frameOf(query({ ttl: 5, hops: 4 })) },
+  { name: 'a ttl and hop count that add up to 9', bytes: () => frameOf(query({ ttl: 5, hops: 4 })) },
   { name: 'a budget of 4,097', bytes: () => frameOf(query({ ttl: 2, budget: 4_097 })) },
   { name: 'a nonce of 15 bytes', bytes: () => frameOf(query({ nonce: new Uint8Array(15) })) },
-  { name: 'no text', bytes: () => frameOf(query({ text: text('') })) },
+  { name: 'an empty query text', bytes: () => frameOf(query({ text: text('') })) },
   { name: 'a text of 129 bytes', bytes: () => frameOf(query({ text: text(`${'é'.repeat(64)}x`) })) },
   {
     name: 'a text that is not UTF-8',

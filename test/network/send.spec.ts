@@ -22,7 +22,7 @@ describe('a send with a code', function () {
         files: { film: Buffer.alloc(3 * 1024 * 1024 + 7, 'f') }
       },
       'a folder': { paths: ['trip'], name: 'trip', files: { 'trip/a.txt': 'a', 'trip/b/c.txt': 'c' } },
-      'several things': {
+      'several paths': {
         paths: ['a.txt', 'trip'],
         name: 'a.txt and 1 more',
         files: { 'a.txt': 'a', 'trip/b/c.txt': 'c' }

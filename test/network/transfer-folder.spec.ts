@@ -69,13 +69,13 @@ describe('a folder download', () => {
 
   for (const { what, said, count, size } of [
     {
-      what: 'asks for no more of its files at once than a stream takes',
+      what: 'requests no more files concurrently than a stream allows',
       said: undefined,
       count: 60,
       size: 300_000
     },
     ...[0, 1, 2 ** 40].map(said => ({
-      what: `is right although it says that each of its files has ${said} bytes`,
+      what: `is correct although the directory claims that each file has ${said} bytes`,
       said,
       count: 24,
       size: 400_000

@@ -39,7 +39,7 @@ const HOSTILE_SERVERS: Array<{
     }
   },
   {
-    name: 'sends a block that nobody asked for',
+    name: 'sends a block that was not requested',
     state: /^banned: unasked-block$/,
     async answer(message, frames) {
       if (message.type !== 'get-blocks') return false
@@ -49,7 +49,7 @@ const HOSTILE_SERVERS: Array<{
     }
   },
   {
-    name: 'answers a request that was never made',
+    name: 'responds to a request that was never made',
     state: /^banned: unasked$/,
     async answer({ type, id }, frames) {
       if (type !== 'get-blocks') return false
@@ -68,8 +68,8 @@ const HOSTILE_SERVERS: Array<{
   },
   ...Object.entries({
     'a decompression bomb': (id: number) => packed(id, new Uint8Array(50 * BLOCK_BYTES), 100_000),
-    'less than it announces in a packed answer': (id: number) => packed(id, new Uint8Array(1_000), 100_000),
-    'packed answers inside one another': (id: number) =>
+    'fewer bytes than it announces in a packed response': (id: number) => packed(id, new Uint8Array(1_000), 100_000),
+    'nested packed responses': (id: number) =>
       packed(id, Buffer.concat([packed(id, new Uint8Array(1_000)), new Uint8Array(1_000)]))
   }).map(([what, bytesFor]) => ({
     name: `sends ${what}`,
@@ -92,7 +92,7 @@ const HOSTILE_SERVERS: Array<{
     }
   },
   {
-    name: 'lies in its manifest',
+    name: 'sends a forged manifest',
     state: /^banned: bad-node$/,
     async answer({ type, id }, frames) {
       if (type !== 'get-manifest') return false
@@ -114,7 +114,7 @@ const HOSTILE_SERVERS: Array<{
     }
   },
   {
-    name: 'says nothing',
+    name: 'never responds to block requests',
     state: /^left: timeout$/,
     answerTimeoutMs: 500,
     answer: async ({ type }) => type === 'get-blocks'

@@ -186,7 +186,7 @@ describe('A followed folder', function () {
     assert.deepEqual(await filesIn(localCopy), { 'a.txt': 'a' })
   })
 
-  itUnprivileged('keeps a file that its author cannot read, and ignores one that it never had', async () => {
+  itUnprivileged('keeps files that become unreadable to the author, and ignores unreadable files that it never received', async () => {
     await writeTree(original, { 'locked/x': 'x' })
     await chmod(join(original, 'locked'), 0)
     localCopy = (await ben.node.follows.add({ target: await share({ 'a.txt': 'a', 'Why?/b.txt': 'b' }) }))
@@ -280,7 +280,7 @@ describe('A followed folder', function () {
       assert.deepEqual(await filesIn(path!), { 'received.txt': 'received' })
     })
 
-  itUnprivileged('updates the other files while one cannot be written, and names it', async () => {
+  itUnprivileged('reports a file that cannot be written, and still updates the other files', async () => {
     await follow({ 'a.txt': 'a', 'locked/b.txt': 'b' })
     await chmod(join(localCopy, 'locked'), 0o555)
     await writeTree(original, { 'locked/b.txt': 'new b' })
@@ -295,7 +295,7 @@ describe('A followed folder', function () {
     assert.deepEqual([stateOf(ben).waiting, stateOf(ben).conflicts], [undefined, []])
   })
 
-  itUnprivileged('lists a file of the copy that cannot be read as waiting', async () => {
+  itUnprivileged('lists an unreadable file of the local copy as waiting', async () => {
     await follow({ 'a.txt': 'a', 'b.txt': 'b' })
     await chmod(join(localCopy, 'b.txt'), 0)
     await writeTree(original, { 'b.txt': 'new b' })

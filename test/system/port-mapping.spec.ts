@@ -113,18 +113,18 @@ describe(`a hostile device that poses as a router${process.platform === 'linux' 
   })
 
   const cases: Record<string, (other: string) => RequestListener> = {
-    'names another machine that is to be asked for ports': other => (_, response) =>
+    'gives a control URL on another host': other => (_, response) =>
       response.end(descriptionXml(other)),
-    'leads on to another machine': other => (_, response) =>
+    'redirects to another host': other => (_, response) =>
       response.writeHead(302, { location: other }).end(),
-    'never stops talking': () => (_, response) => {
+    'sends an endless response': () => (_, response) => {
       const talk = (): void => {
         while (response.write(Buffer.alloc(16_384, ' ')));
       }
       response.on('drain', talk)
       talk()
     },
-    'says nothing': () => () => undefined
+    'never responds': () => () => undefined
   }
   for (const [what, answer] of Object.entries(cases)) {
     it(`is rejected, and no other host is contacted, when it ${what}`, async () => {

@@ -285,7 +285,7 @@ describe('a new version of a download', () => {
       const cem = await net.start('cem')
       await ben.get({ target: await publish('x.bin', secret, cem, [ben.peerId]) })
     },
-    'a file of the user that an earlier download only found': async secret => {
+    'a file of the user that an earlier download found already present': async secret => {
       await net.write('ben/downloads/x.bin', secret)
       await ben.get({ target: await publish('x.bin', secret) })
     }

@@ -87,7 +87,7 @@ const STORES: Record<string, (path: string, onCorrupt: () => void) => Store> = {
 const CORRUPTIONS = {
   deleted: 'rm "$0"*',
   'deleted without its log': 'rm "$0"',
-  'deprived of its log': 'rm "$0-wal"',
+  'missing its write-ahead log': 'rm "$0-wal"',
   'replaced by an older copy': 'mv old/* .',
   'overwritten with an older copy': 'cp old/* .'
 }

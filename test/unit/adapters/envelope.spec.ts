@@ -38,7 +38,7 @@ describe('EnvelopeSeal', () => {
 
   const foreignRecords = [
     { name: 'of another domain', domain: 'libp2p-peer-record', codec: HEAD_PAYLOAD_TYPE },
-    { name: 'with another kind of payload', domain: HEAD_DOMAIN, codec: Uint8Array.of(3, 1) }
+    { name: 'with another payload type', domain: HEAD_DOMAIN, codec: Uint8Array.of(3, 1) }
   ]
   for (const { name, domain, codec } of foreignRecords) {
     it(`rejects an envelope ${name}`, async () => {

@@ -32,9 +32,9 @@ describe('takeSocket', () => {
 
   const refusals: Array<[what: string, given: object]> = [
     ['has no socket', { socket: undefined }],
-    ['has something else under that name', { socket: { pause: () => undefined } }],
-    ['holds bytes that came in', { readBufferLength: 1 }],
-    ['holds bytes that are to go out', { writeBufferLength: 1 }],
+    ['has a socket property that is not a Socket', { socket: { pause: () => undefined } }],
+    ['has buffered incoming bytes', { readBufferLength: 1 }],
+    ['has buffered outgoing bytes', { writeBufferLength: 1 }],
     ['has ended', { status: 'closed' }]
   ]
   for (const [what, given] of refusals) {

@@ -70,7 +70,7 @@ describe('an echo with malicious nodes', () => {
     lie: (answer: SubtreeAnswer, net: EchoNetwork) => AggregateMessage
   ][] = [
     [
-      'signed by nobody',
+      'with an all-zero signature',
       'bad-signature',
       answer =>
         anAnswer(answer.id, {
@@ -87,7 +87,7 @@ describe('an echo with malicious nodes', () => {
       }
     ],
     [
-      'signed by another than it names',
+      'signed by a different peer than it names',
       'bad-signature',
       ({ id }, { keys }) =>
         anAnswer(id, {
@@ -109,7 +109,7 @@ describe('an echo with malicious nodes', () => {
         })
     ],
     [
-      'in the name of the asker',
+      'forged in the name of the initiator',
       'bad-signature',
       ({ id }, { keys }) =>
         anAnswer(id, {
@@ -120,12 +120,12 @@ describe('an echo with malicious nodes', () => {
         })
     ],
     [
-      'without the one that answers',
+      'list that omits its sender',
       'bad-answer',
       ({ id }, { keys }) => anAnswer(id, { contributions: [contribution(keys[3] as string, id, '3')] })
     ],
     [
-      'with figures for other names than were asked for',
+      'with more value summaries than requested names',
       'bad-answer',
       ({ id }, { keys }) => {
         const statement = encodeStatement([summaryOf('2'), summaryOf('2')])
@@ -136,7 +136,7 @@ describe('an echo with malicious nodes', () => {
       }
     ],
     [
-      'that is no statement',
+      'with a malformed statement',
       'bad-answer',
       ({ id }, { keys }) => {
         const statement = Uint8Array.of(255, 1)
@@ -147,7 +147,7 @@ describe('an echo with malicious nodes', () => {
       }
     ],
     [
-      'and a subtotal for other names',
+      'given as a subtotal with more value summaries than requested names',
       'bad-answer',
       ({ id }) => anAnswer(id, { subtotal: { nodes: 2, figures: [NO_VALUES, NO_VALUES] } })
     ]

@@ -7,15 +7,15 @@ const MINUTE_MS = 60_000
 describe('ClockSkewEstimate', () => {
   /** `minutes` is how far the clock of each reporting peer is ahead. The remaining neighbours send no head. */
   const cases: Array<{ name: string; minutes: number[]; neighbours: number; expect: number }> = [
-    { name: 'nobody', minutes: [], neighbours: 0, expect: 0 },
+    { name: 'no peer', minutes: [], neighbours: 0, expect: 0 },
     { name: 'the only neighbour', minutes: [11], neighbours: 1, expect: 11 },
-    { name: 'one of many', minutes: [11], neighbours: 9, expect: 0 },
-    { name: 'a few whose clocks are ahead', minutes: [11, 12, 13], neighbours: 9, expect: 12 },
-    { name: 'a few whose clocks are behind', minutes: [-60, -62, -61], neighbours: 9, expect: -61 },
-    { name: 'a few whose clocks differ a little', minutes: [10, 9, -10], neighbours: 9, expect: 0 },
-    { name: 'as many who agree as do not', minutes: [11, 11, 0, 0], neighbours: 9, expect: 0 },
-    { name: 'clocks that are wrong each in its way', minutes: [-99, 11, 12, -50], neighbours: 9, expect: 0 },
-    { name: 'many that are no neighbours', minutes: [0, 11, 11, 11], neighbours: 1, expect: 0 }
+    { name: 'one of many neighbours', minutes: [11], neighbours: 9, expect: 0 },
+    { name: 'a few neighbours whose clocks are ahead', minutes: [11, 12, 13], neighbours: 9, expect: 12 },
+    { name: 'a few neighbours whose clocks are behind', minutes: [-60, -62, -61], neighbours: 9, expect: -61 },
+    { name: 'a few neighbours whose clocks differ only slightly', minutes: [10, 9, -10], neighbours: 9, expect: 0 },
+    { name: 'equal numbers of agreeing and disagreeing neighbours', minutes: [11, 11, 0, 0], neighbours: 9, expect: 0 },
+    { name: 'neighbours whose clocks disagree with each other', minutes: [-99, 11, 12, -50], neighbours: 9, expect: 0 },
+    { name: 'many peers that are not neighbours', minutes: [0, 11, 11, 11], neighbours: 1, expect: 0 }
   ]
   for (const { name, minutes, neighbours, expect } of cases) {
     it(`considers the local clock ${expect === 0 ? 'right' : 'wrong'} after heads from ${name}`, () => {

@@ -190,15 +190,15 @@ describe('KnownCatalog', () => {
       ttlS?: number
     }> = [
       { name: 'its own head', reason: 'own', self: 'self' },
-      { name: 'a head of the future', reason: 'future-seq', seq: NOW + MAX_CLOCK_AHEAD_MS + 1 },
-      { name: 'a head that never lived', reason: 'bad-ttl', ttlS: 0 },
+      { name: 'a head dated in the future', reason: 'future-seq', seq: NOW + MAX_CLOCK_AHEAD_MS + 1 },
+      { name: 'a head with a TTL of zero', reason: 'bad-ttl', ttlS: 0 },
       {
-        name: 'a head that nobody can have kept for so long',
+        name: 'a forwarded head that is implausibly old',
         reason: 'too-old',
         hops: 1,
         seq: NOW - 8 * DAY_MS
       },
-      { name: 'a head from too far', reason: 'too-far', hops: MAX_HEAD_HOPS }
+      { name: 'a head beyond the hop limit', reason: 'too-far', hops: MAX_HEAD_HOPS }
     ]
     for (const { name, reason, hops = 0, seq = NOW, self = 'ana', ttlS = TTL_S } of cases) {
       it(name, async () => {

@@ -153,6 +153,6 @@ describe('wordCount', () => {
     ["don't size:>10MB -mime:video", 2],
     ['', 0]
   ] as const)
-    it(`counts ${words} words in ${text === '' ? 'nothing' : text}`, () =>
+    it(`counts ${words} words in ${text === '' ? 'an empty query' : text}`, () =>
       assert.equal(wordCount(text), words))
 })

@@ -18,33 +18,33 @@ describe('rank', () => {
       other: 'beach 2/x 1.jpg'
     },
     {
-      name: 'all words in the name before some',
+      name: 'a name with all words before a name with only some',
       text: 'red sea',
       best: 'a/b red sea.txt',
       other: 'red/sea.txt'
     },
-    { name: 'words in order before others', text: 'red sea', best: 'red sea a b.txt', other: 'sea red.txt' },
+    { name: 'words in query order before words in another order', text: 'red sea', best: 'red sea a b.txt', other: 'sea red.txt' },
     { name: 'a shorter name before a longer', text: 'sea', best: 'x/sea.txt', other: 'sea of red.txt' },
     {
-      name: 'a shorter name before a longer, whatever parts its words have',
+      name: 'a shorter name first, even if its words split into more parts',
       text: 'sea',
       best: 'x/sea S01E02.txt',
       other: 'sea a b.txt'
     },
     {
-      name: 'a word that is a part of one in the name before one in the path',
+      name: 'a partial-word match in the name before a match in the path',
       text: 'summer',
       best: 'x/SummerPlan.txt',
       other: 'summer days/x.txt'
     },
     {
-      name: 'an equal file name before an equal folder',
+      name: 'an exact file name before an exact folder name',
       text: 'red sea',
       best: 'x/Red Sea.jpg',
       other: 'red sea/a.jpg'
     },
     {
-      name: 'an equal folder before words in order',
+      name: 'an exact folder name before a name with the words in order',
       text: 'red sea',
       best: 'x/Red_Sea/y/z.jpg',
       other: 'red sea 2.jpg'
@@ -62,22 +62,22 @@ describe('rank', () => {
       other: 'red sea b.mp3'
     },
     {
-      name: 'whole names before parts of names',
+      name: 'complete names before partial names',
       text: 'cure love song',
       best: 'z/Cure/07 Love Song.mp3',
       other: 'cure for a song of love.mp3'
     },
-    { name: 'the typed extension before another', text: 'sea.mp3', best: 'z/sea.mp3', other: 'mp3/sea.jpg' },
-    { name: 'a number however it is written', text: 'lab 3', best: 'z/Lab03.pdf', other: 'lab 3 notes.pdf' },
-    { name: 'the typed spelling before another', text: 'lab 3', best: 'z/lab 3.pdf', other: 'Lab03.pdf' },
+    { name: 'the queried extension before other extensions', text: 'sea.mp3', best: 'z/sea.mp3', other: 'mp3/sea.jpg' },
+    { name: 'an exact name first, regardless of how its number is written', text: 'lab 3', best: 'z/Lab03.pdf', other: 'lab 3 notes.pdf' },
+    { name: 'the queried spelling before other spellings', text: 'lab 3', best: 'z/lab 3.pdf', other: 'Lab03.pdf' },
     {
-      name: '& for and',
+      name: 'an exact name first, treating "&" as "and"',
       text: 'salt and pepper',
       best: 'z/Salt & Pepper.pdf',
       other: 'salt and pepper b.pdf'
     },
     {
-      name: 'a repeated word',
+      name: 'an exact name first if the query repeats words',
       text: 'new york new york',
       best: 'z/New York, New York.mp3',
       other: 'new york.mp3'

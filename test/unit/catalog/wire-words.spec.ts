@@ -5,7 +5,7 @@ import { runsOf, wireWordsOf } from '../../../src/catalog/wire-words.ts'
 describe('wireWordsOf', () => {
   const cases: Array<{ name: string; text: string; words: string[] }> = [
     {
-      name: 'splits at what is neither letter nor digit',
+      name: 'splits at characters other than letters and digits',
       text: 'A_b-c.D2 (e)',
       words: ['a', 'b', 'c', 'd2', 'e']
     },
@@ -22,16 +22,16 @@ describe('wireWordsOf', () => {
     },
     { name: 'folds a dotted capital I', text: 'İZMİR', words: ['izmir'] },
     { name: 'gives both small sigmas the same word', text: 'ΟΔΟΣ οδοσ', words: ['οδοσ', 'οδοσ'] },
-    { name: 'makes wide letters and ligatures plain', text: 'ＡＢＣ ﬁle', words: ['abc', 'file'] },
-    { name: 'cuts Chinese into pairs', text: '東京大学', words: ['東京', '京大', '大学'] },
+    { name: 'normalises full-width letters and ligatures', text: 'ＡＢＣ ﬁle', words: ['abc', 'file'] },
+    { name: 'splits Chinese into bigrams', text: '東京大学', words: ['東京', '京大', '大学'] },
     { name: 'keeps a single Chinese character', text: '猫.jpg', words: ['猫', 'jpg'] },
     { name: 'keeps voicing marks of kana', text: 'ガンダム', words: ['ガン', 'ンダ', 'ダム'] },
     { name: 'gives half-width kana the words of full-width kana', text: 'ｶﾞﾝ', words: ['ガン'] },
-    { name: 'cuts Hangul by syllables', text: '한국어', words: ['한국', '국어'] },
-    { name: 'parts Chinese from Latin', text: '東京tower2', words: ['東京', 'tower2'] },
+    { name: 'splits Hangul into syllable bigrams', text: '한국어', words: ['한국', '국어'] },
+    { name: 'separates Chinese from Latin script', text: '東京tower2', words: ['東京', 'tower2'] },
     { name: 'keeps vowel signs of Hindi', text: 'हिन्दी गीत', words: ['हिन्दी', 'गीत'] },
     { name: 'folds the points of Hebrew and Arabic', text: 'שָׁלוֹם كِتَاب', words: ['שלום', 'كتاب'] },
-    { name: 'finds nothing in signs', text: ' -_./!? ', words: [] }
+    { name: 'finds no words in punctuation', text: ' -_./!? ', words: [] }
   ]
   for (const { name, text, words } of cases) {
     it(name, () => {

@@ -66,7 +66,7 @@ describe('a query', () => {
       ]
     },
     {
-      script: 'what nobody sees',
+      script: 'invisible characters',
       name: 'Sum\u00admer\u200b holi\u200bday \u200fplan\ufeff.txt',
       found: ['summer', 'holiday', 'plan', 'sum mer', 'Sum\u00admer']
     },

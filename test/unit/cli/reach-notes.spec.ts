@@ -8,23 +8,23 @@ const LAN = `/ip4/192.168.1.20/tcp/4801/p2p/${PEER}`
 
 describe('the reachability warning of the link command', () => {
   const cases: Array<[what: string, reach: Partial<Status['reach']>, addresses: string[], note: RegExp]> = [
-    ['and names the next step', { advice: 'x' }, [LAN], /only nodes on this LAN.*send --internet/],
+    ['reports a LAN-only link and suggests the next step', { advice: 'x' }, [LAN], /only nodes on this LAN.*send --internet/],
     [
-      'or only on this machine',
+      'reports a link that works only on this machine',
       { advice: 'x' },
       [`/ip4/127.0.0.1/tcp/4801/p2p/${PEER}`],
       /only nodes on this machine .*to reach other nodes, x/
     ],
-    ['not in a group that uses a DHT', { by: 'rendezvous' }, [LAN], /^$/],
+    ['is omitted in a group that uses a DHT', { by: 'rendezvous' }, [LAN], /^$/],
     [
-      'with an unreachable bootstrap address',
+      'is printed if a bootstrap address is unreachable',
       { advice: 'x', unreachedBootstrap },
       [LAN],
       /only nodes on this LAN/
     ],
-    ['when it omits the relay address', { by: 'relay', unreachedBootstrap }, [LAN], /only LAN addresses/],
+    ['is printed if the link omits the relay address', { by: 'relay', unreachedBootstrap }, [LAN], /only LAN addresses/],
     [
-      'not with a public address',
+      'is omitted for a node with a public address',
       { by: 'address', unreachedBootstrap },
       [LAN, `/ip4/11.2.0.1/tcp/1/p2p/${PEER}`],
       /^$/

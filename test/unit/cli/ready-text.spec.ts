@@ -83,18 +83,18 @@ describe('the output of start', () => {
       ]
     ],
     [
-      'an address for others before one of loopback',
+      'a LAN address in preference to loopback',
       { addresses: [`/ip4/127.0.0.1/tcp/4801/p2p/${PEER}`, LAN] },
       ['bin/p2pnode --bootstrap 192.168.1.20:4801', LAN_ONLY]
     ],
     [
-      'the whole address where it has no short form',
+      'the full multiaddr if it has no short form',
       { addresses: [`/ip6/fd00::1/tcp/4801/p2p/${PEER}`] },
       [`bin/p2pnode --bootstrap /ip6/fd00::1/tcp/4801/p2p/${PEER}`, LAN_ONLY]
     ],
-    ['that nobody can', { addresses: [] }, ['unavailable: the node is not listening on any address']],
+    ['unavailable without a listen address', { addresses: [] }, ['unavailable: the node is not listening on any address']],
     [
-      'of a container what Docker needs',
+      'Docker commands for a node in a container',
       { addresses: ['/ip4/172.17.0.2/tcp/4801/p2p/x'], env: { P2PNODE_IMAGE: 'p2pnode' } },
       [
         'docker run p2pnode --bootstrap 172.17.0.2:4801',

@@ -166,34 +166,34 @@ describe('rendering', () => {
 
   const bare = { messages: 0, bytes: 0, hits: 0, elapsedMs: 0 }
   const notes: Array<{ name: string; report: StageReport; expect: string[] }> = [
-    { name: 'nothing where nothing is to be told', report: { ...bare, stage: 'catalogue' }, expect: [] },
+    { name: 'nothing if there are no details', report: { ...bare, stage: 'catalogue' }, expect: [] },
     {
       name: 'the neighbours of a probe',
       report: { ...bare, stage: 'neighbours', peersByHop: [8], droppedHits: { repeated: 1, late: 1_002 } },
       expect: ['neighbours  peers by hop: 1: 8', 'neighbours  hits dropped: 1,003 (late 1,002, repeated 1)']
     },
     {
-      name: 'how to see farther, where there was no trace',
+      name: 'a hint to use --trace if it was not traced',
       report: { ...bare, stage: 'flood', peersByHop: [8], peersUntold: 53 },
       expect: ['flood       peers by hop: 1: 8, later hops: 53 (use --trace for per-hop counts)']
     },
     {
-      name: 'every hop, and for how many it is not told',
+      name: 'the peers at each hop, and the number with an unknown hop',
       report: { ...bare, stage: 'flood', peersByHop: [8, 21, 40], peersUntold: 1_500, visits: [] },
       expect: ['flood       peers by hop: 1: 8, 2: 21, 3: 40, hop unknown: 1,500']
     },
     {
-      name: 'copies that were dropped here, and that there may be more',
+      name: 'locally dropped queries, and a note that there may be more',
       report: { ...bare, stage: 'flood', droppedCopies: { 'no-budget': 4, 'no-report': 1 }, truncated: true },
       expect: ['flood       copies dropped: 5 (no-budget 4, no-report 1), and possibly more at later hops']
     },
     {
-      name: 'that copies were dropped elsewhere',
+      name: 'a note that other nodes dropped forwarded queries',
       report: { ...bare, stage: 'flood', truncated: true },
       expect: ['flood       some copies of the query were dropped at later hops']
     },
     {
-      name: 'that the page was full',
+      name: 'a note that the result limit was reached',
       report: { ...bare, stage: 'catalogue', truncated: true },
       expect: ['catalogue   stopped at the result limit']
     }

@@ -309,7 +309,7 @@ describe('commands for shares and wants', () => {
     [90, '7 files to hash: 3.0 MiB, 40 files/s, 1.0 MiB/s, 1m 30s left\n'],
     [null, '7 files to hash: 3.0 MiB, 40 files/s, 1.0 MiB/s\n']
   ] as const) {
-    it(`scan reports hashing progress ${etaS === null ? 'also while nothing moves' : 'and how long it takes'} @slow`, async () => {
+    it(`scan reports hashing progress ${etaS === null ? 'without a time estimate' : 'with the remaining time'} @slow`, async () => {
       Object.assign(await node.share('/music'), { pending: 7, progress: { ...progress, etaS } })
       // The scan ends on the command's second poll, by which time it has printed the first result.
       const { promise: told, resolve } = Promise.withResolvers<void>()

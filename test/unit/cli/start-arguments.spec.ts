@@ -42,8 +42,8 @@ describe('startArguments', () => {
   const off = { P2PNODE_RESHARE: 'off', P2PNODE_NO_LAN: '1', P2PNODE_NO_DHT: '1', P2PNODE_NO_DIAL: '1' }
 
   for (const [what, given] of Object.entries({
-    'its defaults': {},
-    'all that can be set': { ...env, ...off }
+    'default options': {},
+    'all options set': { ...env, ...off }
   })) {
     it(`reproduces the options in another folder and environment: ${what}`, () => {
       const options = daemonOptions({}, resolve('/data'), aWorld({ env: given, cwd: resolve('/here') }))

@@ -17,15 +17,15 @@ describe('parseCid', () => {
   })
 
   const wrong: Array<[name: string, text: string]> = [
-    ['nothing', ''],
+    ['an empty string', ''],
     ['a word', 'banana'],
-    ['a cut cid', RAW.slice(0, -3)],
+    ['a truncated cid', RAW.slice(0, -3)],
     ['dag-cbor', 'bafyreigaknpexyvxt76zgkitavbwx6ejgfheup5oybpm77f3pxzrvwpfdi'],
     [
       'sha2-512',
       'bafkrgqhhyivzstcz3hhswshfjgy6ertgmnqeleynhwt4dlfsthi4hn7zgh4uvlsb5xncykzapi3ocd4lzogukir6ksdy6wzrnz6ohnv4aglcs'
     ],
-    ['a book', 'b'.repeat(100_000)]
+    ['a very long string', 'b'.repeat(100_000)]
   ]
   for (const [name, text] of wrong) {
     it(`rejects ${name}`, () => assert.throws(() => parseCid(text), isBadCid))

@@ -255,22 +255,22 @@ describe('DirectoryVerifier', () => {
   const Hash = dagPb.decode(buildDirectory([fileEntry('a', text('1'))]).nodes[0]!).Links[0]!.Hash
   const cases: Array<{ name: string; node: Uint8Array; expect: string }> = [
     { name: 'a file', node: zeroManifest(2 * MIB).innerNodes[0]!, expect: 'not-a-folder' },
-    { name: 'bytes that are no dag-pb', node: Uint8Array.of(1, 2, 3), expect: 'not-dag-pb' },
+    { name: 'bytes that are not dag-pb', node: Uint8Array.of(1, 2, 3), expect: 'not-dag-pb' },
     { name: 'a node without UnixFS', node: dagPb.encode({ Links: [] }), expect: 'not-unixfs' },
     {
-      name: 'a cut message',
+      name: 'a truncated message',
       node: dagPb.encode({ Data: Uint8Array.of(8), Links: [] }),
       expect: 'not-unixfs'
     },
     {
-      name: 'a field that ends behind the message',
+      name: 'a field that extends past the end of the message',
       node: dagPb.encode({ Data: Uint8Array.of(8, 1, 0x12, 9, 1), Links: [] }),
       expect: 'not-unixfs'
     },
     { name: 'a shard without a width', node: shard([], []), expect: 'not-unixfs' },
     { name: 'a shard of an odd width', node: shard([0x30, 0xff, 1], []), expect: 'not-unixfs' },
     {
-      name: 'a shard with a name that is no slot',
+      name: 'a shard whose link name is not a slot index',
       node: shard([0x30, 0x80, 2], [{ Hash, Name: 'zz', Tsize: 1 }]),
       expect: 'not-unixfs'
     },

@@ -106,16 +106,16 @@ describe('ManifestVerifier', () => {
   const leaf = CID.parse(zeroManifest(MIB).root)
   const link = (Hash: CID, Tsize = MIB, Name = ''): dagPb.PBLink => ({ Hash, Tsize, Name })
   const hostile: Array<{ name: string; node: Uint8Array; flaw: string }> = [
-    { name: 'bytes that are no dag-pb', node: Uint8Array.from([1, 2, 3]), flaw: 'not-dag-pb' },
+    { name: 'bytes that are not dag-pb', node: Uint8Array.from([1, 2, 3]), flaw: 'not-dag-pb' },
     { name: 'a node without UnixFS', node: dagPb.encode({ Links: [link(leaf)] }), flaw: 'not-unixfs' },
-    { name: 'a cut UnixFS message', node: changed(n => (n.Data = n.Data.slice(0, -1))), flaw: 'not-unixfs' },
+    { name: 'a truncated UnixFS message', node: changed(n => (n.Data = n.Data.slice(0, -1))), flaw: 'not-unixfs' },
     {
-      name: 'an endless number',
+      name: 'an unterminated varint',
       node: changed(n => (n.Data = new Uint8Array(200).fill(0x80).with(0, 8))),
       flaw: 'not-unixfs'
     },
     {
-      name: 'a padded number',
+      name: 'a padded varint',
       node: changed(n => (n.Data = Uint8Array.from([8, 0x82, 0]))),
       flaw: 'not-unixfs'
     },
@@ -130,7 +130,7 @@ describe('ManifestVerifier', () => {
       flaw: 'not-a-file'
     },
     {
-      name: 'bytes of the file in an inner node',
+      name: 'file data in an inner node',
       node: changed(n => (n.Data = Uint8Array.from([8, 2, 0x12, 1, 65, 0x18, 1]))),
       flaw: 'not-this-profile'
     },
@@ -175,7 +175,7 @@ describe('ManifestVerifier', () => {
       flaw: 'not-this-profile'
     },
     {
-      name: 'a lie about tree sizes',
+      name: 'a link with a wrong Tsize',
       node: changed(n => (n.Links[1] = link(leaf, 7))),
       flaw: 'not-this-profile'
     },
@@ -185,7 +185,7 @@ describe('ManifestVerifier', () => {
       flaw: 'not-this-profile'
     },
     {
-      name: 'a level too few',
+      name: 'a tree with a missing level',
       node: dagPb.encode({
         Data: unixfs(2_048 * MIB, [1_024 * MIB, 1_024 * MIB]),
         Links: [link(leaf), link(leaf)]
@@ -193,7 +193,7 @@ describe('ManifestVerifier', () => {
       flaw: 'not-this-profile'
     },
     {
-      name: 'a file too large',
+      name: 'a file with too many blocks',
       node: dagPb.encode({
         Data: unixfs((MAX_FILE_BLOCKS + 1) * MIB, [MAX_FILE_BLOCKS * MIB, MIB]),
         Links: [link(leaf), link(leaf)]

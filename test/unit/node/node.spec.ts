@@ -79,14 +79,14 @@ describe('The node API', () => {
   })
   const watchers: Array<{ name: string; watch: ShareWatcher['watch']; expected: string }> = [
     {
-      name: 'there is no watch',
+      name: 'the watcher fails to start',
       watch: async () => {
         throw new Error('ENOSPC')
       },
       expected: 'it cannot be watched (ENOSPC), so changes may take up to a minute to be detected'
     },
     {
-      name: 'not all of it is watched',
+      name: 'only part of the share is watched',
       watch: watchPart,
       expected: warning
     }

@@ -23,9 +23,9 @@ const REFUSED: Array<[name: string, code: WireFault['code'], field: string, deco
   ['a frame of over 2 KiB', 'too-long', 'frame', () => decodeCallMessage(new Uint8Array(2_049))],
   ['no message', 'unknown-message', 'frame', () => decodeCallMessage(new Uint8Array())],
   ['four addresses', 'too-many', 'addresses', () => call('/a', '/b', '/c', '/d')],
-  ['an address that is none', 'malformed', 'addresses', () => call('5.6.7.8:4801')],
+  ['an address that is not a multiaddr', 'malformed', 'addresses', () => call('5.6.7.8:4801')],
   ['an address of over 512 bytes', 'too-long', 'addresses', () => call(`/${'a'.repeat(512)}`)],
-  ['a refusal for no known reason', 'out-of-range', 'reason', () => read({ declined: { reason: 4 } })]
+  ['an unknown refusal reason', 'out-of-range', 'reason', () => read({ declined: { reason: 4 } })]
 ]
 
 describe('dial-back messages', () => {

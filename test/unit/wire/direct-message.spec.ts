@@ -44,10 +44,10 @@ const REFUSED: Array<[name: string, code: WireFault['code'], field: string, deco
   ['a frame of over 2 KiB', 'too-long', 'frame', () => decodeDirectMessage(new Uint8Array(2_049))],
   ['no message', 'unknown-message', 'frame', () => decodeDirectMessage(new Uint8Array())],
   ['three addresses', 'too-many', 'addresses', () => offer({ addresses: ['/a', '/b', '/c'].map(utf8) })],
-  ['a line break in its name', 'malformed', 'ufrag', () => offer({ ufrag: utf8('abcd\r\na=x') })],
+  ['a line break in the ufrag', 'malformed', 'ufrag', () => offer({ ufrag: utf8('abcd\r\na=x') })],
   ['a short password', 'malformed', 'password', () => offer({ password: utf8('abcd') })],
   [
-    'a fingerprint of another kind',
+    'a fingerprint of the wrong length',
     'malformed',
     'fingerprint',
     () => offer({ fingerprint: new Uint8Array(20) })

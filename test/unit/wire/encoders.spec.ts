@@ -45,9 +45,9 @@ const long: Entry = { ...ENTRY, path: `${'a/'.repeat(32)}b` }
 /** Invalid values that a user's files or queries can produce, which must never be sent. */
 const UNENCODABLE: Case[] = [
   ['a path of 33 parts', 'too-many', 'path', () => checkEntry(long)],
-  ['a path with half a character', 'malformed', 'path', () => checkEntry({ ...ENTRY, path: 'a\ud800' })],
+  ['a path with a lone surrogate', 'malformed', 'path', () => checkEntry({ ...ENTRY, path: 'a\ud800' })],
   ['a time before 1970', 'out-of-range', 'modified', () => checkEntry({ ...ENTRY, modified: -1 })],
-  ['a fraction of a ms', 'out-of-range', 'modified', () => checkEntry({ ...ENTRY, modified: 0.5 })],
+  ['a fractional timestamp', 'out-of-range', 'modified', () => checkEntry({ ...ENTRY, modified: 0.5 })],
   ['a cid in another base', 'malformed', 'cid', () => checkEntry({ ...ENTRY, cid: 'QmYwAPJzv5CZsnA' })],
   [
     'a cid of 65 bytes',
@@ -55,10 +55,10 @@ const UNENCODABLE: Case[] = [
     'cid',
     () => checkEntry({ ...ENTRY, cid: base32.encode(new Uint8Array(65)) })
   ],
-  ['an endless cid', 'too-long', 'cid', () => checkEntry({ ...ENTRY, cid: 'b'.repeat(1e6) })],
+  ['a cid of a million characters', 'too-long', 'cid', () => checkEntry({ ...ENTRY, cid: 'b'.repeat(1e6) })],
   ['a long nickname', 'too-long', 'nickname', () => encodeHead({ ...HEAD, nickname: 'ñ'.repeat(33) })],
-  ['a PeerId that is none', 'malformed', 'provider', () => encodeHead({ ...HEAD, provider: '0OIl' })],
-  ['an endless PeerId', 'too-long', 'provider', () => encodeHead({ ...HEAD, provider: '1'.repeat(1e6) })],
+  ['an invalid PeerId', 'malformed', 'provider', () => encodeHead({ ...HEAD, provider: '0OIl' })],
+  ['a PeerId of a million characters', 'too-long', 'provider', () => encodeHead({ ...HEAD, provider: '1'.repeat(1e6) })],
   ['a long query', 'too-long', 'text', () => encodeSearchMessage({ ...QUERY, text: 'a'.repeat(129) })],
   ['an empty query', 'out-of-range', 'text', () => encodeSearchMessage({ ...QUERY, text: '' })],
   [
@@ -68,7 +68,7 @@ const UNENCODABLE: Case[] = [
     () => encodeSearchMessage({ type: 'cancel', id: 'AB'.repeat(16) })
   ],
   [
-    'a page hash that is no hex',
+    'a page hash that is not hex',
     'malformed',
     'hashes',
     () => encodeCatalogMessage({ type: 'get-pages', provider: PEER, hashes: [HASH.replace('1', 'x')] })
@@ -80,20 +80,20 @@ const UNENCODABLE: Case[] = [
     () => encodeAnnouncement({ ...ANNOUNCEMENT, added: entries(1_600) })
   ],
   [
-    '101 heads at once',
+    '101 heads in one message',
     'too-many',
     'heads',
     () => encodeCatalogMessage({ type: 'heads', heads: Array(101).fill({ envelope: zeros(9), hops: 0 }) })
   ],
   [
-    'hits that are too long together',
+    'hits that exceed the frame size',
     'too-long',
     'frame',
     () => encodeSearchMessage({ type: 'hits', id: ID, hits: longHits(50) })
   ],
   ['a wait of over 30 s', 'out-of-range', 'waitMs', () => encodeSearchMessage({ ...QUERY, waitMs: 30_001 })],
   [
-    'found entries that are too long together',
+    'found entries that exceed the frame size',
     'too-long',
     'frame',
     () =>

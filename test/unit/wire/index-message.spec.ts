@@ -61,17 +61,17 @@ const REFUSED: Array<[name: string, code: WireFault['code'], field: string, deco
     'hits',
     () => inFound({ hits: Array(201).fill({ entry, providers: [provider] }) })
   ],
-  ['a hit of nobody', 'out-of-range', 'providers', () => inFound({ hits: [{ entry, providers: [] }] })],
+  ['a hit without providers', 'out-of-range', 'providers', () => inFound({ hits: [{ entry, providers: [] }] })],
   [
-    'a hit of 9 providers',
+    'a hit with 9 providers',
     'too-many',
     'providers',
     () => inFound({ hits: [{ entry, providers: Array(9).fill(provider) }] })
   ],
   ['a hit without an entry', 'malformed', 'entry', () => inFound({ hits: [{ providers: [provider] }] })],
-  ['9 nearer servers', 'too-many', 'closer', () => inFound({ closer: Array(9).fill(contact) })],
+  ['9 closer servers', 'too-many', 'closer', () => inFound({ closer: Array(9).fill(contact) })],
   [
-    'a server that is none',
+    'a server with an invalid PeerId',
     'malformed',
     'peer',
     () => inFound({ closer: [{ peer: zeros(9), addresses: [] }] })
@@ -83,16 +83,16 @@ const REFUSED: Array<[name: string, code: WireFault['code'], field: string, deco
     () => inFound({ closer: [{ peer, addresses: Array(4).fill(utf8('/a')) }] })
   ],
   [
-    'an address that is none',
+    'an address that is not a multiaddr',
     'malformed',
     'addresses',
     () => inFound({ closer: [{ peer, addresses: [utf8('10.0.0.1')] }] })
   ],
-  ['a store under no word', 'out-of-range', 'words', () => inStore({ words: [] })],
-  ['a store under 3 words', 'too-many', 'words', () => inStore({ words: ['a', 'b', 'c'].map(utf8) })],
-  ['a store under an empty word', 'malformed', 'words', () => inStore({ words: [zeros(0)] })],
-  ['a pair in the other order', 'malformed', 'words', () => inStore({ words: ['b', 'a'].map(utf8) })],
-  ['a pair of one word', 'malformed', 'words', () => inStore({ words: ['a', 'a'].map(utf8) })],
+  ['a store request without words', 'out-of-range', 'words', () => inStore({ words: [] })],
+  ['a store request with 3 words', 'too-many', 'words', () => inStore({ words: ['a', 'b', 'c'].map(utf8) })],
+  ['a store request with an empty word', 'malformed', 'words', () => inStore({ words: [zeros(0)] })],
+  ['an unsorted word pair', 'malformed', 'words', () => inStore({ words: ['b', 'a'].map(utf8) })],
+  ['a pair of identical words', 'malformed', 'words', () => inStore({ words: ['a', 'a'].map(utf8) })],
   ['a word of 129 bytes', 'too-long', 'words', () => inStore({ words: [utf8('a'.repeat(129))] })],
   ['65 entries', 'too-many', 'entries', () => inStore({ entries: Array(65).fill(entry) })],
   [
@@ -101,11 +101,11 @@ const REFUSED: Array<[name: string, code: WireFault['code'], field: string, deco
     'path',
     () => inStore({ entries: [{ ...entry, path: utf8('../x') }] })
   ],
-  ['a record without a life', 'out-of-range', 'lifeS', () => inStore({ lifeS: 0 })],
-  ['a record of over 2 hours', 'out-of-range', 'lifeS', () => inStore({ lifeS: 7_201 })],
+  ['a record lifetime of zero', 'out-of-range', 'lifeS', () => inStore({ lifeS: 0 })],
+  ['a record lifetime of over 2 hours', 'out-of-range', 'lifeS', () => inStore({ lifeS: 7_201 })],
   ['a long nickname', 'too-long', 'nickname', () => inStore({ nickname: zeros(65) })],
   [
-    'a verdict that is none',
+    'an unknown verdict',
     'out-of-range',
     'verdicts',
     () => read({ stored: { verdicts: Uint8Array.of(5), closer: [] } })
@@ -116,7 +116,7 @@ const REFUSED: Array<[name: string, code: WireFault['code'], field: string, deco
     'verdicts',
     () => read({ stored: { verdicts: zeros(65).fill(1), closer: [] } })
   ],
-  ['a refusal for no reason', 'out-of-range', 'reason', () => read({ declined: { reason: 2 } })]
+  ['an unknown refusal reason', 'out-of-range', 'reason', () => read({ declined: { reason: 2 } })]
 ]
 
 describe('word index messages', () => {

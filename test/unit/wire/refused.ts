@@ -42,34 +42,34 @@ type Case = [name: string, code: WireFault['code'], field: string, decode: () =>
 export const REFUSED: Case[] = [
   ['a head of over 2 KiB', 'too-long', 'head', () => decodeHead(zeros(2_049))],
   ['an announcement of over 64 KiB', 'too-long', 'announcement', () => decodeAnnouncement(zeros(65_537))],
-  ['a catalogue frame of over 256 KiB', 'too-long', 'frame', () => decodeCatalogMessage(zeros(262_145))],
+  ['a catalog frame of over 256 KiB', 'too-long', 'frame', () => decodeCatalogMessage(zeros(262_145))],
   ['a search frame of over 64 KiB', 'too-long', 'frame', () => decodeSearchMessage(zeros(65_537))],
   ['a file frame of over 64 KiB', 'too-long', 'frame', () => decodeFileMessage(zeros(65_537))],
 
-  ['a catalogue message of no kind', 'unknown-message', 'frame', () => decodeCatalogMessage(zeros(0))],
-  ['a search message of no kind', 'unknown-message', 'frame', () => decodeSearchMessage(zeros(0))],
-  ['a file message of no kind', 'unknown-message', 'frame', () => decodeFileMessage(zeros(0))],
-  ['a kind that is not known', 'unknown-message', 'frame', () => decodeSearchMessage(Uint8Array.of(122, 0))],
+  ['a catalog message without a type', 'unknown-message', 'frame', () => decodeCatalogMessage(zeros(0))],
+  ['a search message without a type', 'unknown-message', 'frame', () => decodeSearchMessage(zeros(0))],
+  ['a file message without a type', 'unknown-message', 'frame', () => decodeFileMessage(zeros(0))],
+  ['an unknown message type', 'unknown-message', 'frame', () => decodeSearchMessage(Uint8Array.of(122, 0))],
 
   ['a cid of over 64 bytes', 'too-long', 'cid', () => inEntry({ cid: zeros(65) })],
   ['no cid', 'malformed', 'cid', () => inEntry({ cid: zeros(0) })],
   ['a CIDv0', 'malformed', 'cid', () => inEntry({ cid: Uint8Array.of(0x12, 0x20, ...cid.slice(4)) })],
-  ['a cut cid', 'malformed', 'cid', () => inEntry({ cid: cid.slice(0, -1) })],
-  ['a cid and more', 'malformed', 'cid', () => inEntry({ cid: Uint8Array.of(...cid, 0) })],
+  ['a truncated cid', 'malformed', 'cid', () => inEntry({ cid: cid.slice(0, -1) })],
+  ['a cid with trailing bytes', 'malformed', 'cid', () => inEntry({ cid: Uint8Array.of(...cid, 0) })],
   [
-    'a cid with a number written too long',
+    'a cid with a non-minimal varint',
     'malformed',
     'cid',
     () => inEntry({ cid: Uint8Array.of(1, 0xd5, 0x00, ...cid.slice(2)) })
   ],
   ['no path', 'malformed', 'path', () => inPath('')],
   ['an absolute path', 'malformed', 'path', () => inPath('/etc/passwd')],
-  ['an empty part', 'malformed', 'path', () => inPath('a//b')],
+  ['an empty path segment', 'malformed', 'path', () => inPath('a//b')],
   ['a trailing slash', 'malformed', 'path', () => inPath('a/')],
-  ['a part `.`', 'malformed', 'path', () => inPath('a/./b')],
-  ['a part `..`', 'malformed', 'path', () => inPath('a/../b')],
+  ['a path segment `.`', 'malformed', 'path', () => inPath('a/./b')],
+  ['a path segment `..`', 'malformed', 'path', () => inPath('a/../b')],
   ['a NUL', 'malformed', 'path', () => inPath('a\0b')],
-  ['33 parts', 'too-many', 'path', () => inPath(Array(33).fill('a').join('/'))],
+  ['a path of 33 segments', 'too-many', 'path', () => inPath(Array(33).fill('a').join('/'))],
   ['a path of over 4,096 bytes', 'too-long', 'path', () => inPath(`${'a'.repeat(4_096)}/b`)],
   ['a name of over 255 bytes', 'too-long', 'name', () => inPath(`a/${'ñ'.repeat(128)}`)],
   ['a path that is not UTF-8', 'malformed', 'path', () => inEntry({ path: Uint8Array.of(0x61, 0xff) })],
@@ -95,14 +95,14 @@ export const REFUSED: Case[] = [
     'provider',
     () => inHead({ provider: Uint8Array.of(0x1b, 0x20, ...zeros(32)) })
   ],
-  ['a head without number', 'out-of-range', 'seq', () => inHead({ seq: 0 })],
-  ['a head that holds for over a day', 'out-of-range', 'ttlS', () => inHead({ ttlS: 86_401 })],
+  ['a head without a sequence number', 'out-of-range', 'seq', () => inHead({ seq: 0 })],
+  ['a head with a TTL of over a day', 'out-of-range', 'ttlS', () => inHead({ ttlS: 86_401 })],
   ['over 8,000 pages', 'out-of-range', 'pageCount', () => inHead({ pageCount: 8_001 })],
   ['a short root', 'malformed', 'pagesRoot', () => inHead({ pagesRoot: zeros(31) })],
 
   ['an announcement without head', 'malformed', 'head', () => inAnnouncement({ head: zeros(0) })],
   ['an envelope of over 2 KiB', 'too-long', 'head', () => inAnnouncement({ head: zeros(2_049) })],
-  ['a delta from nothing', 'malformed', 'baseSeq', () => inAnnouncement({ baseSeq: 0, added: [wireEntry] })],
+  ['a delta without a base sequence number', 'malformed', 'baseSeq', () => inAnnouncement({ baseSeq: 0, added: [wireEntry] })],
   [
     'over 1,600 added entries',
     'too-many',
@@ -136,7 +136,7 @@ export const REFUSED: Case[] = [
     () => inCatalog({ pageList: { envelope: zeros(0), hashes: zeros(32) } })
   ],
   [
-    'a page hash that is cut',
+    'a truncated page hash',
     'malformed',
     'hashes',
     () => inCatalog({ getPages: { single: [], provider: peer, hashes: zeros(33) } })
@@ -156,7 +156,7 @@ export const REFUSED: Case[] = [
 
   ['ttl 0', 'out-of-range', 'ttl', () => inQuery({ ttl: 0 })],
   ['ttl 8', 'out-of-range', 'ttl', () => inQuery({ ttl: 8, hops: 0 })],
-  ['a reach of over 7 hops', 'out-of-range', 'hops', () => inQuery({ ttl: 6, hops: 2 })],
+  ['ttl and hops that total over 7', 'out-of-range', 'hops', () => inQuery({ ttl: 6, hops: 2 })],
   ['a budget of over 4,096', 'out-of-range', 'budget', () => inQuery({ budget: 4_097 })],
   ['a query without text', 'out-of-range', 'text', () => inQuery({ text: zeros(0) })],
   ['a query text of over 128 bytes', 'too-long', 'text', () => inQuery({ text: utf8('ñ'.repeat(65)) })],
@@ -164,7 +164,7 @@ export const REFUSED: Case[] = [
   ['a short query id', 'malformed', 'id', () => inSearch({ cancel: { id: zeros(15) } })],
   ['over 50 hits', 'too-many', 'hits', () => inSearch({ hits: { id, hits: Array(51).fill(wireHit) } })],
   [
-    'a hit of over 8 providers',
+    'a hit with over 8 providers',
     'too-many',
     'providers',
     () => inSearch({ hits: { id, hits: [{ ...wireHit, providers: Array(9).fill(wireHit.providers[0]) }] } })
@@ -181,10 +181,10 @@ export const REFUSED: Case[] = [
     'entry',
     () => inSearch({ hits: { id, hits: [{ providers: wireHit.providers }] } })
   ],
-  ['a provider known in no known way', 'out-of-range', 'how', () => inProvider({ how: 3 })],
-  ['a provider known in no way', 'out-of-range', 'how', () => inProvider({ how: 0 })],
+  ['a provider with an unknown `how` value', 'out-of-range', 'how', () => inProvider({ how: 3 })],
+  ['a provider without a `how` value', 'out-of-range', 'how', () => inProvider({ how: 0 })],
   [
-    'a refusal for no known reason',
+    'an unknown refusal reason',
     'out-of-range',
     'reason',
     () => inSearch({ refused: { reason: 4, addresses: [] } })
@@ -202,19 +202,19 @@ export const REFUSED: Case[] = [
     () => inSearch({ refused: { reason: 1, addresses: [utf8(`/${'a'.repeat(512)}`)] } })
   ],
   [
-    'an address that is none',
+    'an address that is not a multiaddr',
     'malformed',
     'addresses',
     () => inSearch({ refused: { reason: 1, addresses: [utf8('a')] } })
   ],
 
   [
-    'a whole query of over 1,024 bytes',
+    'a full query text of over 1,024 bytes',
     'too-long',
     'wholeText',
     () => inReceipts({ wholeText: zeros(1_025) })
   ],
-  ['a query for one provider that is no peer', 'malformed', 'only', () => inReceipts({ only: zeros(2) })],
+  ['a query restricted to an invalid PeerId', 'malformed', 'only', () => inReceipts({ only: zeros(2) })],
   ['a cursor of over 64 bytes in a query', 'too-long', 'cursor', () => inReceipts({ cursor: zeros(65) })],
   ['a receipt without provider', 'malformed', 'provider', () => inReceipt({ provider: zeros(0) })],
   ['a receipt for over 200 hits', 'out-of-range', 'count', () => inReceipt({ count: 201 })],
@@ -233,15 +233,15 @@ export const REFUSED: Case[] = [
     () => inFound({ entries: Array(1_001).fill(wireEntry) })
   ],
   [
-    'a found entry with a part `..`',
+    'a found entry with a path segment `..`',
     'malformed',
     'path',
     () => inFound({ entries: [{ ...wireEntry, path: utf8('../a') }] })
   ],
-  ['a cursor of over 64 bytes in an answer', 'too-long', 'cursor', () => inFound({ cursor: zeros(65) })],
+  ['a cursor of over 64 bytes in a response', 'too-long', 'cursor', () => inFound({ cursor: zeros(65) })],
 
   [
-    'a window that starts inside another',
+    'an unaligned window',
     'malformed',
     'first',
     () => inFile({ getHave: { id: 1, root: cid, first: 8 } })
@@ -260,7 +260,7 @@ export const REFUSED: Case[] = [
   ],
   ['no blocks', 'out-of-range', 'blocks', () => inFile({ getBlocks: { id: 1, root: cid, blocks: [] } })],
   [
-    'a block asked for twice',
+    'a block requested twice',
     'malformed',
     'blocks',
     () => inFile({ getBlocks: { id: 1, root: cid, blocks: [4, 4] } })
@@ -279,14 +279,14 @@ export const REFUSED: Case[] = [
   ],
   ['no small files', 'out-of-range', 'roots', () => inFile({ getLeaves: { id: 1, roots: [] } })],
   [
-    'a small file that is no cid',
+    'a small file with an invalid cid',
     'malformed',
     'roots',
     () => inFile({ getLeaves: { id: 1, roots: [cid, zeros(4)] } })
   ],
-  ['a root that is no cid', 'malformed', 'root', () => inFile({ getSources: { id: 1, root: zeros(4) } })],
+  ['a root with an invalid cid', 'malformed', 'root', () => inFile({ getSources: { id: 1, root: zeros(4) } })],
   ['a node of over 1 MiB', 'out-of-range', 'length', () => inFile({ node: { id: 1, length: 1_048_577 } })],
-  ['a node of no bytes', 'out-of-range', 'length', () => inFile({ node: { id: 1, length: 0 } })],
+  ['an empty node', 'out-of-range', 'length', () => inFile({ node: { id: 1, length: 0 } })],
   [
     'a block of over 1 MiB',
     'out-of-range',
@@ -294,7 +294,7 @@ export const REFUSED: Case[] = [
     () => inFile({ block: { id: 1, block: 0, length: 1_048_577 } })
   ],
   [
-    'an answer for a block past the longest file',
+    'a response for a block past the longest file',
     'out-of-range',
     'block',
     () => inFile({ block: { id: 1, block: 16_777_216, length: 1 } })
@@ -324,31 +324,31 @@ export const REFUSED: Case[] = [
     () => inFile({ sources: { id: 1, sources: [{ peer, addresses: Array(7).fill(utf8('/a')) }] } })
   ],
   [
-    'place 0 in a queue',
+    'queue position 0',
     'out-of-range',
     'position',
     () => inFile({ refused: { id: 1, reason: 2, position: 0 } })
   ],
-  ['a refusal for no reason', 'out-of-range', 'reason', () => inFile({ refused: { id: 1, reason: 0 } })],
+  ['a refusal without a reason', 'out-of-range', 'reason', () => inFile({ refused: { id: 1, reason: 0 } })],
 
   ['an aggregate frame of over 64 KiB', 'too-long', 'frame', () => decodeAggregateMessage(zeros(65_537))],
-  ['an aggregate message of no kind', 'unknown-message', 'frame', () => decodeAggregateMessage(zeros(0))],
+  ['an aggregate message without a type', 'unknown-message', 'frame', () => decodeAggregateMessage(zeros(0))],
   ['a nonce of 15 bytes', 'malformed', 'nonce', () => inQuestion({ nonce: zeros(15) })],
-  ['a question for nothing', 'out-of-range', 'names', () => inQuestion({ names: [] })],
+  ['a question without value names', 'out-of-range', 'names', () => inQuestion({ names: [] })],
   ['a question for over 8 names', 'too-many', 'names', () => inQuestion({ names: Array(9).fill(utf8('a')) })],
-  ['a name asked for twice', 'malformed', 'names', () => inQuestion({ names: [utf8('a'), utf8('a')] })],
-  ['an empty name of values', 'malformed', 'names', () => inQuestion({ names: [zeros(0)] })],
-  ['a name of values of over 64 bytes', 'too-long', 'names', () => inQuestion({ names: [zeros(65)] })],
+  ['a duplicate value name', 'malformed', 'names', () => inQuestion({ names: [utf8('a'), utf8('a')] })],
+  ['an empty value name', 'malformed', 'names', () => inQuestion({ names: [zeros(0)] })],
+  ['a value name of over 64 bytes', 'too-long', 'names', () => inQuestion({ names: [zeros(65)] })],
   [
-    'a name of values that is not UTF-8',
+    'a value name that is not UTF-8',
     'malformed',
     'names',
     () => inQuestion({ names: [Uint8Array.of(255)] })
   ],
   ['a question after 64 hops', 'out-of-range', 'hops', () => inQuestion({ hops: 64 })],
-  ['a question without time', 'out-of-range', 'timeLeftMs', () => inQuestion({ timeLeftMs: 0 })],
-  ['a question without end', 'out-of-range', 'timeLeftMs', () => inQuestion({ timeLeftMs: 120_001 })],
-  ['an answer of nobody', 'out-of-range', 'contributions', () => inAnswer({})],
+  ['a question with no time left', 'out-of-range', 'timeLeftMs', () => inQuestion({ timeLeftMs: 0 })],
+  ['a question with over 120 s left', 'out-of-range', 'timeLeftMs', () => inQuestion({ timeLeftMs: 120_001 })],
+  ['an answer without contributions', 'out-of-range', 'contributions', () => inAnswer({})],
   [
     'over 256 contributions',
     'too-many',
@@ -379,7 +379,7 @@ export const REFUSED: Case[] = [
     'signature',
     () => inAnswer({ contributions: [{ ...wireContribution, signature: zeros(63) }] })
   ],
-  ['a subtotal of nobody', 'out-of-range', 'nodes', () => inSubtotal({ nodes: 0 })],
+  ['a subtotal of zero nodes', 'out-of-range', 'nodes', () => inSubtotal({ nodes: 0 })],
   ['a subtotal of over 10^9 nodes', 'out-of-range', 'nodes', () => inSubtotal({ nodes: 1_000_000_001 })],
   [
     'more values than the nodes can hold',
@@ -388,7 +388,7 @@ export const REFUSED: Case[] = [
     () =>
       inSubtotal({ nodes: 2, figures: [{ values: 20_001, sum: utf8('0'), min: utf8('0'), max: utf8('0') }] })
   ],
-  ['over 8 figures', 'too-many', 'figures', () => inSubtotal({ figures: Array(9).fill(wireFigure) })],
+  ['over 8 value summaries', 'too-many', 'figures', () => inSubtotal({ figures: Array(9).fill(wireFigure) })],
   [
     'over 64 failed links',
     'too-many',
@@ -396,16 +396,16 @@ export const REFUSED: Case[] = [
     () => inSubtotalWith({ failed: Array(65).fill({ from: peer, to: peer, reason: 1 }) })
   ],
   [
-    'a failure for no reason',
+    'a failed link with an unknown reason',
     'out-of-range',
     'reason',
     () => inSubtotalWith({ failed: [{ from: peer, to: peer, reason: 8 }] })
   ],
-  ['a declining for no reason', 'out-of-range', 'reason', () => inAggregate({ declined: { id, reason: 4 } })],
+  ['a decline with an unknown reason', 'out-of-range', 'reason', () => inAggregate({ declined: { id, reason: 4 } })],
   ['more values than one node can hold', 'out-of-range', 'values', () => inFigure({ values: 10_001 })],
-  ['a sum of nothing', 'malformed', 'figures', () => inFigure({ values: 0 })],
+  ['a sum of zero values', 'malformed', 'figures', () => inFigure({ values: 0 })],
   ['values without a sum', 'malformed', 'figures', () => inFigure({ sum: zeros(0) })],
-  ['a sum that is no number', 'malformed', 'figures', () => inFigure({ sum: utf8('8,5') })],
+  ['a sum that is not a number', 'malformed', 'figures', () => inFigure({ sum: utf8('8,5') })],
   ['a sum not in its shortest form', 'malformed', 'figures', () => inFigure({ sum: utf8('8.50') })],
   ['a negative zero', 'malformed', 'figures', () => inFigure({ min: utf8('-0') })],
   ['a sum of over 2,020 digits', 'too-long', 'figures', () => inFigure({ sum: utf8('1'.repeat(2_021)) })],

@@ -59,17 +59,17 @@ const REFUSED: Array<[name: string, code: WireFault['code'], field: string, deco
     () => read({ offer: { order: utf8('a'), holders: holders(1, 4) } })
   ],
   ['101 files', 'too-many', 'items', () => read({ drop: { items: Array(101).fill(key) } })],
-  ['a lease of nothing', 'out-of-range', 'lease', () => read({ accepted: { leaseS: 0 } })],
+  ['a lease of zero seconds', 'out-of-range', 'lease', () => read({ accepted: { leaseS: 0 } })],
   ['a lease of over a week', 'out-of-range', 'lease', () => read({ accepted: { leaseS: 604_801 } })],
   [
-    'a state that there is not',
+    'an unknown state',
     'out-of-range',
     'state',
     () => read({ kept: { items: [{ state: 4, bytes: 0 }] } })
   ],
-  ['an order for no copies', 'out-of-range', 'copies', () => ordered({ copies: 0 })],
-  ['an order for 17 copies', 'out-of-range', 'copies', () => ordered({ copies: 17 })],
-  ['a date that cannot be shown', 'out-of-range', 'issuedAt', () => ordered({ issuedAt: 9e15 })],
+  ['an order for zero replicas', 'out-of-range', 'copies', () => ordered({ copies: 0 })],
+  ['an order for 17 replicas', 'out-of-range', 'copies', () => ordered({ copies: 17 })],
+  ['a timestamp beyond the range of Date', 'out-of-range', 'issuedAt', () => ordered({ issuedAt: 9e15 })],
   ['49 origins', 'too-many', 'origins', () => ordered({ origins: Array(49).fill(origin) })],
   [
     'an origin that is a path',
@@ -85,7 +85,7 @@ const REFUSED: Array<[name: string, code: WireFault['code'], field: string, deco
   ],
   ['a short salt', 'malformed', 'salt', () => ordered({ salt: new Uint8Array(15) })],
   ['a name that is a path', 'malformed', 'name', () => ordered({ name: utf8('a/b') })],
-  ['a name that leads out', 'malformed', 'path', () => ordered({ name: utf8('..') })]
+  ['the name `..`', 'malformed', 'path', () => ordered({ name: utf8('..') })]
 ]
 
 describe('replica protocol messages', () => {

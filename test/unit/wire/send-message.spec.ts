@@ -29,16 +29,16 @@ const named = (name: string) => read({ offer: { cid, path: utf8(name), size: 1 }
 const REFUSED: Array<[name: string, code: WireFault['code'], field: string, decode: () => unknown]> = [
   ['a frame of over 1 KiB', 'too-long', 'frame', () => decodeSendMessage(zeros(1_025))],
   ['no message', 'unknown-message', 'frame', () => decodeSendMessage(zeros(0))],
-  ['an address that is no cid', 'malformed', 'address', () => inAsk({ address: zeros(36) })],
+  ['an address that is not a cid', 'malformed', 'address', () => inAsk({ address: zeros(36) })],
   ['a short session id', 'malformed', 'sid', () => inAsk({ sid: zeros(15) })],
   ['a long share', 'malformed', 'share', () => inAsk({ share: zeros(33) })],
-  ['a share of nothing', 'malformed', 'share', () => read({ share: { share: zeros(0) } })],
+  ['an empty share', 'malformed', 'share', () => read({ share: { share: zeros(0) } })],
   ['a short tag', 'malformed', 'tag', () => read({ tag: { tag: zeros(32) } })],
   ['a name that is a path', 'malformed', 'name', () => named('a/b')],
-  ['a name that leads out', 'malformed', 'path', () => named('..')],
+  ['the name `..`', 'malformed', 'path', () => named('..')],
   ['a name of over 255 bytes', 'too-long', 'name', () => named('a'.repeat(256))],
   [
-    'a refusal for no known reason',
+    'an unknown refusal reason',
     'out-of-range',
     'reason',
     () => read({ refused: { changed: [], reason: 6 } })

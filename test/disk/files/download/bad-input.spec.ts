@@ -111,7 +111,7 @@ describe('Sharing with bad input', () => {
     await assert.rejects(net.shares.locate(net.folder.join('s/out/file')), /not shared/)
   })
 
-  itUnprivileged('tells files that cannot be read, and shares the others', async () => {
+  itUnprivileged('reports unreadable files, and shares the other files', async () => {
     await using net = await ShareFixture.start()
     await net.folder.write('s/open', 'x')
     await chmod(await net.folder.write('s/closed', 'x'), 0)

@@ -70,12 +70,12 @@ describe('A file that the user saves between any two system calls of an update',
 
   for (const [what, edit, expected] of [
     [
-      'survives although it is renamed into place',
+      'survives if it is renamed into place',
       (path: string) => save(path, 'own', 'by rename, keeping the date'),
       { a: 'own', 'a (2)': 'new', trashed: 'old' }
     ],
     [
-      'keeps its name free if it is moved away',
+      'is not recreated if it is renamed',
       (path: string) => fs.renameSync(path, `${path}~`),
       { 'a~': 'old', 'a.new': 'new' }
     ]

@@ -22,7 +22,7 @@ describe('the modification time and executable bit of a download', () => {
       (target, bytes, traits) => files.place([{ id: ID, target, onExists: 'rename', bytes, traits }])
     ],
     [
-      'a file of blocks',
+      'a file written in blocks',
       async (target, bytes, traits) => {
         const part = await files.open({ id: ID, target, size: bytes.length })
         await part.write(0, new Uint8Array(bytes), sha256(bytes))
@@ -33,23 +33,23 @@ describe('the modification time and executable bit of a download', () => {
   const cases: Array<
     [what: string, content: string, traits: FileTraits, isOld: boolean, isProgram: boolean]
   > = [
-    ['keeps both', '#!/bin/sh\n', { modified: SUMMER, executable: true }, true, true],
-    ['cannot be run when its source cannot run it', '#!/bin/sh\n', { modified: SUMMER }, true, false],
+    ['keeps its modification time and executable bit', '#!/bin/sh\n', { modified: SUMMER, executable: true }, true, true],
+    ['is not executable if it is not executable at the source', '#!/bin/sh\n', { modified: SUMMER }, true, false],
     [
-      'cannot be run when it is no program',
+      'is not executable if its content is not a program',
       '[Desktop Entry]\n',
       { modified: SUMMER, executable: true },
       true,
       false
     ],
     [
-      'has the date of now when it is said to come from the future',
+      'gets the current time if its modification time is in the future',
       'a',
       { modified: TOMORROW },
       false,
       false
     ],
-    ['has the date of now when none is told', '', {}, false, false]
+    ['gets the current time if no modification time is given', '', {}, false, false]
   ]
   for (const [name, save] of writers)
     for (const [what, content, traits, isOld, isProgram] of cases)

@@ -34,12 +34,12 @@ describe('Ignore files', () => {
     'in UTF-8': Buffer.from(rules),
     'in UTF-8 with a byte-order mark': Buffer.from(`\ufeff${rules}`),
     'by PowerShell': utf16(`\ufeff${rules}`),
-    'in UTF-16 without a mark': utf16(rules),
-    'in UTF-16 with the high byte first': utf16(`\ufeff${rules}`).swap16(),
+    'in UTF-16 without a byte-order mark': utf16(rules),
+    'in big-endian UTF-16': utf16(`\ufeff${rules}`).swap16(),
     'by an old editor on Windows': latin1(rules),
     'by `echo` in a command window': Buffer.from(rules.replace('ü', '\x81'), 'latin1'),
     'on an old Mac': Buffer.from(rules.replaceAll('\r\n', '\r')),
-    'on a Mac, with an umlaut in two parts': Buffer.from(rules.normalize('NFD')),
+    'on a Mac, with a decomposed umlaut': Buffer.from(rules.normalize('NFD')),
     'in UTF-8, and then changed by an old editor': Buffer.concat([
       Buffer.from('secret.txt\nStraße.txt\n'),
       latin1('Müller.txt')
@@ -83,13 +83,13 @@ describe('Ignore files', () => {
   })
 
   const unreadable: Record<string, Uint8Array> = {
-    'is in two encodings, as `echo` in two shells leaves it': Buffer.concat([
+    'mixes two encodings, as after `echo` from two shells': Buffer.concat([
       utf16('\ufeffa\r\n'),
       Buffer.from('bc\r\n')
     ]),
-    'was UTF-8 before PowerShell added to it': Buffer.concat([Buffer.from('ab\r\n'), utf16('c\r\n')]),
+    'was UTF-8 before PowerShell appended to it': Buffer.concat([Buffer.from('ab\r\n'), utf16('c\r\n')]),
     'is a picture': Buffer.from('89504e470d0a1a0a0000000d49484452', 'hex'),
-    'is larger than any list of rules': Buffer.alloc(1024 ** 2 + 1, 'x')
+    'is larger than 1 MiB': Buffer.alloc(1024 ** 2 + 1, 'x')
   }
   for (const [how, bytes] of Object.entries(unreadable)) {
     it(`block the whole folder, and report an error, if the ignore file ${how}`, async () => {
@@ -232,7 +232,7 @@ describe('Symlinks to ignored paths', () => {
       hidden: ['innocent.txt', 'secret.txt']
     },
     {
-      name: 'a file, from elsewhere',
+      name: 'a file, linked from another folder',
       links: [['../secret.txt', 'sub/link']],
       ignored: '/secret.txt',
       hidden: ['secret.txt', 'sub/link']
@@ -244,7 +244,7 @@ describe('Symlinks to ignored paths', () => {
       hidden: ['keys/a', 'keys/b', 'sub/again/a', 'sub/again/b']
     },
     {
-      name: 'a folder with something ignored in it',
+      name: 'a folder that contains an ignored file',
       links: [['../keys', 'sub/again']],
       ignored: '/keys/a',
       hidden: ['keys/a', 'sub/again/a']
@@ -268,7 +268,7 @@ describe('Symlinks to ignored paths', () => {
       hidden: ['end', 'middle/a', 'middle/b']
     },
     {
-      name: 'a folder whose link is named as a folder',
+      name: 'a folder whose symlink matches a folder-only rule',
       links: [['keys', 'private']],
       ignored: 'private/',
       hidden: ['private/a', 'private/b']

@@ -220,7 +220,7 @@ describe('Scanner', () => {
     assert.equal(errors.length, 1)
   })
 
-  itUnprivileged('tells a folder that it may not read', async () => {
+  itUnprivileged('reports a permission error for an unreadable folder', async () => {
     await using folder = await temporaryFolder()
     await folder.write('closed/a')
     await chmod(folder.join('closed'), 0)

@@ -36,40 +36,40 @@ describe('the HTTP API', () => {
 
   describe('access control', () => {
     const cases: { name: string; url?: string; headers: Record<string, string>; status: number }[] = [
-      { name: 'the holder of the token', headers: { authorization: `Bearer ${TOKEN}` }, status: 200 },
-      { name: 'nobody without a token', headers: {}, status: 401 },
-      { name: 'nobody with another token', headers: { authorization: 'Bearer a-tokem' }, status: 401 },
-      { name: 'nobody to what does not exist', url: '/api/v1/nothing', headers: {}, status: 401 },
-      { name: 'nobody to the description', url: '/api/v1/openapi.json', headers: {}, status: 401 },
-      { name: 'everybody to healthz', url: '/healthz', headers: {}, status: 200 },
-      { name: 'everybody to readyz', url: '/readyz', headers: {}, status: 200 },
+      { name: 'admits a request with the token', headers: { authorization: `Bearer ${TOKEN}` }, status: 200 },
+      { name: 'refuses a request without a token', headers: {}, status: 401 },
+      { name: 'refuses a request with a wrong token', headers: { authorization: 'Bearer a-tokem' }, status: 401 },
+      { name: 'requires the token for unknown routes', url: '/api/v1/nothing', headers: {}, status: 401 },
+      { name: 'requires the token for the OpenAPI document', url: '/api/v1/openapi.json', headers: {}, status: 401 },
+      { name: 'serves healthz without a token', url: '/healthz', headers: {}, status: 200 },
+      { name: 'serves readyz without a token', url: '/readyz', headers: {}, status: 200 },
       {
-        name: 'no foreign host',
+        name: 'refuses a foreign Host header',
         headers: { host: 'evil.example', authorization: `Bearer ${TOKEN}` },
         status: 403
       },
-      { name: 'no foreign host to healthz', url: '/healthz', headers: { host: 'evil.example' }, status: 403 },
+      { name: 'refuses a foreign Host header on healthz', url: '/healthz', headers: { host: 'evil.example' }, status: 403 },
       {
-        name: 'no host that only begins like ours',
+        name: 'refuses a host name that only starts with a loopback address',
         url: '/healthz',
         headers: { host: '127.0.0.1.evil.example' },
         status: 403
       },
-      { name: 'loopback by number', url: '/healthz', headers: { host: '127.0.0.1:4800' }, status: 200 },
-      { name: 'loopback of IPv6', url: '/healthz', headers: { host: '[::1]:4800' }, status: 200 },
+      { name: 'admits the IPv4 loopback address', url: '/healthz', headers: { host: '127.0.0.1:4800' }, status: 200 },
+      { name: 'admits the IPv6 loopback address', url: '/healthz', headers: { host: '[::1]:4800' }, status: 200 },
       {
-        name: 'our own origin',
+        name: 'admits its own origin',
         url: '/healthz',
         headers: { host: 'localhost:1', origin: 'http://localhost:1' },
         status: 200
       },
       {
-        name: 'no other origin',
+        name: 'refuses another origin',
         url: '/healthz',
         headers: { host: 'localhost:1', origin: 'http://localhost:2' },
         status: 403
       },
-      { name: 'no nameless origin', url: '/healthz', headers: { origin: 'null' }, status: 403 }
+      { name: 'refuses the null origin', url: '/healthz', headers: { origin: 'null' }, status: 403 }
     ]
     for (const { name, url = '/api/v1/status', headers, status } of cases) {
       it(name, async () => {
@@ -122,7 +122,7 @@ describe('the HTTP API', () => {
       ['hops out of range', 'GET', '/api/v1/search?text=a&ttl=9', undefined, 400, { field: 'ttl' }],
       ['a search without words', 'GET', '/api/v1/search', undefined, 400, { field: 'text' }],
       [
-        'too long a text',
+        'a search text that is too long',
         'GET',
         `/api/v1/search?text=${'a'.repeat(1025)}`,
         undefined,
@@ -130,16 +130,16 @@ describe('the HTTP API', () => {
         { field: 'text' }
       ],
       [
-        'a path that depends on where we stand',
+        'a relative path',
         'POST',
         '/api/v1/shares',
         { path: 'music' },
         400,
         { field: 'path' }
       ],
-      ['no body', 'POST', '/api/v1/peers', undefined, 400, { code: 'bad-input' }],
-      ['what the node refuses', 'GET', '/api/v1/search?text=refused', undefined, 400, { field: 'text' }],
-      ['what the node does not know', 'DELETE', '/api/v1/shares/s9', undefined, 404, { code: 'not-found' }],
+      ['a request without a body', 'POST', '/api/v1/peers', undefined, 400, { code: 'bad-input' }],
+      ['input that the node rejects', 'GET', '/api/v1/search?text=refused', undefined, 400, { field: 'text' }],
+      ['the id of an unknown share', 'DELETE', '/api/v1/shares/s9', undefined, 404, { code: 'not-found' }],
       [
         'a download without a source',
         'POST',
@@ -148,7 +148,7 @@ describe('the HTTP API', () => {
         504,
         { code: 'no-source' }
       ],
-      ['a peer out of reach', 'GET', '/api/v1/browse/x', undefined, 504, { code: 'unreachable' }],
+      ['browsing an unreachable peer', 'GET', '/api/v1/browse/x', undefined, 504, { code: 'unreachable' }],
       [
         'a body over 64 KiB',
         'POST',

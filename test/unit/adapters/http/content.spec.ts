@@ -123,7 +123,7 @@ describe('GET content', () => {
     ['', /^attachment/]
   ]
   for (const [mime, disposition] of types) {
-    it(`serves ${mime || 'what has no type'} with headers that prevent script execution: ${disposition.source}`, async () => {
+    it(`serves ${mime || 'untyped content'} with headers that prevent script execution: ${disposition.source}`, async () => {
       node.readable.mime = mime
       const { headers } = await request()
       assert.match(`${headers['content-disposition']}`, disposition)

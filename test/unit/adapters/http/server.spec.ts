@@ -36,16 +36,16 @@ describe('the API server', () => {
   })
 
   const bad: [name: string, request: string, status: number, code: string][] = [
-    ['what is not HTTP', 'nonsense\r\n\r\n', 400, 'bad-input'],
+    ['a non-HTTP request', 'nonsense\r\n\r\n', 400, 'bad-input'],
     [
-      'an address that cannot be decoded',
+      'a URL that cannot be decoded',
       'GET /api/v1/%zz HTTP/1.1\r\nhost: localhost\r\n\r\n',
       400,
       'bad-input'
     ],
-    ['headers without end', `GET / HTTP/1.1\r\nx: ${'x'.repeat(100_000)}\r\n\r\n`, 431, 'too-large'],
+    ['oversized headers', `GET / HTTP/1.1\r\nx: ${'x'.repeat(100_000)}\r\n\r\n`, 431, 'too-large'],
     [
-      'a name without end',
+      'an oversized path parameter',
       `GET /api/v1/content/${'x'.repeat(10_000)} HTTP/1.1\r\nhost: localhost\r\n\r\n`,
       400,
       'bad-input'

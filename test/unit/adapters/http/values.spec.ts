@@ -75,13 +75,13 @@ describe('the HTTP API for values and aggregates', () => {
     body: object | undefined,
     field: string
   ][] = [
-    ['a number of JSON, which would lose digits', 'POST', '/values', { values: [12] }, 'values'],
+    ['a JSON number, which could lose digits', 'POST', '/values', { values: [12] }, 'values'],
     ['no values', 'POST', '/values', { values: [] }, 'values'],
-    ['what is no number', 'POST', '/values', { values: ['abc'] }, 'values'],
+    ['a non-numeric value', 'POST', '/values', { values: ['abc'] }, 'values'],
     ['an empty name', 'POST', '/values', { name: '', values: ['1'] }, 'name'],
-    ['the removal of nothing', 'DELETE', '/values', { name: 'a' }, 'values'],
-    ['another operation', 'GET', '/aggregate?op=median', undefined, 'op'],
-    ['a question without end', 'GET', '/aggregate?op=sum&timeoutMs=120001', undefined, 'timeoutMs']
+    ['a removal without values', 'DELETE', '/values', { name: 'a' }, 'values'],
+    ['an unknown operation', 'GET', '/aggregate?op=median', undefined, 'op'],
+    ['a timeout above the limit', 'GET', '/aggregate?op=sum&timeoutMs=120001', undefined, 'timeoutMs']
   ]
   for (const [name, method, url, body, field] of refused) {
     it(`refuses ${name}`, async () => {

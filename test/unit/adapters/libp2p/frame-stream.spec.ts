@@ -51,7 +51,7 @@ describe('FrameStream', () => {
     { name: 'never ends', sent: [0x80, 0x80, 0x80, 0x80, 0x80, 0x80] },
     { name: 'ends one byte too late', sent: [0x81, 0x80, 0x80, 0x80, 0x00] },
     { name: 'is one more than the limit', sent: [0x81, 0x80, 0x04] },
-    { name: 'is the largest that four bytes can say', sent: [0xff, 0xff, 0xff, 0x7f] }
+    { name: 'is the largest four-byte varint', sent: [0xff, 0xff, 0xff, 0x7f] }
   ]
   for (const { name, sent } of lengths) {
     it(`refuses a frame whose length prefix ${name}, before any payload arrives`, async () => {

@@ -19,7 +19,7 @@ describe('AddressWatch', () => {
   }
 
   for (const [what, replies, verdict] of [
-    ['random ports that stay', pongs([7, 8, 9]), 'unchanged'],
+    ['random but stable ports', pongs([7, 8, 9]), 'unchanged'],
     ['one node that disagrees', pongs([7, 8, 1]), 'unchanged'],
     ['two silent nodes', pongs([0, 0, 9]), 'unchanged'],
     ['new ports', pongs([1, 1, 9]), 'moved'],

@@ -91,10 +91,10 @@ async function* broken(): AsyncGenerator<CatalogMessage> {
 describe('CatalogPulls', () => {
   const senders: Array<{ name: string; bad: (honest: RequestHandler) => RequestHandler }> = [
     { name: 'does not have the pages', bad: () => () => respondWith({ type: 'unknown' }) },
-    { name: 'breaks off', bad: () => () => broken() },
-    { name: 'ends without a word', bad: () => () => respondWith() },
+    { name: 'resets the stream', bad: () => () => broken() },
+    { name: 'closes the stream without a response', bad: () => () => respondWith() },
     {
-      name: 'lists other pages',
+      name: 'sends a wrong page list',
       bad: honest =>
         async function* lying(request) {
           for await (const response of honest(request)) {
@@ -103,14 +103,14 @@ describe('CatalogPulls', () => {
         }
     },
     {
-      name: 'sends a page that nobody asked for',
+      name: 'sends an unrequested page',
       bad: honest => request =>
         request.type === 'get-pages'
           ? respondWith({ type: 'page', bytes: Uint8Array.of(1) })
           : honest(request)
     },
     {
-      name: 'ends in the middle of the pages',
+      name: 'stops after the first page',
       bad: honest =>
         async function* short(request) {
           for await (const response of honest(request)) {
@@ -120,7 +120,7 @@ describe('CatalogPulls', () => {
         }
     },
     {
-      name: 'has no page any more',
+      name: 'no longer has any page',
       bad: honest => request =>
         request.type === 'get-pages' ? respondWith({ type: 'end' }) : honest(request)
     }

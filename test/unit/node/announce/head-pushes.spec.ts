@@ -89,7 +89,7 @@ describe('HeadPushes', () => {
   for (const { name, options, messages } of [
     { name: 'marks the end of the first exchange once', options: { hasLibrary: true }, messages: [3] },
     { name: 'ends a first exchange without heads', options: { hasLibrary: true, count: 0 }, messages: [1] },
-    { name: 'marks no end for a released neighbour', options: {}, messages: [] }
+    { name: 'sends no end marker to a legacy neighbour', options: {}, messages: [] }
   ]) {
     it(name, async () => {
       const { clock, pushes, lasts, own, stopping, change } = pusher([], options)

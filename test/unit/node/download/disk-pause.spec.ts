@@ -19,16 +19,16 @@ describe('DiskPause', () => {
   })
 
   const cases = [
-    { name: 'ends when there is room again', before: FULL, after: WITH_SPACE, ends: true },
-    { name: 'goes on while there is too little room', before: FULL, after: FULL, ends: false },
+    { name: 'ends when there is enough free space again', before: FULL, after: WITH_SPACE, ends: true },
+    { name: 'continues while there is too little free space', before: FULL, after: FULL, ends: false },
     {
-      name: 'ends when another disk is in the place',
+      name: 'ends when a different disk is mounted at the path',
       before: WITH_SPACE,
       after: { ...WITH_SPACE, id: 2 },
       ends: true
     },
-    { name: 'ends when the disk answers again', before: undefined, after: WITH_SPACE, ends: true },
-    { name: 'goes on while the disk does not answer', before: WITH_SPACE, after: undefined, ends: false }
+    { name: 'ends when the disk is accessible again', before: undefined, after: WITH_SPACE, ends: true },
+    { name: 'continues while the disk is inaccessible', before: WITH_SPACE, after: undefined, ends: false }
   ]
   for (const { name, before, after, ends } of cases)
     it(name, () => assert.equal(pause(before, 3).isOver(after, 1, false), ends))

@@ -72,9 +72,9 @@ describe("doctor's connectivity diagnosis for", () => {
   const bootstrap = [{ address: '/ip4/11.1.0.1/tcp/4801', isConnected: false }]
   const online = { isOnline: true, relays: ['cy'] }
   const cases: Array<[what: string, facts: Partial<ReachStatus>, expected: RegExp, absent: RegExp]> = [
-    ['no mapping', online, /forward TCP and UDP port 4801/, /refused/],
+    ['no port mapping', online, /forward TCP and UDP port 4801/, /refused/],
     [
-      'a refusal',
+      'a port mapping that the router refused',
       { router: { kind: 'refused', reason: 'error 606' } },
       /refused it \(error 606\)/,
       /turn on UPnP/
@@ -122,8 +122,8 @@ describe("doctor's connectivity diagnosis for", () => {
       /this machine has no IPv4 address/,
       /firewalls/
     ],
-    ['a public node that nobody has joined', { hasAddress: true }, /none yet: .*firewalls/, /UPnP/],
-    ['loopback', { isLoopbackOnly: true }, /listens only on loopback/, /UPnP|this LAN only/]
+    ['a public node without inbound connections', { hasAddress: true }, /none yet: .*firewalls/, /UPnP/],
+    ['a node that listens only on loopback', { isLoopbackOnly: true }, /listens only on loopback/, /UPnP|this LAN only/]
   ]
   for (const [what, given, expected, absent] of cases) {
     it(what, () => {

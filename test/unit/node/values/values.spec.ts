@@ -88,8 +88,8 @@ describe('the values of a node', () => {
 
   const wrong: [name: string, values: string[], message: RegExp][] = [
     ['a word', ['1', 'abc'], /^"abc" is not a number; for example: -3.5$/],
-    ['nothing', [], /at least one value/],
-    ['an empty text', [''], /"" is not a number/],
+    ['an empty list', [], /at least one value/],
+    ['an empty string', [''], /"" is not a number/],
     ['10,000 digits', ['1'.repeat(10_000)], /^"1{40}…" has more than 1000 digits/],
     ['an exponent', ['1e9'], /not a number/]
   ]

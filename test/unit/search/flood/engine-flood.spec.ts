@@ -19,7 +19,7 @@ describe('SearchEngine: flood coverage and reports', () => {
     { name: 'a line of 5 from its end', nodes: 5, edges: line(5), ttl: 7, reached: 4, copies: 4 },
     { name: 'a line of 5 with ttl 2', nodes: 5, edges: line(5), ttl: 2, reached: 2, copies: 2 },
     {
-      name: 'a line of 9, of which 7 hops are in reach',
+      name: 'a line of 9 with ttl 7',
       nodes: 9,
       edges: line(9),
       ttl: 7,

@@ -28,9 +28,9 @@ describe('SearchEngine: own queries', () => {
 describe('SearchEngine: malformed and unsolicited messages', () => {
   const malformed: Array<{ name: string; message: QueryMessage }> = [
     { name: 'ttl 0', message: query({ ttl: 0 }) },
-    { name: 'a reach of 8 hops', message: query({ ttl: 7, hops: 1 }) },
-    { name: 'a budget over the largest', message: query({ budget: 4_097 }) },
-    { name: 'a ttl that is no whole number', message: query({ ttl: 1.5 }) }
+    { name: 'ttl and hops that total 8', message: query({ ttl: 7, hops: 1 }) },
+    { name: 'a budget above the maximum', message: query({ budget: 4_097 }) },
+    { name: 'a non-integer ttl', message: query({ ttl: 1.5 }) }
   ]
   for (const { name, message } of malformed) {
     it(`gives a strike for ${name}`, () => {

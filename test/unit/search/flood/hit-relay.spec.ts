@@ -44,7 +44,7 @@ describe('HitRelay', () => {
   const held = [
     { name: '400 hits', given: { bytes: 10 }, passed: 50, kept: MAX_HELD_HITS },
     { name: '128 KiB', given: { bytes: 1_000 }, passed: 16, kept: Math.floor(MAX_HELD_BYTES / 1_000) },
-    { name: 'what others leave room for', given: { room: 95 }, passed: 50, kept: 9 }
+    { name: 'the capacity left by other queries', given: { room: 95 }, passed: 50, kept: 9 }
   ]
   for (const { name, given, passed, kept } of held) {
     it(`holds back at most ${name} until all four sources of a query have responded`, () => {

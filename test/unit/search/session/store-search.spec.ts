@@ -10,19 +10,19 @@ describe('StoreSearch', () => {
   const cid = cidOf('beach')
   const cases: Array<{ name: string; self: string; names: Record<string, string[]>; expected: string }> = [
     {
-      name: 'by the name that this node gave it',
+      name: 'under its name on this node',
       self: 'ana',
       names: { ana: ['holiday.jpg'], bob: ['holiday (2).jpg'], carl: ['holiday (2).jpg'] },
       expected: 'holiday.jpg'
     },
     {
-      name: 'by that of its own names that most others have, too',
+      name: 'under the local name that most other providers also use',
       self: 'ana',
       names: { ana: ['holiday.jpg', 'holiday copy.jpg'], bob: ['holiday.jpg'] },
       expected: 'holiday.jpg'
     },
     {
-      name: 'by what most providers call it',
+      name: 'under the name that most providers use',
       self: 'dora',
       names: { ana: ['holiday.jpg'], bob: ['holiday.jpg'], carl: ['holiday 1.jpg', 'x/holiday 1.jpg'] },
       expected: 'holiday.jpg'

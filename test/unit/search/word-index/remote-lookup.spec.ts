@@ -111,8 +111,8 @@ describe('RemoteLookup', () => {
   })
 
   const single = [
-    { name: 'there is enough already', keys: KEYS, hasEnough: true },
-    { name: 'there is one word only', keys: [WORD], hasEnough: false }
+    { name: 'there are already enough hits', keys: KEYS, hasEnough: true },
+    { name: 'the query has only one word', keys: [WORD], hasEnough: false }
   ]
   for (const { name, keys, hasEnough } of single) {
     it(`queries no further key when ${name}`, () => {

@@ -77,16 +77,16 @@ describe('addresses', () => {
     const NO_HARDWARE = '00:00:00:00:00:00'
     const lans: Array<{ ip: string; who: string; isOn: boolean; lan?: string; vpn?: string }> = [
       { ip: '127.0.0.1', who: 'this machine', isOn: true },
-      { ip: '10.8.0.2', who: 'this machine by the address that it has in a VPN', isOn: true },
+      { ip: '10.8.0.2', who: 'this machine by its VPN address', isOn: true },
       { ip: '10.1.1.77', who: 'a machine on the same Wi-Fi', isOn: true, vpn: '' },
-      { ip: '2001:db8:1::77', who: 'one on the same Wi-Fi by its global IPv6 address', isOn: true },
-      { ip: 'fe80::77', who: 'one on the same link without any other address', isOn: true },
-      { ip: '169.254.9.2', who: 'one at the other end of a cable', isOn: true, lan: '169.254.3.1/16' },
-      { ip: '10.2.0.7', who: 'somebody else in a VPN that takes all of 10.x', isOn: false },
-      { ip: '10.2.0.7', who: 'somebody behind a router', isOn: false, vpn: '' },
-      { ip: '2001:db8:2::77', who: 'somebody with IPv6 elsewhere', isOn: false },
+      { ip: '2001:db8:1::77', who: 'a machine on the same Wi-Fi by its global IPv6 address', isOn: true },
+      { ip: 'fe80::77', who: 'a machine on the same link by its link-local address', isOn: true },
+      { ip: '169.254.9.2', who: 'a machine connected directly by cable', isOn: true, lan: '169.254.3.1/16' },
+      { ip: '10.2.0.7', who: 'another machine in a VPN that covers all of 10.x', isOn: false },
+      { ip: '10.2.0.7', who: 'a machine behind a router', isOn: false, vpn: '' },
+      { ip: '2001:db8:2::77', who: 'a machine in another IPv6 network', isOn: false },
       { ip: '100.64.9.9', who: 'a customer of the same carrier', isOn: false, lan: '100.64.1.1/10' },
-      { ip: '8.8.8.8', who: 'somebody on the Internet', isOn: false }
+      { ip: '8.8.8.8', who: 'a machine on the Internet', isOn: false }
     ]
     for (const { ip, who, isOn, lan = WIFI, vpn = VPN } of lans) {
       it(`${isOn ? 'counts' : 'does not count'} ${who}`, () => {

@@ -19,10 +19,10 @@ function accepted(addresses: string[], from: string | undefined): string[] {
 
 describe('addresses that one peer reports for another', () => {
   const cases = [
-    { who: 'one who has gone', from: undefined, kept: [PUBLIC] },
-    { who: 'a stranger', from: '/ip4/9.9.9.9/tcp/1', kept: [PUBLIC] },
-    { who: 'one on our LAN', from: '/ip4/192.168.7.9/tcp/1', kept: [PRIVATE, PUBLIC] },
-    { who: 'one on this machine', from: '/ip4/127.0.0.1/tcp/1', kept: [LOOPBACK, NAME, PRIVATE, PUBLIC] }
+    { who: 'a disconnected peer', from: undefined, kept: [PUBLIC] },
+    { who: 'a peer on the Internet', from: '/ip4/9.9.9.9/tcp/1', kept: [PUBLIC] },
+    { who: 'a peer on the LAN', from: '/ip4/192.168.7.9/tcp/1', kept: [PRIVATE, PUBLIC] },
+    { who: 'a peer on this machine', from: '/ip4/127.0.0.1/tcp/1', kept: [LOOPBACK, NAME, PRIVATE, PUBLIC] }
   ]
   for (const { who, from, kept } of cases) {
     it(`are accepted in ${kept.length} of 4 cases when ${who} reports them`, () => {

@@ -12,9 +12,9 @@ describe('STUN responses', () => {
 
   for (const [what, hex] of Object.entries({
     nothing: '',
-    'an answer': `0101000c${COOKIE_AND_ID}002000080001a147e112a643`,
-    'a question that is cut off': `00010008${COOKIE_AND_ID}`,
-    'something else': '00010000'.repeat(5)
+    'a response': `0101000c${COOKIE_AND_ID}002000080001a147e112a643`,
+    'a truncated request': `00010008${COOKIE_AND_ID}`,
+    'a non-STUN packet': '00010000'.repeat(5)
   })) {
     it(`are not sent for ${what}`, () => assert.equal(stunAnswer(packet(hex), '192.0.2.1', 1), undefined))
   }

@@ -41,8 +41,8 @@ describe('the have protocol', () => {
   const pieces = (total: number, ...runs: PieceRun[]) =>
     encodeFileMessage({ type: 'pieces', id: 1, total, runs })
   const INVALID_REPORTS: Record<string, Uint8Array[]> = {
-    'another number of pieces': [pieces(11)],
-    'the same pieces again and again': [
+    'a wrong piece count': [pieces(11)],
+    'repeated reports of the same pieces': [
       pieces(10, { first: 0, count: 9 }),
       pieces(10, { first: 0, count: 9 })
     ],
@@ -50,7 +50,7 @@ describe('the have protocol', () => {
     'a run beyond the end': [
       pb.FileMessage.encode({ pieces: { id: 1, total: 10, runs: [{ first: 9, count: 2 ** 31 }] } })
     ],
-    'another kind of answer': [
+    'a message of the wrong type': [
       encodeFileMessage({ type: 'sources', id: 1, sources: [] } satisfies FileMessage)
     ]
   }

@@ -46,7 +46,7 @@ function outcomes(downloads: DownloadSnapshot[], servedAt: Record<string, number
 
 describe('the download scheduler', () => {
   const cases: Record<string, [DownloadSnapshot[], string, Record<string, number>?]> = {
-    'serves one folder beside four files at a source': [
+    'runs one folder and four files concurrently per source': [
       [...many('album', 'a', 2), ...many('film', 'a', 5)],
       'run source-busy run run run run source-busy'
     ],
@@ -81,7 +81,7 @@ describe('the download scheduler', () => {
       'run source-busy',
       { '': 2, guest: 1 }
     ],
-    'makes follows, replicas and readers wait for no folder or file': [
+    'does not make follows, replicas or urgent downloads wait for folders or files': [
       [
         download('album', 'a'),
         ...many('film', 'a', 4),
@@ -89,7 +89,7 @@ describe('the download scheduler', () => {
       ],
       'run run run run run run run run'
     ],
-    'keeps the turn of a download that restarts': [
+    'keeps the source slot of a download that is restarting': [
       [download('album 1', 'a', { status: 'restarting' }), download('album 2', 'a')],
       'source-busy'
     ],
@@ -97,7 +97,7 @@ describe('the download scheduler', () => {
       [download('album 1', 'a'), download('album 2', 'a', { isListed: false })],
       'run search'
     ],
-    'promises the disk once, and lets a smaller download pass': [
+    'does not overcommit disk space, and lets a smaller download overtake': [
       [
         download('1', 'a', { ...running, ...claim(20, true) }),
         ...many('film', 'b', 3, claim(20)),
@@ -105,11 +105,11 @@ describe('the download scheduler', () => {
       ],
       'run run run disk run'
     ],
-    'takes the promise from a download without a source': [
+    'releases the disk reservation of a download without a source': [
       [download('1', '', { ...running, ...claim(60, true) }), download('2', 'a', claim(60))],
       'search run'
     ],
-    'holds a download below the path of a running one, but not one beside it': [
+    'delays a download inside the path of a running download, but not one in a sibling path': [
       [
         download('album 1', 'a', { path: join('/music', 'larks', 'meadow') }),
         download('album 2', 'b', { ...running, path: join('/music', 'larks') }),
@@ -117,7 +117,7 @@ describe('the download scheduler', () => {
       ],
       'same-path run run'
     ],
-    'holds nothing for the path of a download without a source': [
+    'does not lock the path of a download without a source': [
       [download('1', '', { ...running, path: '/a' }), download('2', 'a', { path: '/a' })],
       'search run'
     ]

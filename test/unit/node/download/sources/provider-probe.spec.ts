@@ -41,10 +41,10 @@ describe('ProviderProbe', () => {
     { name: 'blocks', answer: { kind: 'have', bits: Uint8Array.of(4), total: 9 }, has: true },
     { name: 'no block yet', answer: { kind: 'have', bits: Uint8Array.of(0), total: 9 }, has: false },
     { name: 'a folder', answer: refused('bad-request'), has: true },
-    { name: 'nothing', answer: refused('not-found'), has: false },
-    { name: 'something else by now', answer: refused('changed'), has: false },
-    { name: 'no time', answer: refused('busy'), has: null },
-    { name: 'no answer', answer: new Error('gone'), has: null }
+    { name: 'no such cid', answer: refused('not-found'), has: false },
+    { name: 'changed the file', answer: refused('changed'), has: false },
+    { name: 'no free upload slot', answer: refused('busy'), has: null },
+    { name: 'not responded', answer: new Error('gone'), has: null }
   ]
   for (const { name, answer, has } of cases) {
     it(`for a provider that has ${name}, returns ${has}`, async () => {
