@@ -64,7 +64,13 @@ const index = open()
 const reopenMs = performance.now() - reopening
 const library = new Library({ self, index, isBlocked: () => false, onError })
 const store = new PublicLibrary({ self, library, index, blockedCids: () => [], onChanged: () => {} })
-library.add({ id: section.id, terms: { audience: 'all' }, isShown: true, listing: 'whole', listed: () => [] })
+library.add({
+  id: section.id,
+  holdOptions: { audience: 'all' },
+  isShown: true,
+  listing: 'whole',
+  listed: () => []
+})
 
 const queries = {
   rare: (i: number) => wordNumber(20_000 + 97 * i),

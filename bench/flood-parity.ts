@@ -46,7 +46,7 @@ export async function main(args: string[]): Promise<void> {
   const world = new World({ nodes }, graph)
   const ratios: number[] = []
   for (const query of drawQueries(world, 'none', QUERIES)) {
-    const real = await measure(net, query.asker)
+    const real = await measure(net, query.requester)
     const { costs, nodesReached } = new QueryRun(world, query, { ...WIDE, smallNetwork: SMALL_NETWORK }).run()
     const { query: copies, hits, receipt, report } = costs.messages
     const simulated: Figures = { nodes: nodesReached, copies, messages: copies + hits + receipt + report }

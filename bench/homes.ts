@@ -6,7 +6,7 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { eventually, type ProcessNode, type RouterKind, whyNoMapping } from '../src/testnet/index.ts'
-import { findsAndFetches, HomeNodes, isReachable } from '../test/network/home-nodes.ts'
+import { findsAndFetches, HomeNodes, waitUntilReachable } from '../test/network/home-nodes.ts'
 import { machine } from './machine.ts'
 
 const PAIRS: Array<[RouterKind, RouterKind]> = [
@@ -42,7 +42,7 @@ async function measure(homes: [RouterKind, RouterKind], mb: number, delayMs: num
   const announce = homes[0] === 'forwarding' ? ['/ip4/11.2.0.1/tcp/4801'] : []
   const ana = await net.start({ home: 0 }, 'ana', server, { announce })
   const ben = await net.start({ home: 1 }, 'ben', server)
-  await Promise.all([ana, ben].map(isReachable))
+  await Promise.all([ana, ben].map(waitUntilReachable))
   if (homes[0] === 'mapping')
     await eventually(async () => (await ana.status()).reach.by === 'address', { within: 30_000 })
   const eachWay = async (run: (to: ProcessNode, from: ProcessNode) => Promise<string>): Promise<string> =>

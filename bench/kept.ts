@@ -69,9 +69,10 @@ export async function main(args: string[]): Promise<void> {
   const cases: Record<string, () => Promise<unknown>> = {}
   for (const text of [RARE_WORD, 'track', 'artist 7', 'nocturen'])
     cases[`search for "${text}"`] = () =>
-      node.ask('GET /search', { query: { text, group: true, offline: true } })
+      node.request('GET /search', { query: { text, group: true, offline: true } })
   for (const path of ['', 'music', 'music/artist 7'])
-    cases[`listing of "${path}"`] = () => node.ask('GET /listing', { query: { place, path, offline: true } })
+    cases[`listing of "${path}"`] = () =>
+      node.request('GET /listing', { query: { place, path, offline: true } })
   for (const [name, run] of Object.entries(cases)) {
     const seconds: number[] = []
     for (let i = 0; i < 3; i++) {

@@ -15,7 +15,7 @@ import {
   Testnet,
   whyNoNamespaces
 } from '../src/testnet/index.ts'
-import { crowdCost, findOneAnother, joinedAt, LanNodes } from '../test/network/lan-nodes.ts'
+import { crowdCost, joinedAt, LanNodes, untilNeighbours } from '../test/network/lan-nodes.ts'
 import { machine } from './machine.ts'
 
 const PATIENCE = { within: 600_000 }
@@ -88,7 +88,7 @@ async function lan(): Promise<void> {
   if (why !== undefined) return console.log(`| lan | skipped: ${why} | | |`)
   await using net = await LanNodes.create()
   const [first, second] = [await net.start(0), await net.start(1)]
-  await findOneAnother(first, second)
+  await untilNeighbours(first, second)
   const tookMs = (joinedAt(second, first) as number) - (await second.status()).startedAt
   report('first neighbour on a LAN', tookMs / 1_000, 1, 's')
 }

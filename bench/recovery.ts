@@ -12,7 +12,7 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs, promisify } from 'node:util'
 import { eventually, type ProcessNode, type RouterKind, whyNoRouters } from '../src/testnet/index.ts'
-import { HomeNodes, isReachable } from '../test/network/home-nodes.ts'
+import { HomeNodes, waitUntilReachable } from '../test/network/home-nodes.ts'
 import { machine } from './machine.ts'
 import { median } from './transfer/peers.ts'
 
@@ -40,7 +40,7 @@ export async function main(args: string[]): Promise<void> {
   if (why !== undefined) throw new Error(why)
   await using net = await HomeNodes.create({ homes: HOMES, servers: 2 })
   const town = new Town(net)
-  for (let index = 0; index < NODES; index++) await isReachable(await town.launch(index))
+  for (let index = 0; index < NODES; index++) await waitUntilReachable(await town.launch(index))
   console.log(
     `${machine()}\n\n| event | found, s: median, most | fetched, s: median, most |\n| --- | --- | --- |`
   )

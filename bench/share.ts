@@ -179,7 +179,7 @@ async function measureRequests(asker: ProcessNode, owner: ProcessNode, report: R
   const client = await openClient(asker.data, new AbortController().signal)
   const query = { place: owner.peerId, path: `music/${BOX_SET}`, limit: ARTIST_FILES }
   const before = await traffic()
-  const [tookMs, { items }] = await timed(() => client.ask('GET /listing', { query }))
+  const [tookMs, { items }] = await timed(() => client.request('GET /listing', { query }))
   report('list a folder', tookMs, undefined, `${items.length} files, ${(await traffic()) - before} bytes`)
 }
 

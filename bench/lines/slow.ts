@@ -14,7 +14,7 @@ import {
   type RouterKind,
   startPrivateDht
 } from '../../src/testnet/index.ts'
-import { HomeNodes, isReachable } from '../../test/network/home-nodes.ts'
+import { HomeNodes, waitUntilReachable } from '../../test/network/home-nodes.ts'
 import { sha256Of, writeNoise } from '../../test/support/noise-file.ts'
 import { counter, linkOf, PAYLOAD, printTable, runOn, scratch, spawnOn, timed } from './lab.ts'
 
@@ -124,7 +124,7 @@ async function withRelay(net: HomeNodes, announce: string[] = []): Promise<[Proc
   const server = await net.start({ server: 0 }, 'server', undefined, { relay: 100 * 2 ** 30 })
   const ana = await net.start({ home: 0 }, 'ana', server, { announce })
   const ben = await net.start({ home: 1 }, 'ben', server)
-  await Promise.all([ana, ben].map(isReachable))
+  await Promise.all([ana, ben].map(waitUntilReachable))
   return [ana, ben]
 }
 

@@ -12,7 +12,7 @@ export interface EchoContext<Peer> {
   /** Returns the link's round-trip time, or null if it has not been measured yet. */
   rttMs(peer: Peer): number | null
   /** Returns this node's current value summary for each of `names`. */
-  figures(names: readonly string[]): ValueSummary[]
+  summaries(names: readonly string[]): ValueSummary[]
   /** Signs with this node's key. The signature is SIGNATURE_BYTES long. */
   sign(bytes: Uint8Array): Uint8Array
   random: Random

@@ -4,9 +4,7 @@
 import type { BucketRate } from '../base/token-bucket.ts'
 import { MAX_QUESTION_MS } from '../wire/limits.ts'
 
-/**
- * Rate limit for questions from one neighbour. It is low because each question costs two messages per link across the network.
- */
+/** Rate limit for questions from one neighbour. It is low because each question costs two messages per link across the network. */
 export const QUESTION_RATE: Readonly<BucketRate> = { perSecond: 1, burst: 50 }
 /**
  * Rate limit for questions sent to one neighbour: the same burst but a slower refill, so that network jitter cannot exceed its
@@ -17,9 +15,7 @@ export const SEND_RATE: Readonly<BucketRate> = { perSecond: 0.8, burst: 50 }
 export const MAX_REJECTED_MESSAGES = 200
 export const REJECTED_WINDOW_MS = 10_000
 
-/**
- * Time subtracted from a child's deadline in addition to the link's round trip, in ms. Covers queues, ticks and signature checks.
- */
+/** Time subtracted from a child's deadline in addition to the link's round trip, in ms. Covers queues, ticks and signature checks. */
 export const LINK_SLACK_MS = 50
 /**
  * Assumed round-trip time of a link that has not been measured yet, in ms. An estimate: 75 ms is typical between home

@@ -71,9 +71,9 @@ type QuestionInit<Peer> = Omit<OpenQuestion<Peer>, 'own' | 'waiting' | 'checking
 
 interface SeenQuestion<Peer> {
   /** Whether this node participates in the question. A node that declined it may still join when another neighbour sends it. */
-  isOurs: boolean
+  isParticipating: boolean
   /** Neighbours that already have the question, because they sent it or were sent it. */
-  readonly told: Set<Peer>
+  readonly informed: Set<Peer>
 }
 
 /** @typeParam Peer - PeerKey in the daemon; a number in tests that run many engines */
@@ -127,11 +127,11 @@ export class EchoEngine<Peer extends string | number> {
         this.drops.add('parent-gone')
       }
     }
-    return this.onBroken(peer)
+    return this.onLinkBroken(peer)
   }
 
   /** Fails the link to `peer` in every question for which its answer is pending. */
-  onBroken(peer: Peer): EchoAction<Peer>[] {
+  onLinkBroken(peer: Peer): EchoAction<Peer>[] {
     for (const question of [...this.#open.values()]) {
       const wasPending = question.waiting.delete(peer) || question.checking.delete(peer)
       if (wasPending) this.#fail(question, peer, 'gone')
@@ -140,10 +140,8 @@ export class EchoEngine<Peer extends string | number> {
     return this.#takeActions()
   }
 
-  /**
-   * Sends a question to the whole network. An `answered` action follows when all neighbours have answered, or at the deadline.
-   */
-  ask({ names, timeMs }: AggregateQuery, now: number): { id: string; actions: EchoAction<Peer>[] } {
+  /** Sends a question to the whole network. An `answered` action follows when all neighbours have answered, or at the deadline. */
+  query({ names, timeMs }: AggregateQuery, now: number): { id: string; actions: EchoAction<Peer>[] } {
     const nonce = this.#context.random.bytes(QUERY_ID_BYTES)
     const id = questionId(nonce, names)
     const init = { id, names, nonce, parent: undefined, hops: 0, endsAt: now + timeMs }
@@ -179,7 +177,7 @@ export class EchoEngine<Peer extends string | number> {
     this.drops.add('send-failed')
     const question = message.type === 'question' ? this.#open.get(message.id) : undefined
     if (question?.waiting.delete(to)) {
-      this.#neighbours.get(to)?.sent.giveBack(1, now)
+      this.#neighbours.get(to)?.sent.refund(1, now)
       this.#fail(question, to, 'gone')
       this.#settle(question)
     }
@@ -203,12 +201,12 @@ export class EchoEngine<Peer extends string | number> {
   #onQuestion(from: Peer, question: Question, now: number): void {
     const { id, names, nonce, hops, timeLeftMs } = question
     const seen = this.#seen.get(id) ?? this.#remember(id, now)
-    if (seen.isOurs) {
+    if (seen.isParticipating) {
       this.#onDuplicateQuestion(from, id, seen, now)
-    } else if (seen.told.has(from)) {
+    } else if (seen.informed.has(from)) {
       this.#reject(from, 'repeated', now)
     } else {
-      seen.told.add(from)
+      seen.informed.add(from)
       if (!this.#neighbours.get(from)?.received.take(1, now)) {
         this.#reject(from, 'over-rate', now)
         this.#decline(from, id, 'over-rate')
@@ -225,30 +223,30 @@ export class EchoEngine<Peer extends string | number> {
    * Handles a duplicate question. From a neighbour whose answer is pending, it counts as that answer. Any other neighbour is
    * declined once with `counted`.
    */
-  #onDuplicateQuestion(from: Peer, id: string, { told }: SeenQuestion<Peer>, now: number): void {
+  #onDuplicateQuestion(from: Peer, id: string, { informed }: SeenQuestion<Peer>, now: number): void {
     const question = this.#open.get(id)
     if (question?.waiting.delete(from)) {
       this.#settle(question)
-    } else if (told.has(from)) {
+    } else if (informed.has(from)) {
       this.#reject(from, 'repeated', now)
     } else {
-      told.add(from)
-      question?.failed.forgive(this.#context.self, this.#context.keyOf(from))
+      informed.add(from)
+      question?.failed.remove(this.#context.self, this.#context.keyOf(from))
       this.#decline(from, id, 'counted')
     }
   }
 
   #remember(id: string, now: number): SeenQuestion<Peer> {
-    const seen = { isOurs: false, told: new Set<Peer>() }
+    const seen = { isParticipating: false, informed: new Set<Peer>() }
     this.#seen.set(id, seen, now)
     return seen
   }
 
   #begin(init: QuestionInit<Peer>, seen: SeenQuestion<Peer>, now: number): void {
-    seen.isOurs = true
+    seen.isParticipating = true
     const question: OpenQuestion<Peer> = {
       ...init,
-      own: this.#context.figures(init.names),
+      own: this.#context.summaries(init.names),
       waiting: new Set(),
       checking: new Map(),
       tally: new Tally(this.#context.self, init.names.length),
@@ -256,7 +254,7 @@ export class EchoEngine<Peer extends string | number> {
     }
     this.#open.set(question.id, question)
     for (const [peer, rates] of this.#neighbours) {
-      if (!seen.told.has(peer) && this.#forwardTo(question, peer, rates, now)) seen.told.add(peer)
+      if (!seen.informed.has(peer) && this.#forwardTo(question, peer, rates, now)) seen.informed.add(peer)
     }
     this.#settle(question)
   }
@@ -280,7 +278,7 @@ export class EchoEngine<Peer extends string | number> {
   #onAnswer(from: Peer, answer: SubtreeAnswer, now: number): void {
     const question = this.#takePending(from, answer.id, now)
     if (question === undefined) return
-    const reading = question.tally.read(this.#context.keyOf(from), answer)
+    const reading = question.tally.parse(this.#context.keyOf(from), answer)
     if (reading === 'bad') {
       this.#refuse(question, from, 'bad-answer')
     } else if (reading === 'too-many') {
@@ -309,13 +307,13 @@ export class EchoEngine<Peer extends string | number> {
     if (question?.waiting.delete(from)) return question
     const seen = this.#seen.get(id)
     const reason =
-      seen === undefined ? 'unknown-question' : seen.told.has(from) ? 'late-answer' : 'unasked-answer'
+      seen === undefined ? 'unknown-question' : seen.informed.has(from) ? 'late-answer' : 'unasked-answer'
     this.#reject(from, reason, now)
     return undefined
   }
 
   #count({ tally, failed }: OpenQuestion<Peer>, answer: SubtreeAnswer, reading: ParsedAnswer): void {
-    const duplicates = tally.take(reading)
+    const duplicates = tally.merge(reading)
     if (duplicates > 0) this.drops.add('counted-twice', duplicates)
     for (const link of answer.failed) failed.add(link)
     failed.addMore(answer.moreFailed)
@@ -347,7 +345,7 @@ export class EchoEngine<Peer extends string | number> {
       figures: own,
       sign: (statement: Uint8Array) => sign(bytesToSign(id, statement))
     }
-    const counted = tally.answer(ours, links)
+    const counted = tally.buildAnswer(ours, links)
     this.#send(parent, { type: 'answer', id, ...counted, failed: links, moreFailed: failed.more })
   }
 
@@ -374,7 +372,7 @@ export class EchoEngine<Peer extends string | number> {
 
   #reject(from: Peer, reason: AggregateDrop, now: number): void {
     this.drops.add(reason)
-    if (this.#neighbours.get(from)?.unwelcome.note(1, now)) this.#strike(from, 'flooding')
+    if (this.#neighbours.get(from)?.unwelcome.record(1, now)) this.#strike(from, 'flooding')
   }
 
   #strike(peer: Peer, reason: AggregateStrike): void {

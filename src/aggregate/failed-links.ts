@@ -21,7 +21,7 @@ export class FailedLinks {
   }
 
   /** Removes a failed link, because its remote node participates via another path. */
-  forgive(from: PeerKey, to: PeerKey): void {
+  remove(from: PeerKey, to: PeerKey): void {
     this.#links.delete(keyOf(from, to))
   }
 

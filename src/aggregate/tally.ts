@@ -68,7 +68,7 @@ export class Tally {
    * Decodes and validates an answer from `child`. Returns `bad` if no honest node would send it, or `too-many` if the total would
    * exceed MAX_COUNTED_NODES.
    */
-  read(child: PeerKey, { contributions, subtotal }: SubtreeAnswer): ParsedAnswer | 'bad' | 'too-many' {
+  parse(child: PeerKey, { contributions, subtotal }: SubtreeAnswer): ParsedAnswer | 'bad' | 'too-many' {
     // An answer must include its sender.
     if (subtotal === null && !contributions.some(({ peer }) => peer === child)) return 'bad'
     if (subtotal !== null && subtotal.figures.length !== this.#names) return 'bad'
@@ -102,7 +102,7 @@ export class Tally {
   }
 
   /** Adds a child's answer, skipping nodes that were already counted. Returns the number of skipped duplicates. */
-  take({ signed, subtotal }: ParsedAnswer): number {
+  merge({ signed, subtotal }: ParsedAnswer): number {
     const fresh = signed.filter(({ peer }) => !this.counted.has(peer))
     for (const one of fresh) {
       this.counted.add(one.peer)
@@ -117,7 +117,7 @@ export class Tally {
    * Builds the answer for the parent: the signed contributions including `own` if they are still retained and fit in a frame,
    * otherwise only a subtotal.
    */
-  answer(
+  buildAnswer(
     own: { peer: PeerKey; figures: ValueSummary[]; sign: (statement: Uint8Array) => Uint8Array },
     failed: FailedLink[]
   ): Pick<SubtreeAnswer, 'contributions' | 'subtotal'> {

@@ -5,9 +5,7 @@
 
 /** Bytes at the start of a file that are searched. The EXIF segment of a JPEG has at most 64 KB, and comes first or second. */
 export const EXIF_BYTES = 128 * 1024
-/**
- * Limit for a thumbnail's width and height, in px. A larger one could take far more memory to decode than its file size suggests.
- */
+/** Limit for a thumbnail's width and height, in px. A larger one could take far more memory to decode than its file size suggests. */
 const MAX_THUMBNAIL_SIDE = 1_024
 const MIN_THUMBNAIL_SIDE = 64
 const MAX_ENTRIES = 512

@@ -31,7 +31,7 @@ export interface NodePosition {
 export interface FloodPlan {
   asker: string
   /** The node positions by PeerId, the originator first. */
-  places: ReadonlyMap<string, NodePosition>
+  positions: ReadonlyMap<string, NodePosition>
   rings: number
   /** The distance between consecutive rings. */
   ring: number
@@ -67,7 +67,7 @@ export function floodPlan(asker: string, visits: readonly QueryDelivery[]): Floo
   }
   put({ peer: asker, hops: 0, hits: 0 }, undefined, 0, 2 * Math.PI)
   const rings = Math.max(1, ...[...positions.values()].map(({ hops }) => hops))
-  return { asker, places: positions, rings, ring }
+  return { asker, positions, rings, ring }
 }
 
 function childrenOf(asker: string, visits: readonly QueryDelivery[]): Children {

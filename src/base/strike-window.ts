@@ -15,7 +15,7 @@ export class StrikeWindow {
   }
 
   /** Adds a cost. Returns true if that causes a strike, which resets the total. */
-  note(cost: number, now: number): boolean {
+  record(cost: number, now: number): boolean {
     // A clock that was set back must not leave a window open for long.
     if (now - this.#since >= this.#windowMs || now < this.#since) {
       this.#since = now
@@ -28,7 +28,7 @@ export class StrikeWindow {
   }
 
   /** Refunds part of a recorded cost. */
-  giveBack(cost: number): void {
+  refund(cost: number): void {
     this.#cost = Math.max(0, this.#cost - cost)
   }
 }

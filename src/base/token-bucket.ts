@@ -48,7 +48,7 @@ export class TokenBucket {
   }
 
   /** Refunds tokens that were taken but not needed. */
-  giveBack(tokens: number, now: number): void {
+  refund(tokens: number, now: number): void {
     this.#refill(now)
     this.#tokens = Math.min(this.#rate.burst, this.#tokens + tokens)
   }

@@ -40,7 +40,7 @@ export class AllEntries implements Entries {
     const search = (store: Entries, range: SearchRange): FoundEntries =>
       store === this.#own || requiredTags(query).size === 0
         ? store.search(query, { ...range, usesTags })
-        : { offers: [] }
+        : { matches: [] }
     if (provider === this.#self) return this.#withoutBlocked(search(this.#own, { limit, cursor }))
     if (provider !== undefined)
       return this.#withoutBlocked(search(this.#storeOf(provider), { limit, provider, cursor }))
@@ -48,11 +48,11 @@ export class AllEntries implements Entries {
     const steps = [this.#own, ...this.#others].map(
       (store, i): FoundEntries =>
         cursors[i] === END
-          ? { offers: [] }
+          ? { matches: [] }
           : this.#withoutBlocked(search(store, { limit, cursor: cursors[i] }))
     )
     return {
-      offers: steps.flatMap(({ offers }) => offers),
+      matches: steps.flatMap(({ matches }) => matches),
       ...(steps.some(step => step.cursor !== undefined) && {
         cursor: steps.map(step => step.cursor ?? END).join(' ')
       }),
@@ -66,7 +66,7 @@ export class AllEntries implements Entries {
   }
 
   #withoutBlocked(found: FoundEntries): FoundEntries {
-    return { ...found, offers: found.offers.filter(this.#isShown) }
+    return { ...found, matches: found.matches.filter(this.#isShown) }
   }
 
   byCid(cid: string): ProviderEntry[] {

@@ -26,7 +26,7 @@ export class CacheAllocator {
    * Returns a predicate for whether `reserve` would succeed. It is valid until the next change, and cheap to call for many
    * providers.
    */
-  fitting(): (provider: PeerKey, size: CacheUsage) => boolean {
+  fitPredicate(): (provider: PeerKey, size: CacheUsage) => boolean {
     const within = new Map<number, CacheUsage>()
     return (provider, size) => {
       if (size.entries > this.#limits.maxProviderEntries) return false
@@ -41,7 +41,7 @@ export class CacheAllocator {
 
   /** Replaces a provider's reservation. @returns the evicted providers, or undefined if there is not enough capacity */
   reserve(provider: PeerKey, size: CacheUsage): PeerKey[] | undefined {
-    if (!this.fitting()(provider, size)) return undefined
+    if (!this.fitPredicate()(provider, size)) return undefined
     this.release(provider)
     this.#total = plus(this.#total, size)
     const evicted: PeerKey[] = []

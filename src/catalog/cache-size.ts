@@ -18,9 +18,7 @@ export const CACHE_LIMITS: Readonly<CacheLimits> = {
   maxUncachedHeads: 512
 }
 
-/**
- * Overhead charged per page, so that single-entry pages cannot fill the heap: a page's hashes and record take about 400 bytes.
- */
+/** Overhead charged per page, so that single-entry pages cannot fill the heap: a page's hashes and record take about 400 bytes. */
 export const PAGE_BYTES = 256
 /** The size of an encoded entry without its path and media type: cid, size, time, field tags and lengths. */
 const ENTRY_BYTES = 56

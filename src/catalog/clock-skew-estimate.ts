@@ -30,7 +30,7 @@ export class ClockSkewEstimate {
   }
 
   /** Discards all samples. Called when the local clock has been changed. */
-  forget(): void {
+  reset(): void {
     this.#ahead.clear()
   }
 

@@ -50,11 +50,11 @@ export function changePages(
 }
 
 function treeOf(store: EntryStore, provider: PeerKey, hashes: readonly string[]): PageTree | undefined {
-  const summaries = new Map(store.facts(provider).map(page => [page.hash, page]))
+  const summaries = new Map(store.pageSummaries(provider).map(page => [page.hash, page]))
   const pages = hashes.map(hash => summaries.get(hash)).filter(page => page != null)
   if (pages.length < hashes.length) return undefined
   const entries = (hash: string): readonly Entry[] => store.page(provider, hash) ?? []
-  return PageTree.over(
+  return PageTree.fromPages(
     pages.map(({ hash, count, firstKey }) => ({
       hash,
       count,

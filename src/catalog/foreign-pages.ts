@@ -90,7 +90,7 @@ export class ForeignPages {
 
   /** Returns the incomplete providers that fit in the cache and are not malformed. */
   wanted(): PeerKey[] {
-    const fits = this.#allocator.fitting()
+    const fits = this.#allocator.fitPredicate()
     return [...this.#incomplete].filter(provider => {
       const content = this.#contents.get(provider) as Content
       return !content.isMalformed && fits(provider, sizeOf(content))

@@ -24,8 +24,8 @@ export type {
   HeadSeal,
   KeptStore,
   OwnPages,
-  PageFacts,
   PageSet,
+  PageSummary,
   ProviderEntry,
   SearchRange,
   TopicVerdict
@@ -50,7 +50,7 @@ export {
 export { rank, withEqualFolderFirst } from './ranking.ts'
 export { type IdRange, stepSearch } from './search-cursor.ts'
 export { HeadOpener } from './signed-head.ts'
-export { canSuggest, nearEntries, suggestionsFrom } from './suggestions.ts'
+export { canSuggest, similarEntries, suggestionsFrom } from './suggestions.ts'
 export { fold, wireWordsOf } from './wire-words.ts'
 export { BLOCK_ENTRIES, filterOf, filterTest, type WordFilter } from './word-filter.ts'
 export { plainText, queryWordsOf, wordsOf } from './words.ts'

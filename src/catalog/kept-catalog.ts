@@ -32,7 +32,7 @@ export interface KeptCatalogInit {
   /** Whether the peer has a device record, and is not removed, blocked or hidden. */
   isMember(peer: PeerKey): boolean
   /** Whether the disk has space for this many more entries. */
-  hasRoom(entries: number): boolean
+  hasSpace(entries: number): boolean
   limits?: typeof KEPT_LIMITS | undefined
 }
 
@@ -45,7 +45,7 @@ interface Member {
   /** Whether the member's pages contradict `kept`. */
   isMalformed: boolean
   /** Peers that have pages of `kept`. */
-  tellers: Set<PeerKey>
+  senders: Set<PeerKey>
   /** The catalog version of this member's last change that neighbours must be notified of. */
   version: number
 }
@@ -100,14 +100,13 @@ export class KeptCatalog {
     const kept = [before, copy].find(each => each && keeps(member.newest.head, each.head, now))
     if (kept !== before) this.#setKept(member, kept)
     if (isNewer || kept !== before) this.#onChanged(member)
-    if (sender !== undefined && kept?.head.seq === seq) member.tellers.add(sender)
+    if (sender !== undefined && kept?.head.seq === seq) member.senders.add(sender)
     return isNewer || kept !== before
   }
 
   /** Removes a peer as a source of pages: for all providers when it disconnects, or only for `provider`. */
-  forgetTeller(peer: PeerKey, provider?: PeerKey): void {
-    for (const [each, { tellers: senders }] of this.#members)
-      if ((provider ?? each) === each) senders.delete(peer)
+  removeSender(peer: PeerKey, provider?: PeerKey): void {
+    for (const [each, { senders }] of this.#members) if ((provider ?? each) === each) senders.delete(peer)
   }
 
   /** Yields a pull for each incomplete list that fits within the limits. */
@@ -115,10 +114,10 @@ export class KeptCatalog {
     skip: (provider: PeerKey, senders: readonly PeerKey[]) => boolean = () => false
   ): Generator<PendingPull> {
     for (const [provider, member] of [...this.#members]) {
-      const senders = [...member.tellers].reverse()
+      const senders = [...member.senders].reverse()
       if (member.kept === undefined || member.isMalformed || this.hasAllOf(provider)) continue
       if (!this.#init.isMember(provider) || !this.#fits(member.kept.head) || skip(provider, senders)) continue
-      yield { provider, seq: member.kept.head.seq, pages: this.#missing(member), tellers: senders }
+      yield { provider, seq: member.kept.head.seq, pages: this.#missing(member), senders }
     }
   }
 
@@ -130,7 +129,7 @@ export class KeptCatalog {
     if (!this.#fits(head)) return { kind: 'uncached', reason: 'no-room' }
     if (member.hashes === undefined) {
       const listed = new Set(hashes)
-      const others = this.#store.facts(provider).filter(({ hash }) => !listed.has(hash))
+      const others = this.#store.pageSummaries(provider).filter(({ hash }) => !listed.has(hash))
       this.#store.batch(() => {
         for (const { hash } of others) this.#store.dropPage(provider, hash)
       })
@@ -243,7 +242,7 @@ export class KeptCatalog {
     }
     const member = { newest, kept: undefined, hashes: undefined, isMalformed: false, version: 0 }
     return this.#members
-      .set(newest.head.provider, { ...member, tellers: new Set() })
+      .set(newest.head.provider, { ...member, senders: new Set() })
       .get(newest.head.provider)
   }
 
@@ -252,14 +251,14 @@ export class KeptCatalog {
     const { provider, keepsSeq } = member.newest.head
     const before = member.hashes ?? this.#storedHashes(provider)
     Object.assign(member, { kept, hashes: undefined, isMalformed: false })
-    member.tellers.clear()
+    member.senders.clear()
     if (kept !== undefined && isRootOf(kept.head, before)) member.hashes = before
     else if (kept === undefined ? keepsSeq === undefined : !this.#fits(kept.head)) this.#dropPages(provider)
   }
 
   #storedHashes(provider: PeerKey): string[] {
     return this.#store
-      .facts(provider)
+      .pageSummaries(provider)
       .sort((a, b) => comparePageKeys(a.firstKey as Uint8Array, b.firstKey as Uint8Array))
       .map(({ hash }) => hash)
   }
@@ -270,7 +269,7 @@ export class KeptCatalog {
 
   /** Whether a list fits within the limits and on the disk. Other lists that are being pulled count at their full size. */
   #fits({ provider, files }: Head): boolean {
-    const { limits = KEPT_LIMITS, hasRoom } = this.#init
+    const { limits = KEPT_LIMITS, hasSpace } = this.#init
     let entries = files
     for (const [other, { kept, hashes }] of this.#members)
       if (other !== provider) entries += kept && hashes ? kept.head.files : this.#store.count(other)
@@ -278,7 +277,7 @@ export class KeptCatalog {
     return (
       files <= limits.memberEntries &&
       entries <= limits.entries &&
-      (missingEntries <= 0 || hasRoom(missingEntries))
+      (missingEntries <= 0 || hasSpace(missingEntries))
     )
   }
 

@@ -27,7 +27,7 @@ export interface KnownProvider {
   files: number
   listing: ListingState
   /** Whether it runs a legacy version, which neither serves the library protocol nor signs receipts. */
-  isReleased: boolean
+  isLegacy: boolean
   hops: number
   /** The neighbour that first sent a head of this provider. */
   via: PeerKey
@@ -47,8 +47,8 @@ export type HeadVerdict =
    * unknown.
    */
   | { kind: 'learned'; provider: PeerKey; changed: boolean; complete: boolean; isNew: boolean }
-  /** The head was already known. `changed`: its delta changed cached entries. `newTeller`: one more peer can serve its pages. */
-  | { kind: 'known'; provider: PeerKey; changed: boolean; complete: boolean; newTeller: boolean }
+  /** The head was already known. `changed`: its delta changed cached entries. `newSender`: one more peer can serve its pages. */
+  | { kind: 'known'; provider: PeerKey; changed: boolean; complete: boolean; newSender: boolean }
   | { kind: 'refused'; reason: HeadRefusal }
 
 /** A pull to perform: the provider's page list if `pages` is undefined, otherwise those pages. */
@@ -57,7 +57,7 @@ export interface PendingPull {
   seq: number
   pages: string[] | undefined
   /** The peers that advertised the pages, most recent first. */
-  tellers: PeerKey[]
+  senders: PeerKey[]
 }
 
 export interface KnownStats {
@@ -104,7 +104,7 @@ export class KnownCatalog {
       limits: cache,
       distanceOf: provider => this.#heads.get(provider)?.hops ?? Infinity,
       onEntries,
-      onUncached: provider => this.#heads.tell(provider)
+      onUncached: provider => this.#heads.markChanged(provider)
     })
   }
 
@@ -134,7 +134,7 @@ export class KnownCatalog {
         seq,
         files: Math.max(0, files - (folders ?? 0)),
         listing,
-        isReleased: folders === undefined,
+        isLegacy: folders === undefined,
         hops,
         via: introducedBy,
         cacheStamp: this.#pages.stampOf(peer),
@@ -166,7 +166,7 @@ export class KnownCatalog {
         distance,
         from,
         ageS,
-        teller: { peer: from, hops: reportedDistance - 1, hasPages: !noPages }
+        sender: { peer: from, hops: reportedDistance - 1, hasPages: !noPages }
       },
       now
     )
@@ -192,17 +192,17 @@ export class KnownCatalog {
     const hops = isAuthor ? 0 : MAX_HEAD_HOPS
     const hasAdvertised =
       known?.signed.head.seq === signed.head.seq &&
-      known.tellers.some(({ peer, hasPages }) => peer === from && hasPages)
+      known.senders.some(({ peer, hasPages }) => peer === from && hasPages)
     const sender = { peer: from, hops, hasPages: isAuthor || announcement.baseSeq > 0 || hasAdvertised }
     // The topic delivers heads within seconds, whereas a pushed head may be hours old.
     this.clocks.onHead(from, signed.head.seq, now, isAuthor)
-    const verdict = this.#learn({ signed, distance, from, teller: sender }, now)
+    const verdict = this.#learn({ signed, distance, from, sender }, now)
     if (verdict.kind === 'refused' || verdict.complete || announcement.baseSeq === 0) return verdict
     const delta = this.#pages.onDelta(provider, announcement, charge)
     this.#counts.add(`delta-${delta}`)
     if (delta === 'no-room') return { ...verdict, changed: true }
     if (delta !== 'applied') return verdict
-    this.#heads.tell(provider)
+    this.#heads.markChanged(provider)
     return { ...verdict, changed: true, complete: true }
   }
 
@@ -211,7 +211,7 @@ export class KnownCatalog {
     const verdict = this.#pages.onPageList(provider, seq, hashes)
     if (verdict.kind === 'reject' || verdict.kind === 'uncached')
       this.#counts.add(`page-list-${verdict.reason}`)
-    if (verdict.kind === 'complete') this.#heads.tell(provider)
+    if (verdict.kind === 'complete') this.#heads.markChanged(provider)
     return verdict
   }
 
@@ -219,7 +219,7 @@ export class KnownCatalog {
   onPage(provider: PeerKey, bytes: Uint8Array): PageVerdict {
     const verdict = this.#pages.onPage(provider, bytes)
     if (verdict.kind !== 'kept') this.#counts.add(`page-${verdict.reason}`)
-    if (verdict.kind === 'kept' && verdict.complete) this.#heads.tell(provider)
+    if (verdict.kind === 'kept' && verdict.complete) this.#heads.markChanged(provider)
     return verdict
   }
 
@@ -257,13 +257,13 @@ export class KnownCatalog {
     for (const [provider, known] of this.#heads) {
       if (known.version <= version || provider === neighbour) continue
       const hasPages = this.#canServe(provider, known)
-      const sender = known.tellers.find(({ peer }) => peer === neighbour)
+      const sender = known.senders.find(({ peer }) => peer === neighbour)
       const hasHead =
         (sender !== undefined && (sender.hasPages || !hasPages)) ||
         (about.hasForwarded === true && known.forwarded)
-      const isNearer = known.located > version && known.hops + 1 < (sender?.hops ?? MAX_HEAD_HOPS)
+      const isNearer = known.locatedVersion > version && known.hops + 1 < (sender?.hops ?? MAX_HEAD_HOPS)
       if (hasHead && !isNearer) continue
-      if (known.tellUntil <= now || !(hasPages || pageless?.has(provider))) known.owed = true
+      if (known.forwardUntil <= now || !(hasPages || pageless?.has(provider))) known.wasWithheld = true
       else
         heads.push({
           envelope: known.signed.envelope,
@@ -278,7 +278,7 @@ export class KnownCatalog {
   /** Removes a neighbour as the sender of all heads, because it may restart and return without them. */
   onNeighbourLeft(neighbour: PeerKey): void {
     for (const [, known] of this.#heads)
-      known.tellers = known.tellers.filter(({ peer }) => peer !== neighbour)
+      known.senders = known.senders.filter(({ peer }) => peer !== neighbour)
   }
 
   /** Records that a provider's announcement was forwarded on the pubsub topic. */
@@ -356,7 +356,7 @@ export class KnownCatalog {
 
   #learn(received: ReceivedHead, now: number): HeadVerdict {
     const { head } = received.signed
-    const outcome = this.#heads.hear(received, now)
+    const outcome = this.#heads.receive(received, now)
     const { provider } = head
     if (outcome.kind === 'refused') return this.#refuse(outcome.reason)
     if (outcome.kind === 'known') {
@@ -376,10 +376,10 @@ export class KnownCatalog {
     for (const provider of distances.flat()) {
       const known = this.#heads.get(provider)
       if (known == null) continue
-      const senders = known.tellers.flatMap(({ peer, hasPages }) => (hasPages ? peer : []))
+      const senders = known.senders.flatMap(({ peer, hasPages }) => (hasPages ? peer : []))
       if (senders.length === 0 || skip(provider, senders)) continue
       const pages = this.#pages.missingOf(provider)
-      yield { provider, seq: known.signed.head.seq, pages, tellers: senders }
+      yield { provider, seq: known.signed.head.seq, pages, senders }
     }
   }
 
@@ -402,7 +402,7 @@ export class KnownCatalog {
       .sort(([, a], [, b]) => Number(isEmpty(a.signed.head)) - Number(isEmpty(b.signed.head)))
       .map(([provider]) => provider)
     const chosen = new Set(ranked.slice(0, this.#maxUncachedHeads))
-    for (const provider of chosen) if (before.leftOut.has(provider)) this.#heads.tell(provider)
+    for (const provider of chosen) if (before.leftOut.has(provider)) this.#heads.markChanged(provider)
     const leftOut = new Set(ranked.slice(this.#maxUncachedHeads))
     this.#pageless = { version: this.#heads.version, heads: this.#heads.size, chosen, leftOut }
     return chosen

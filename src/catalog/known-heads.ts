@@ -47,19 +47,19 @@ export interface KnownHead {
   hops: number
   expiresAt: number
   /** The time until which the head is forwarded to other peers, in ms. */
-  tellUntil: number
+  forwardUntil: number
   /** The peers that sent this head: those with pages first, then most recent first. */
-  tellers: HeadSender[]
+  senders: HeadSender[]
   introducedBy: PeerKey
   /** The table version of this head's last change that neighbours must be notified of. */
   version: number
   /** The version at which the provider's distance could first be reported to neighbours, or last decreased. */
-  located: number
+  locatedVersion: number
   /**
    * Whether the head was withheld from a neighbour, e.g. because its pages were not cached. That neighbour may not know the
    * provider's distance.
    */
-  owed: boolean
+  wasWithheld: boolean
   /** Whether this node forwarded the latest change on the topic. */
   forwarded: boolean
 }
@@ -70,7 +70,7 @@ export interface ReceivedHead {
   /** The hops to the provider via this route. */
   distance: number
   from: PeerKey
-  teller: HeadSender
+  sender: HeadSender
   /** The age of the head in seconds, as claimed by the sender. */
   ageS?: number
 }
@@ -79,7 +79,7 @@ export type HeadOutcome =
   /** `evicted` is the provider that was removed to make space for this one. */
   | { kind: 'learned'; isNew: boolean; evicted: PeerKey | undefined }
   /** The same head was already known. */
-  | { kind: 'known'; newTeller: boolean }
+  | { kind: 'known'; newSender: boolean }
   | { kind: 'refused'; reason: HeadRefusal }
 
 export class KnownHeads {
@@ -115,26 +115,26 @@ export class KnownHeads {
   }
 
   /** Marks a provider's head for sending to neighbours, because the head or the availability of its pages has changed. */
-  tell(provider: PeerKey): void {
+  markChanged(provider: PeerKey): void {
     const known = this.#heads.get(provider)
     if (known == null) return
     known.version = ++this.#version
     known.forwarded = false
-    if (known.owed) known.located = known.version
-    known.owed = false
+    if (known.wasWithheld) known.locatedVersion = known.version
+    known.wasWithheld = false
   }
 
-  hear(received: ReceivedHead, now: number): HeadOutcome {
+  receive(received: ReceivedHead, now: number): HeadOutcome {
     const { signed, distance, from } = received
     const known = this.#heads.get(signed.head.provider)
     const refusal = this.#refusalReason(received, known, now)
     // An outdated head can still give the provider's distance, if a newer head arrived first via the topic.
     if (refusal === 'old-seq' && known != null && this.#reduceHops(known, distance)) {
-      return { kind: 'known', newTeller: false }
+      return { kind: 'known', newSender: false }
     }
     if (refusal != null) return { kind: 'refused', reason: refusal }
     if (known?.signed.head.seq === signed.head.seq) {
-      return { kind: 'known', newTeller: this.#onDuplicate(known, received) }
+      return { kind: 'known', newSender: this.#onDuplicate(known, received) }
     }
     let evicted: PeerKey | undefined
     if (known == null) {
@@ -175,7 +175,7 @@ export class KnownHeads {
   onClockStep(stepMs: number): void {
     for (const known of this.#heads.values()) {
       known.expiresAt += stepMs
-      known.tellUntil += Math.min(stepMs, 0)
+      known.forwardUntil += Math.min(stepMs, 0)
     }
   }
 
@@ -212,7 +212,7 @@ export class KnownHeads {
   }
 
   #put(
-    { signed, distance, from, teller: sender, ageS = 0 }: ReceivedHead,
+    { signed, distance, from, sender, ageS = 0 }: ReceivedHead,
     before: KnownHead | undefined,
     now: number
   ): void {
@@ -226,21 +226,22 @@ export class KnownHeads {
       signed: { head, envelope: envelope.slice() },
       hops: distance,
       expiresAt: startedAt + lifeMs,
-      tellUntil: startedAt + lifeMs / 2,
-      tellers: [sender],
+      forwardUntil: startedAt + lifeMs / 2,
+      senders: [sender],
       introducedBy: before?.introducedBy ?? from,
       version,
-      located: before == null || before.owed || distance < before.hops ? version : before.located,
-      owed: false,
+      locatedVersion:
+        before == null || before.wasWithheld || distance < before.hops ? version : before.locatedVersion,
+      wasWithheld: false,
       forwarded: false
     })
   }
 
   /** Records the sender and distance of a known head. Returns whether the sender is a new source of its pages. */
-  #onDuplicate(known: KnownHead, { distance, teller: sender }: ReceivedHead): boolean {
-    const before = known.tellers.find(({ peer }) => peer === sender.peer)
+  #onDuplicate(known: KnownHead, { distance, sender }: ReceivedHead): boolean {
+    const before = known.senders.find(({ peer }) => peer === sender.peer)
     const isNewSource = sender.hasPages === true && before?.hasPages !== true
-    known.tellers = [sender, ...known.tellers.filter(each => each !== before)]
+    known.senders = [sender, ...known.senders.filter(each => each !== before)]
       .sort((a, b) => Number(b.hasPages) - Number(a.hasPages))
       .slice(0, MAX_SENDERS)
     this.#reduceHops(known, distance)
@@ -250,8 +251,8 @@ export class KnownHeads {
   #reduceHops(known: KnownHead, distance: number): boolean {
     if (distance >= known.hops) return false
     known.hops = distance
-    this.tell(known.signed.head.provider)
-    known.located = known.version
+    this.markChanged(known.signed.head.provider)
+    known.locatedVersion = known.version
     return true
   }
 

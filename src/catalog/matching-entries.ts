@@ -29,10 +29,10 @@ export function matchingEntries(
   let { cursor } = range
   for (;;) {
     const step = store.search(query, { ...range, cursor, limit: range.limit - entries.length })
-    entries.push(...step.offers)
+    entries.push(...step.matches)
     cursor = step.cursor
     if (cursor === undefined || step.isFailed || entries.length >= range.limit || !hasTime())
-      return { ...step, offers: entries }
+      return { ...step, matches: entries }
   }
 }
 
@@ -54,7 +54,7 @@ export function bestMatches(
   if (first.cursor === undefined || first.isFailed) return first
   const entries = new Map<string, ProviderEntry>()
   const add = (found: FoundEntries): void => {
-    for (const match of found.offers) entries.set(`${match.provider} ${entryId(match.entry)}`, match)
+    for (const match of found.matches) entries.set(`${match.provider} ${entryId(match.entry)}`, match)
   }
   const addPerProvider = (narrowed: ParsedQuery): void => {
     const all = providers()
@@ -70,7 +70,7 @@ export function bestMatches(
   }
   addPerProvider(truncatedQuery ?? query)
   add(first)
-  return { ...first, offers: [...entries.values()] }
+  return { ...first, matches: [...entries.values()] }
 }
 
 /**

@@ -20,9 +20,7 @@ import { MAX_DELTA_PAGES } from './foreign-delta.ts'
 import type { HeadSeal, OwnPages, PageSet } from './ports.ts'
 import { sealHead } from './signed-head.ts'
 
-/**
- * A million files, plus the folders of their shares. With evenly spread keys they take about 6,200 of a head's MAX_PAGES pages.
- */
+/** A million files, plus the folders of their shares. With evenly spread keys they take about 6,200 of a head's MAX_PAGES pages. */
 export const MAX_OWN_ENTRIES = 1_010_000
 /** How long the pages of a superseded head can still be pulled, in ms, so that a slow peer can finish. */
 export const RETIRED_PAGE_MS = 60_000
@@ -115,12 +113,12 @@ export class OwnCatalog {
   }
 
   /** Whether there are more entries than a head can list. */
-  get isCut(): boolean {
+  get isTruncated(): boolean {
     return this.#isTruncated
   }
 
   /** The number of changes that are not in the pages yet, and so not visible to peers. */
-  get waiting(): number {
+  get pendingChanges(): number {
     return this.#pendingChanges
   }
 
@@ -138,7 +136,7 @@ export class OwnCatalog {
    * Whether the pending changes are too large for a delta. Peers would pull pages instead, so it is better to wait until the
    * changes end.
    */
-  get wide(): boolean {
+  get exceedsDelta(): boolean {
     const touched = Math.min(this.#pendingChanges, this.#pages?.length ?? 0)
     return this.#pendingChanges > MAX_DELTA_ENTRIES || touched > MAX_DELTA_PAGES
   }
@@ -150,7 +148,7 @@ export class OwnCatalog {
   }
 
   /** Brings the pages up to date. */
-  settle(): Promise<void> {
+  buildPages(): Promise<void> {
     return this.#enqueue(() => this.#buildPages())
   }
 

@@ -52,7 +52,7 @@ export class PageTree {
    *
    * Returns undefined if they cannot be the pages of any set of entries, e.g. because a peer uses a non-standard layout.
    */
-  static over(pages: readonly PageRef[]): PageTree | undefined {
+  static fromPages(pages: readonly PageRef[]): PageTree | undefined {
     const keyed = pages.map(page => ({
       page,
       key: page.count > 0 ? (page.firstKey ?? pageKey(page.entries()[0] as Entry)) : undefined

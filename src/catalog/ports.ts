@@ -26,8 +26,8 @@ export interface SearchRange {
 }
 
 export interface FoundEntries {
-  offers: ProviderEntry[]
-  /** The position at which to continue, or undefined if there are no more matches. It may be set even if `offers` is empty. */
+  matches: ProviderEntry[]
+  /** The position at which to continue, or undefined if there are no more matches. It may be set even if `matches` is empty. */
   cursor?: string | undefined
   /** Set if the store could not be read. */
   isFailed?: true
@@ -42,7 +42,7 @@ export interface CachedFolder {
 }
 
 /** The metadata of a page, without its entries. */
-export interface PageFacts {
+export interface PageSummary {
   hash: string
   count: number
   /** The total size of the page's files. */
@@ -64,7 +64,7 @@ export interface EntryStore {
   dropProvider(provider: PeerKey): void
   hasPage(provider: PeerKey, hash: string): boolean
   /** Returns the metadata of all pages of a provider, unordered, without reading their entries. */
-  facts(provider: PeerKey): PageFacts[]
+  pageSummaries(provider: PeerKey): PageSummary[]
   /** Entries of one page in the order they were put, or undefined. */
   page(provider: PeerKey, hash: string): readonly Entry[] | undefined
   /**
@@ -133,10 +133,8 @@ export interface CatalogLinks {
 /** The receiving side of the catalog exchange. */
 export interface CatalogServer {
   onHeads(from: PeerKey, message: Extract<CatalogMessage, { type: 'heads' }>): Promise<void>
-  /**
-   * Yields the responses to a request, in order. The iterator is advanced only once the peer has accepted the previous response.
-   */
-  answer(from: PeerKey, request: CatalogMessage, signal: AbortSignal): AsyncIterable<CatalogMessage>
+  /** Yields the responses to a request, in order. The iterator is advanced only once the peer has accepted the previous response. */
+  respond(from: PeerKey, request: CatalogMessage, signal: AbortSignal): AsyncIterable<CatalogMessage>
 }
 
 /**

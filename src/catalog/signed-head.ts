@@ -31,7 +31,7 @@ export class HeadOpener {
   }
 
   /** Whether this envelope is cached, so that opening it needs no signature check. */
-  knows(envelope: Uint8Array): boolean {
+  isCached(envelope: Uint8Array): boolean {
     return this.#verified.has(hash('sha256', envelope, 'hex'))
   }
 

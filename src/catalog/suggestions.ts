@@ -17,9 +17,7 @@ import { queryWordsOf } from './words.ts'
 const MAX_SUGGESTIONS = 3
 const MAX_WORDS = 12
 const CANDIDATES = 100
-/**
- * Maximum lookups per word. A common variant can fill the result, so the lookup is repeated without the variants already found.
- */
+/** Maximum lookups per word. A common variant can fill the result, so the lookup is repeated without the variants already found. */
 const SPELLING_ROUNDS = 3
 /** From this length, a word may have two mistakes. */
 const LONG_WORD = 7
@@ -42,7 +40,7 @@ export function canSuggest({ words, cids }: ParsedQuery): boolean {
 }
 
 /** Returns the best match of each corrected query that the user may have meant. */
-export function nearEntries(
+export function similarEntries(
   store: Store,
   query: ParsedQuery,
   range: Omit<SearchRange, 'limit' | 'cursor'>,
@@ -51,12 +49,12 @@ export function nearEntries(
   if (!canSuggest(query)) return []
   let isTruncated = false
   const read = (changes: Partial<ParsedQuery>): { entries: TaggedEntry[]; isWhole: boolean } => {
-    const { offers, cursor } = store.search(
+    const { matches, cursor } = store.search(
       { ...query, phrases: [], ...changes },
       { ...range, limit: CANDIDATES }
     )
     isTruncated ||= cursor !== undefined
-    return { entries: offers.map(({ entry }) => entry), isWhole: cursor === undefined }
+    return { entries: matches.map(({ entry }) => entry), isWhole: cursor === undefined }
   }
   const found = read({ words: [], marks: equalNameTerms(query) }).entries
   for (const word of query.words) {
@@ -76,7 +74,7 @@ export function nearEntries(
   return best.map(({ query: corrected, entry }) => {
     const scorer = new Scorer(corrected)
     return bestMatches(store, corrected, { ...range, limit: 1 })
-      .offers.map(offer => ({ entry: offer.entry, score: scorer.score(offer.entry) }))
+      .matches.map(offer => ({ entry: offer.entry, score: scorer.score(offer.entry) }))
       .reduce((best, each) => (each.score > best.score ? each : best), { entry, score: 0 }).entry
   })
 }

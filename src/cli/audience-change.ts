@@ -38,7 +38,7 @@ export async function changeAudience(
   { path, to, known, flags }: AudienceChange
 ): Promise<Share | undefined> {
   const real = await realpath(path).catch(error => (isMissing(error) ? path : Promise.reject(error)))
-  const share = (await node.ask('GET /shares')).shares.find(each => each.path === real && !each.reshared)
+  const share = (await node.request('GET /shares')).shares.find(each => each.path === real && !each.reshared)
   if (share === undefined) return undefined
   const [gaining, losing] = [onlyIn(to, share.to, known), onlyIn(share.to, to, known)]
   if (gaining === '' && losing === '') return undefined
@@ -52,10 +52,10 @@ export async function changeAudience(
   const apply = async (value: boolean): Promise<Share | undefined> => {
     const options = Object.entries({ withPrivate, includeReceived, tags }).filter(([, is]) => is === value)
     if (options.length === 0) return undefined
-    return await node.ask('POST /shares', { body: { path, yes: true, ...Object.fromEntries(options) } })
+    return await node.request('POST /shares', { body: { path, yes: true, ...Object.fromEntries(options) } })
   }
   await apply(false)
-  const changed = await node.ask('PATCH /shares/:id', { params: { id: share.id }, body: { to } })
+  const changed = await node.request('PATCH /shares/:id', { params: { id: share.id }, body: { to } })
   return (await apply(true)) ?? changed
 }
 
@@ -68,11 +68,11 @@ function onlyIn(audience: Audience, other: Audience, known: AudienceChange['know
   return safe(peers.map(peerId => peerName({ peerId, nickname: known.get(peerId) ?? null })).join(', '))
 }
 
-async function confirm({ world, out }: Context, summary: string): Promise<void> {
+async function confirm({ proc, out }: Context, summary: string): Promise<void> {
   const refusal = (message: string): CliError =>
     new CliError('bad-input', message, { field: 'path', reason: 'already-shared' })
-  if (world.stdin.isTTY !== true || out.json)
+  if (proc.stdin.isTTY !== true || out.json)
     throw refusal(t`${summary}. Nothing was changed; to confirm, add --yes`)
-  world.stderr.write(`${summary}\n${t('change the audience?')} [y/N] `)
-  if (!/^y(es)?$/i.test((await nextLine(world)).trim())) throw refusal(t`the audience was not changed`)
+  proc.stderr.write(`${summary}\n${t('change the audience?')} [y/N] `)
+  if (!/^y(es)?$/i.test((await nextLine(proc)).trim())) throw refusal(t`the audience was not changed`)
 }

@@ -15,22 +15,22 @@ import { warnOfSecrets } from './secret-warning.ts'
 const POLL_MS = 1_000
 const NEED_RESTART = ['data', ...SETTING_ROWS.filter(({ isLive }) => !isLive).map(({ name }) => name)]
 
-export function followConfig(
+export function watchConfig(
   file: string,
   context: Context,
   flags: StartFlags,
   daemon: RunningDaemon
 ): Disposable {
-  const { world, out, dataFolder } = context
-  const path = typedPath('--config', file, world)
-  let applied = daemonOptions(flags, dataFolder, world)
+  const { proc, out, dataFolder } = context
+  const path = typedPath('--config', file, proc)
+  let applied = daemonOptions(flags, dataFolder, proc)
   const reload = async (): Promise<void> => {
-    const config = await readConfig(file, world)
-    const options = daemonOptions(flags, dataFolder, { ...world, config })
+    const config = await readConfig(file, proc)
+    const options = daemonOptions(flags, dataFolder, { ...proc, config })
     await apply(options, applied, daemon, context)
     applied = options
     const isChanged = (variable: string): boolean =>
-      !isDeepStrictEqual(config.get(variable)?.value, world.config?.get(variable)?.value)
+      !isDeepStrictEqual(config.get(variable)?.value, proc.config?.get(variable)?.value)
     const waiting = NEED_RESTART.filter(name => isChanged(variableOf(name)))
     log(
       out,

@@ -12,7 +12,7 @@ import { Output } from './output.ts'
 import type { ProcessContext } from './process-context.ts'
 
 export interface Context {
-  world: ProcessContext
+  proc: ProcessContext
   out: Output
   dataFolder: string
   /** The path of the config file, as typed. */
@@ -44,15 +44,15 @@ export type Runner = <Args extends unknown[]>(
 ) => (...given: unknown[]) => Promise<void>
 
 /** @throws CliError if an environment variable has an invalid value */
-export function contextOf(world: ProcessContext, flags: CommonFlags): Context {
-  const { env, signal } = world
+export function contextOf(proc: ProcessContext, flags: CommonFlags): Context {
+  const { env, signal } = proc
   const booleanSetting = (flag: boolean | undefined, name: string) =>
     flag ?? parseYesNo(name, env[name]) ?? false
   const data =
-    flags.data === undefined ? settingOf('P2PNODE_DATA', world) : { field: '--data', value: flags.data }
+    flags.data === undefined ? settingOf('P2PNODE_DATA', proc) : { field: '--data', value: flags.data }
   const dataFolder =
-    data === undefined ? defaultDataFolder(world) : typedPath(data.field, String(data.value), world)
-  const out = new Output(world, {
+    data === undefined ? defaultDataFolder(proc) : typedPath(data.field, String(data.value), proc)
+  const out = new Output(proc, {
     json: booleanSetting(flags.json, 'P2PNODE_JSON'),
     quiet: booleanSetting(flags.quiet, 'P2PNODE_QUIET'),
     verbose: booleanSetting(flags.verbose, 'P2PNODE_VERBOSE'),
@@ -60,9 +60,9 @@ export function contextOf(world: ProcessContext, flags: CommonFlags): Context {
   })
   // The suggested command includes `--config`, because the node would listen and share differently without it.
   const start = (): string =>
-    `${commandFor(world, dataFolder, 'start')}${flags.config === undefined ? '' : ` --config ${quoted(flags.config, world)}`}`
-  const client = () => openClient(dataFolder, signal, world.terminal, start())
-  return { world, out, dataFolder, signal, client }
+    `${commandFor(proc, dataFolder, 'start')}${flags.config === undefined ? '' : ` --config ${quoted(flags.config, proc)}`}`
+  const client = () => openClient(dataFolder, signal, proc.terminal, start())
+  return { proc, out, dataFolder, signal, client }
 }
 
 /**

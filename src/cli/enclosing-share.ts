@@ -13,6 +13,6 @@ export async function enclosingShare(node: ApiClient, output: string): Promise<S
   let existing = output
   while (!existsSync(existing) && dirname(existing) !== existing) existing = dirname(existing)
   const real = await realPathOrOriginal(existing)
-  const { shares } = await node.ask('GET /shares')
+  const { shares } = await node.request('GET /shares')
   return shares.find(({ path, reshared }) => !reshared && isInside(path, real))
 }

@@ -8,9 +8,7 @@ import type { NodeApi } from '../node/api/api.ts'
 
 /** V8 reads these flags at each collection, so they apply to a running process. */
 const HUB_FLAGS = ['--semi-space-growth-factor=1', '--optimize-for-size']
-/**
- * A node with more neighbours than this is a hub, which only a public node becomes. `HUB_FLAGS` raise CPU time by up to a third.
- */
+/** A node with more neighbours than this is a hub, which only a public node becomes. `HUB_FLAGS` raise CPU time by up to a third. */
 const HUB_NEIGHBOURS = 32
 const HUB_GROWTH_PERCENT = 20
 /** The default heap growth limit. A lower one costs a download 10% more CPU time. */

@@ -10,11 +10,11 @@ import { safe } from './render/safe-text.ts'
 
 /** Whether to use kept lists. They are the default for text output to a terminal, if the running node supports them. */
 export async function usesKeptLists(
-  { client, out, world }: Context,
+  { client, out, proc }: Context,
   route: 'GET /search' | 'GET /browse/:peer',
   flag: boolean | undefined
 ): Promise<boolean> {
-  if (flag === true || out.json || world.stdout.isTTY !== true) return flag === true
+  if (flag === true || out.json || proc.stdout.isTTY !== true) return flag === true
   return await (await client()).supports(route, 'offline')
 }
 

@@ -15,7 +15,7 @@ const COUNT_MS = { waiting: 10_000, brief: 2_000 }
 
 /** Counts the lines that `share --dry-run` would list as ignored or refused. A folder counts once. */
 export async function noteLeftOut(
-  { out, world, signal }: Context,
+  { out, proc, signal }: Context,
   node: ApiClient,
   shares: readonly Share[],
   isWaiting: boolean
@@ -26,7 +26,7 @@ export async function noteLeftOut(
     try {
       const { leftOut, isWhole } = await countLeftOut(node, path, deadline)
       const files = count(leftOut, 'file or folder', 'files or folders')
-      const list = `p2pnode share --dry-run ${quoted(safe(path), world)}`
+      const list = `p2pnode share --dry-run ${quoted(safe(path), proc)}`
       if (!isWhole) out.note(t`left out ${files} so far; for the full list: ${list}`)
       else if (leftOut > 0) out.note(t`left out ${files}; to list them: ${list}`)
     } catch (error) {

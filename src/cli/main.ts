@@ -8,7 +8,7 @@ import { allowHeapLimits } from '../adapters/os/heap.ts'
 import { CliError, errorReport } from '../client/errors.ts'
 import { EXIT, exitCodeOf } from '../client/exit-codes.ts'
 import { runnerFor } from './context.ts'
-import { asksForJson, normaliseArgv, restoreTrailingBackslashes } from './input/argv.ts'
+import { hasJsonFlag, normaliseArgv, restoreTrailingBackslashes } from './input/argv.ts'
 import { Output } from './output.ts'
 import { currentProcessContext, type ProcessContext } from './process-context.ts'
 import { buildProgram } from './program.ts'
@@ -52,13 +52,13 @@ export async function main(argv: readonly string[]): Promise<number> {
 /** Runs the program in the given process context, prints any error and returns the exit code. */
 export async function run(argv: readonly string[], proc: ProcessContext): Promise<number> {
   let out = new Output(proc, {
-    json: asksForJson(argv),
+    json: hasJsonFlag(argv),
     quiet: false,
     verbose: false,
     dataFolder: typedDataFolder(argv)
   })
   try {
-    return await perform(argv, proc, output => {
+    return await runCommandLine(argv, proc, output => {
       out = output
     })
   } catch (error) {
@@ -71,7 +71,7 @@ export async function run(argv: readonly string[], proc: ProcessContext): Promis
  *
  * @param onOutput - receives the output as soon as the flags are parsed
  */
-export async function perform(
+export async function runCommandLine(
   argv: readonly string[],
   proc: ProcessContext,
   onOutput: (out: Output) => void = () => undefined

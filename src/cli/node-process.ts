@@ -64,7 +64,7 @@ export async function runningNode(context: { client(): Promise<ApiClient> }): Pr
   try {
     const client = await context.client()
     // A killed node leaves its API address behind, so check that it responds.
-    await client.ask('GET /status')
+    await client.request('GET /status')
     return client
   } catch (error) {
     if (isStopped(error)) return undefined
@@ -77,14 +77,14 @@ export function isStopped(error: unknown): boolean {
 }
 
 export async function stopNode(node: ApiClient, signal: AbortSignal): Promise<void> {
-  await node.ask('POST /leave', { body: { keep: true } })
+  await node.request('POST /leave', { body: { keep: true } })
   await waitForExit(node, signal)
 }
 
 export async function waitForExit(node: ApiClient, signal: AbortSignal): Promise<void> {
   for (const end = Date.now() + STOP_TIMEOUT_MS; Date.now() < end; ) {
     try {
-      await node.ask('GET /status')
+      await node.request('GET /status')
     } catch (error) {
       signal.throwIfAborted()
       // Any other error comes from a node that is still shutting down.

@@ -107,7 +107,7 @@ export async function nodeForSend(context: Context, flags: OwnNodeFlags): Promis
   const setup = flags.outside === true ? await outsideSetup(context, flags) : undefined
   if (setup !== undefined) {
     const folder = await scratchFolder()
-    const options = daemonOptions(flags, context.dataFolder, context.world)
+    const options = daemonOptions(flags, context.dataFolder, context.proc)
     return await start(context, { ...options, ...setup.overrides, data: folder.path }, folder)
   }
   const node = await nodeOfDataFolder(context, flags)
@@ -119,8 +119,8 @@ export async function nodeForSend(context: Context, flags: OwnNodeFlags): Promis
 }
 
 /** Returns the DHT addresses specified for this command. They also apply when an already running node does the work. */
-export function rendezvousOf({ dataFolder, world }: Context, flags: OwnNodeFlags): { rendezvous?: string[] } {
-  const { rendezvous } = daemonOptions(flags, dataFolder, world)
+export function rendezvousOf({ dataFolder, proc }: Context, flags: OwnNodeFlags): { rendezvous?: string[] } {
+  const { rendezvous } = daemonOptions(flags, dataFolder, proc)
   return rendezvous.length === 0 ? {} : { rendezvous }
 }
 
@@ -133,7 +133,7 @@ export async function noteOnlyMembers(context: Context, client: ApiClient): Prom
 
 async function isInGroup({ dataFolder }: Context, client: ApiClient): Promise<boolean> {
   try {
-    return Boolean((await client.ask('GET /status')).group)
+    return Boolean((await client.request('GET /status')).group)
   } catch (error) {
     if (!isStopped(error)) throw error
     return existsSync(inData(dataFolder, 'group.json'))
@@ -149,15 +149,15 @@ async function outsideSetup(
   flags: OwnNodeFlags,
   saves?: { output?: string | undefined }
 ): Promise<NodeSetup | undefined> {
-  const { dataFolder, world, signal } = context
+  const { dataFolder, proc, signal } = context
   await using main = await nodeOfDataFolder(context, flags)
-  const { group, downloads, nickname, addresses } = await main.client.ask('GET /status')
+  const { group, downloads, nickname, addresses } = await main.client.request('GET /status')
   if (!group) return undefined
   if (saves !== undefined) await refuseShared(main.client, saves.output ?? downloads)
   const data = inData(dataFolder, 'outside')
-  const { listen } = daemonOptions(flags, dataFolder, world)
+  const { listen } = daemonOptions(flags, dataFolder, proc)
   return {
-    context: { ...context, dataFolder: data, client: () => openClient(data, signal, world.terminal) },
+    context: { ...context, dataFolder: data, client: () => openClient(data, signal, proc.terminal) },
     overrides: {
       ...TEMPORARY,
       ...secondNodeOptions(listen, main.owner === 'this-command' ? [] : addresses),
@@ -168,9 +168,7 @@ async function outsideSetup(
   }
 }
 
-/**
- * Refuses an output path inside a share, because the user's node learns that the files are private only once they are complete.
- */
+/** Refuses an output path inside a share, because the user's node learns that the files are private only once they are complete. */
 async function refuseShared(main: ApiClient, output: string): Promise<void> {
   const share = await enclosingShare(main, output)
   if (share === undefined) return
@@ -199,8 +197,8 @@ async function nodeOfDataFolder(
   flags: StartFlags,
   overrides: Partial<DaemonOptions> = TEMPORARY
 ): Promise<CommandNode> {
-  const { dataFolder, world, signal } = context
-  const options = { protectedHome: world.home, ...daemonOptions(flags, dataFolder, world), ...overrides }
+  const { dataFolder, proc, signal } = context
+  const options = { protectedHome: proc.home, ...daemonOptions(flags, dataFolder, proc), ...overrides }
   for (let waitedMs = 0; ; waitedMs += RETRY_MS) {
     const client = await runningNode(context)
     const access = client && (await readApiFile(dataFolder))
@@ -220,16 +218,16 @@ async function nodeOfDataFolder(
 }
 
 async function applyFlags(
-  { dataFolder, world, out }: Context,
+  { dataFolder, proc, out }: Context,
   flags: OwnNodeFlags,
   client: ApiClient
 ): Promise<void> {
   if (flags.lan === false || flags.listen !== undefined || flags.relay !== undefined)
     out.note(t`a node is already running, so --listen, --no-lan and --relay have no effect`)
   if (flags.bootstrap === undefined) return
-  const { peerId } = await client.ask('GET /status')
-  for (const address of daemonOptions(flags, dataFolder, world).bootstrap)
-    if (!address.endsWith(peerId)) await client.ask('POST /peers', { body: { address } })
+  const { peerId } = await client.request('GET /status')
+  for (const address of daemonOptions(flags, dataFolder, proc).bootstrap)
+    if (!address.endsWith(peerId)) await client.request('POST /peers', { body: { address } })
 }
 
 /** @param scratch - a folder that is deleted after the node stops or fails to start */
@@ -258,8 +256,8 @@ async function startSecondNode(
   flags: OwnNodeFlags,
   first: ApiClient
 ): Promise<CommandNode> {
-  const { dataFolder, world } = context
-  const options = daemonOptions(flags, dataFolder, world)
+  const { dataFolder, proc } = context
+  const options = daemonOptions(flags, dataFolder, proc)
   const { own, dialed } = await addressesOf(first)
   const folder = await scratchFolder()
   const secondOptions: DaemonOptions = {
@@ -276,8 +274,8 @@ async function startSecondNode(
 /** Returns a node's own addresses and those of the peers it has dialed directly. Both are empty if the node has just stopped. */
 async function addressesOf(node: ApiClient): Promise<{ own: string[]; dialed: string[] }> {
   try {
-    const { addresses } = await node.ask('GET /status')
-    const { peers } = await node.ask('GET /peers')
+    const { addresses } = await node.request('GET /status')
+    const { peers } = await node.request('GET /peers')
     const dialed = peers.filter(({ direction, path }) => direction === 'outbound' && path !== 'relayed')
     return { own: addresses, dialed: dialed.map(({ address }) => address) }
   } catch (error) {

@@ -13,7 +13,7 @@ const LARGE_BYTES = 16 * 1024 * 1024
 
 /** Warns a user who is about to hand out a link if it does not work from other networks. */
 export async function noteOnlyLan(node: ApiClient, out: Output, addresses: readonly string[]): Promise<void> {
-  const { reach, group } = await node.ask('GET /status')
+  const { reach, group } = await node.request('GET /status')
   // A node of version 0.1.0 does not report its reachability.
   if (addresses.length === 0 || reach === undefined || reach.by === 'rendezvous') return
   const { elsewhere, lan, loopback } = joinAddresses(addresses)
@@ -31,7 +31,7 @@ export async function noteOnlyLan(node: ApiClient, out: Output, addresses: reado
 
 /** Returns a warning if a bootstrap node is unreachable, because a sender then cannot be found from other networks. */
 export async function bootstrapWarning(node: ApiClient): Promise<string | undefined> {
-  const { unreachedBootstrap, advice } = (await node.ask('GET /status')).reach
+  const { unreachedBootstrap, advice } = (await node.request('GET /status')).reach
   if (unreachedBootstrap === undefined) return undefined
   // The node's advice names what blocks a WebSocket, such as a proxy that requires a password.
   if (advice && unreachedBootstrap.some(address => /\/wss?(\/|$)/.test(address))) return safe(advice)
@@ -55,7 +55,7 @@ export async function noteRelayed(node: ApiClient, out: Output, download: Downlo
 async function fetchReachAndPeers(
   node: ApiClient
 ): Promise<{ reach: Status['reach'] | undefined; peers: Peer[] }> {
-  const { reach } = await node.ask('GET /status')
-  const { peers } = await node.ask('GET /peers')
+  const { reach } = await node.request('GET /status')
+  const { peers } = await node.request('GET /peers')
   return { reach, peers }
 }

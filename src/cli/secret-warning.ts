@@ -26,11 +26,11 @@ export async function secretAt(path: string): Promise<string | undefined> {
   return secret ?? (isCredential ? 'a credentials file' : undefined)
 }
 
-export async function warnIfSecret({ out, world }: Context, path: string): Promise<void> {
+export async function warnIfSecret({ out, proc }: Context, path: string): Promise<void> {
   const secret = await secretAt(path)
   if (secret !== undefined)
     out.note(
-      t`${safe(path)} looks like ${secret}; to stop sharing it: p2pnode unshare ${quoted(safe(path), world)}`
+      t`${safe(path)} looks like ${secret}; to stop sharing it: p2pnode unshare ${quoted(safe(path), proc)}`
     )
 }
 

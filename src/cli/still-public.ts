@@ -24,12 +24,12 @@ export async function ifAvailable<T>(response: Promise<T>): Promise<T | undefine
 }
 
 /** Warns about the unencrypted puts that overlap these shares. Returns whether there are any. */
-export async function warnOfCopies(
+export async function warnOfReplicas(
   { out }: Context,
   node: ApiClient,
   shares: readonly Share[]
 ): Promise<boolean> {
-  const { replicas = [] } = (await ifAvailable(node.ask('GET /replicas'))) ?? {}
+  const { replicas = [] } = (await ifAvailable(node.request('GET /replicas'))) ?? {}
   const puts = replicas.filter(
     ({ isOwn, isEncrypted, cid, path }) =>
       isOwn &&
@@ -57,7 +57,7 @@ export function warnIfStillListed({ out }: Context, { isStillListed }: Share): v
 export async function warnStillShared({ out, dataFolder }: Context, paths: readonly string[]): Promise<void> {
   try {
     const node = await openClient(dataFolder, AbortSignal.timeout(LAST_REQUEST_MS))
-    const { shares } = await node.ask('GET /shares')
+    const { shares } = await node.request('GET /shares')
     const real = await Promise.all(paths.map(realPathOrOriginal))
     for (const { id, path, to } of shares) {
       if (!real.some(each => isInside(path, each))) continue

@@ -28,7 +28,7 @@ export interface OlderNode {
 
 /** Describes the running node if it needs a restart. Undefined if no node is running, it is up to date, or it is temporary. */
 export async function olderNode(context: Context): Promise<OlderNode | undefined> {
-  const version = (await (await runningNode(context))?.ask('GET /status'))?.version
+  const version = (await (await runningNode(context))?.request('GET /status'))?.version
   const { temporary, program } = (await readApiFile(context.dataFolder)) ?? {}
   if (version === undefined || temporary || isOlder(packageVersion(), version)) return undefined
   const isOrphan =
@@ -48,7 +48,7 @@ export async function warnOfOlderNode(context: Context): Promise<void> {
   const older = context.out.json ? undefined : await olderNode(context)
   if (older === undefined) return
   const command = commandFor(
-    context.world,
+    context.proc,
     context.dataFolder,
     `restart --upgrade${older.caveat ? ' --yes' : ''}`
   )
@@ -64,7 +64,7 @@ export async function warnOfOlderNode(context: Context): Promise<void> {
 export async function upgradeNode(context: Context, isConfirmed: boolean): Promise<void> {
   const { dataFolder, signal } = context
   const node = await context.client()
-  const { version } = await node.ask('GET /status')
+  const { version } = await node.request('GET /status')
   if (isOlder(packageVersion(), version))
     throw new CliError('conflict', `the running node is version ${version}, which is newer than this program`)
   if ((await readApiFile(dataFolder))?.temporary)
@@ -87,12 +87,10 @@ export async function upgradeNode(context: Context, isConfirmed: boolean): Promi
   await (isService ? service.start() : spawnNode(context, flags, variables))
 }
 
-/**
- * Reconstructs the node's flags from its settings. Version 0.2.0 reports every setting that can be saved, even if a flag set it.
- */
+/** Reconstructs the node's flags from its settings. Version 0.2.0 reports every setting that can be saved, even if a flag set it. */
 async function reportedFlags(node: ApiClient): Promise<string[]> {
-  if (!(await node.supports('GET /settings'))) return flagsInStatus(await node.ask('GET /status'))
-  const { settings } = await node.ask('GET /settings')
+  if (!(await node.supports('GET /settings'))) return flagsInStatus(await node.request('GET /status'))
+  const { settings } = await node.request('GET /settings')
   return settings.flatMap(({ name, kind, value, fixedBy }) => {
     if (fixedBy === null || value === null) return []
     if (kind === 'switch') return value === 'off' ? `--no-${name}` : []
@@ -116,6 +114,6 @@ async function launchDetails(context: Context): Promise<{ args: string[] | undef
   const entry = await service.ownEntry()
   // On Windows the service is an ordinary background node.
   const isService =
-    entry !== undefined && context.world.platform !== 'win32' && (await service.manager.state()).running
+    entry !== undefined && context.proc.platform !== 'win32' && (await service.manager.state()).running
   return { args: isService ? entry.args : (await readApiFile(context.dataFolder))?.args, isService }
 }

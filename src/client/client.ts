@@ -82,12 +82,12 @@ export class ApiClient {
   async #olderApi(name: string): Promise<ApiDescription | undefined> {
     const { version } = this.#access
     if (UNIVERSAL.has(name) || (version !== undefined && !isOlder(version))) return undefined
-    this.#description ??= (await this.ask('GET /openapi.json')) as ApiDescription
+    this.#description ??= (await this.request('GET /openapi.json')) as ApiDescription
     return this.#description
   }
 
   /** @throws CliError the node's error, `conflict` if the node is too old for the request, or `not-running` */
-  async ask<Name extends OperationsWith<'output'>>(
+  async request<Name extends OperationsWith<'output'>>(
     name: Name,
     ...[call]: Arguments<OperationInput<Name>>
   ): Promise<OperationOutput<Name>> {
@@ -208,7 +208,7 @@ export class ApiClient {
 
 /** Returns the nicknames of connected peers, by PeerId. */
 export async function nicknames(client: ApiClient): Promise<Map<string, string | null>> {
-  const { peers } = await client.ask('GET /peers')
+  const { peers } = await client.request('GET /peers')
   return new Map(peers.map(({ peerId, nickname }) => [peerId, nickname]))
 }
 

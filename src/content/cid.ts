@@ -41,7 +41,7 @@ export function sha256(bytes: Uint8Array): Uint8Array {
 }
 
 /** Returns the sha2-256 digest of the concatenated chunks. */
-export function sha256OfPieces(chunks: readonly Uint8Array[]): Uint8Array {
+export function sha256OfChunks(chunks: readonly Uint8Array[]): Uint8Array {
   const [only] = chunks
   if (only !== undefined && chunks.length === 1) return sha256(only)
   const all = createHash('sha256')

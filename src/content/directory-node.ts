@@ -25,9 +25,7 @@ export interface DirectoryLink {
   name: string
   codec: Codec
   digest: Uint8Array
-  /**
-   * The total size of the linked node and its descendants, in bytes (dag-pb's Tsize). Unverified until those nodes are received.
-   */
+  /** The total size of the linked node and its descendants, in bytes (dag-pb's Tsize). Unverified until those nodes are received. */
   dagSize: number
 }
 

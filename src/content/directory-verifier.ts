@@ -9,9 +9,7 @@ import { type DirectoryLink, decodeDirectoryNode } from './directory-node.ts'
 import { ContentError, type NodeFlaw } from './errors.ts'
 import { NodeFlawError } from './inner-node.ts'
 
-/**
- * The maximum depth of nested shards. A million names need 3 levels; far deeper trees result from deliberately colliding names.
- */
+/** The maximum depth of nested shards. A million names need 3 levels; far deeper trees result from deliberately colliding names. */
 const MAX_SHARD_DEPTH = 16
 
 export class DirectoryVerifier {

@@ -1,7 +1,7 @@
 /**
  * Content: bytes -> blocks -> cid, in IPFS profile unixfs-v1-2025. Pure.
  */
-export { cidText, parseCid, sha256, sha256OfPieces } from './cid.ts'
+export { cidText, parseCid, sha256, sha256OfChunks } from './cid.ts'
 export { blockCount, blockLength } from './dag-shape.ts'
 export {
   type BuiltDirectory,

@@ -31,9 +31,7 @@ export interface NodeLink {
   dagSize: number
 }
 
-/**
- * The final bytes of an unsharded folder node: a `Data` field with only type 1. The sizes that end a file node cannot match them.
- */
+/** The final bytes of an unsharded folder node: a `Data` field with only type 1. The sizes that end a file node cannot match them. */
 const FOLDER_END = [0x0a, 0x02, 0x08, 0x01]
 
 /** Thrown for an inner node that does not conform to this profile. */

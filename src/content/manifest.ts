@@ -4,7 +4,7 @@
  */
 import { equals } from 'multiformats/bytes'
 import { BLOCK_BYTES, HASH_BYTES, MAX_NODE_LINKS } from '../wire/limits.ts'
-import { type Codec, cidText, parseCid, sha256, sha256OfPieces } from './cid.ts'
+import { type Codec, cidText, parseCid, sha256, sha256OfChunks } from './cid.ts'
 import { blockCount, blockLength, innerLevels, linkSizes, nodesOnLevel } from './dag-shape.ts'
 import { encodeInnerNode, type NodeLink } from './inner-node.ts'
 
@@ -109,7 +109,7 @@ export function verifyBlock(
 ): boolean {
   const chunks = bytes instanceof Uint8Array ? [bytes] : bytes
   const length = chunks.reduce((sum, chunk) => sum + chunk.length, 0)
-  return hasBlockLength(manifest, index, length) && equals(sha256OfPieces(chunks), manifest.digest(index))
+  return hasBlockLength(manifest, index, length) && equals(sha256OfChunks(chunks), manifest.digest(index))
 }
 
 /**

@@ -64,7 +64,7 @@ export class Destinations {
   }
 
   /** Whether a path, after resolving symlinks, is a followed folder or a group folder. */
-  async isFollowedPlace(path: string): Promise<boolean> {
+  async isFollowedPath(path: string): Promise<boolean> {
     if (this.follows.size + this.groupFolders.length === 0) return false
     const real = await this.realPath(path)
     for (const followed of this.follows) if ((await this.realPath(followed)) === real) return true

@@ -84,8 +84,8 @@ export class DownloadBatch {
   }
 
   /**
-   * Snapshots the rows, so that a later search cannot change what the row numbers mean. @returns a map from each redundant item
-   * to the item that replaces it
+   * Snapshots the rows, so that a later search cannot change what the row numbers mean.
+   * @returns a map from each redundant item to the item that replaces it
    */
   async #pinRows(items: readonly BatchItem[]): Promise<Map<BatchItem | undefined, BatchItem | undefined>> {
     const { terminal } = this.#options
@@ -102,9 +102,7 @@ export class DownloadBatch {
     return new Map(replaced.entries().map(([row, other]) => [byRow.get(row), byRow.get(other)]))
   }
 
-  /**
-   * Queues sibling files as one download. Includes only files that the peer's folder still lists publicly with the requested cid.
-   */
+  /** Queues sibling files as one download. Includes only files that the peer's folder still lists publicly with the requested cid. */
   async #combine(siblings: Siblings | undefined): Promise<void> {
     if (siblings === undefined) return
     const { peer, path, items } = siblings

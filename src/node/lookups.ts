@@ -29,7 +29,7 @@ export interface LookupsPorts extends Pick<InternalSearchOptions, 'findCopies'> 
   targets: Targets
   rows: ListedRows
   peerFolders: Pick<PeerFolders, 'entries'>
-  places: Pick<FolderInspector, 'of'>
+  places: Pick<FolderInspector, 'inspect'>
   /** Returns the path at which this node shares a cid, if any. */
   ownPath(cid: string, options: SearchOptions): string | undefined
   isConnected(peer: PeerKey): boolean
@@ -64,7 +64,7 @@ export class Lookups {
     const isDescribed = request.group === true || request.folders === true || request.rows === true
     const query = isDescribed ? searches.queryOf({ ...request, after }) : undefined
     const rows = listed.begin(options.terminal, after)
-    rows.noteSearch()
+    rows.recordSearch()
     const hits = new Map<number, Hit>()
     let view = query && request.rows ? this.#rowContext(query, { ...request, after }, options) : undefined
     let latest: Hit | undefined
@@ -91,7 +91,7 @@ export class Lookups {
           const shown = new Set((folders || numbered).map(({ row }) => row))
           for (const folder of numbered) rows.set(folder.row, { ...folder, isHidden: !shown.has(folder.row) })
           if (event.next !== undefined) searches.skipRows(event.next, numbered.length)
-          rows.noteSearch(event)
+          rows.recordSearch(event)
           this.#ports.onFound?.(new Set(hits.values().map(({ cid }) => cid)))
           const offline = offlineMembers().map(each =>
             request.offline ? each : { peerId: each.peerId, nickname: each.nickname }
@@ -118,7 +118,7 @@ export class Lookups {
         latest = event
         const peers = event.providers.map(({ peerId }) => peerId)
         const denied = event.providers.flatMap(provider => (provider.denied ? [provider.peerId] : []))
-        this.#ports.finder.name(event.cid, peers, denied)
+        this.#ports.finder.addHints(event.cid, peers, denied)
         yield { ...event, ...start }
       }
     } finally {
@@ -134,7 +134,7 @@ export class Lookups {
     const paths = new Map<string, string | undefined>()
     return {
       query,
-      isWhole: all,
+      numbersAllMatches: all,
       earlier: this.#numberings.get(after) ?? { last: 0, folders: new Map() },
       isConnected: this.#ports.isConnected,
       ownPath: cid => (paths.has(cid) ? paths : paths.set(cid, this.#ports.ownPath(cid, options))).get(cid)
@@ -148,7 +148,7 @@ export class Lookups {
     options: InspectOptions
   ): Promise<ResultRow[]> {
     const isOwn = (cid: string): boolean => view.ownPath(cid) !== undefined
-    const folderInfo = await this.#ports.places.of(rowFolders(hits, view.query), { ...options, isOwn })
+    const folderInfo = await this.#ports.places.inspect(rowFolders(hits, view.query), { ...options, isOwn })
     const isConnected = (peer: PeerKey): boolean => view.isConnected(peer) && !options.absent.has(peer)
     const { rows, numbering } = resultRows(hits, folderInfo, { ...view, isConnected })
     if (next !== undefined) setMostRecent(this.#numberings, next, numbering, MAX_NUMBERINGS)
@@ -165,7 +165,7 @@ export class Lookups {
     const last = hits.at(-1)?.row ?? 0
     if (last >= MAX_LISTED_ROWS) return []
     const byTarget = new Map(numbered.map(({ cid, row }) => [cid, row]))
-    const results = folderResults(await this.#ports.places.of(hitFolders(hits, query), options))
+    const results = folderResults(await this.#ports.places.inspect(hitFolders(hits, query), options))
     return results.flatMap(result => {
       const { target, name, size = 0 } = result
       const known = result.row ?? byTarget.get(target)
@@ -181,7 +181,7 @@ export class Lookups {
     rows = this.#ports.rows
   ): AsyncGenerator<ListedEntry> {
     const { terminal, ...browseOptions } = options
-    const { peer, path } = await this.#ports.targets.place(target, { ...options, rows })
+    const { peer, path } = await this.#ports.targets.resolvePeerPath(target, { ...options, rows })
     const entries = this.#ports.peerFolders.entries(peer, cleanPath(path), browseOptions)
     yield* terminal === undefined ? entries : rows.number(entries, peer, options)
   }

@@ -113,8 +113,9 @@ function queryFor(name: string): string {
 }
 
 /**
- * Returns the only file with the name. @param folders - the folders to suggest if no file matches @throws NodeError `bad-input`
- * if no file matches, or several may match
+ * Returns the only file with the name.
+ * @param folders - the folders to suggest if no file matches
+ * @throws NodeError `bad-input` if no file matches, or several may match
  */
 export function onlyFile(
   name: string,

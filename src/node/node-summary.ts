@@ -5,7 +5,7 @@ import type { DoctorCheck, Share, Stats, Status } from './api/api.ts'
 import type { HostView, MachineCheck, NeighbourLinks } from './node-ports.ts'
 import { networkChecks } from './reach/network-checks.ts'
 import { type ReachStatus, reachView } from './reach/reach-view.ts'
-import { sumsOf } from './share/share-summary.ts'
+import { shareTotals } from './share/share-summary.ts'
 import { brieflyCached } from './timing/briefly-cached.ts'
 
 /**
@@ -25,7 +25,7 @@ export interface SummaryPorts extends Pick<Status, 'nickname' | 'version' | 'dat
   downloadsFolder: string
   clock: Clock
   host: HostView
-  reach: { facts(): ReachStatus }
+  reach: { status(): ReachStatus }
   links: NeighbourLinks
   catalog: Pick<CatalogSync, 'status'>
   machine: MachineCheck
@@ -46,13 +46,13 @@ export class NodeSummary {
     this.#addressStatus = brieflyCached(clock, ADDRESS_CACHE_MS, () => ({
       addresses: host.addresses(),
       reachability: host.isPublic() ? 'public' : 'lan',
-      reach: reachView(reach.facts(), nameOf, clock.now())
+      reach: reachView(reach.status(), nameOf, clock.now())
     }))
   }
 
   status(): Status {
     const { self, nickname, version, data, downloadsFolder, host, links, catalog } = this.#ports
-    const { count, files, bytes, pending } = sumsOf(this.#ports.shares())
+    const { count, files, bytes, pending } = shareTotals(this.#ports.shares())
     const { addresses, reachability, reach } = this.#addressStatus()
     const warningDetails = this.#ports.reporters.flatMap(each => each.warnings?.() ?? []).map(problemOf)
     return {
@@ -78,7 +78,7 @@ export class NodeSummary {
   }
 
   async doctor({ signal }: { signal: AbortSignal }): Promise<DoctorCheck[]> {
-    const network = networkChecks(this.status(), this.#ports.reach.facts())
+    const network = networkChecks(this.status(), this.#ports.reach.status())
     return [...network, ...(await this.#ports.machine.run(signal))]
   }
 

@@ -16,7 +16,7 @@ export class OpenSends {
   }
 
   /** Forwards the events of a send, and lists the send until the events end or `signal` aborts. */
-  async *follow(
+  async *track(
     events: AsyncIterable<SendEvent>,
     name: string,
     signal: AbortSignal

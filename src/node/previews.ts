@@ -53,9 +53,7 @@ export class Previews {
     await this.#clear()
   }
 
-  /**
-   * Opens a file for preview, reusing the user's own download of it if one exists. @throws the same errors as `Downloads.read`
-   */
+  /** Opens a file for preview, reusing the user's own download of it if one exists. @throws the same errors as `Downloads.read` */
   async read(target: DownloadTarget, options: ReadOptions): Promise<BlockReader> {
     const { downloads, folder } = this.#ports
     using opening = new DisposableStack()

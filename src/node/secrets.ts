@@ -39,8 +39,8 @@ export function refuseInvitation(field: string, text: string): void {
 }
 
 /**
- * @returns whether the query resembles part of a secret, and so must stay on this node @throws the same error as `refuseSecrets`
- *   for a complete secret
+ * @returns whether the query resembles part of a secret, and so must stay on this node
+ * @throws the same error as `refuseSecrets` for a complete secret
  */
 export function checkQueryText(field: string, text: string): boolean {
   if (resemblesSecret(text)) return true
@@ -49,8 +49,8 @@ export function checkQueryText(field: string, text: string): boolean {
 }
 
 /**
- * Rejects text that contains a secret before other nodes receive it. @throws NodeError `bad-input`, whose message does not repeat
- * the text
+ * Rejects text that contains a secret before other nodes receive it.
+ * @throws NodeError `bad-input`, whose message does not repeat the text
  */
 export function refuseSecrets(field: string, text: string): void {
   const message = REFUSALS[parseText(text).kind]

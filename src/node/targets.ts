@@ -71,7 +71,7 @@ export interface TargetPorts {
   members?: Nicknames & { list(): Array<{ peer: PeerKey; isOnline: boolean }> }
   isRemovedFromGroup?(): boolean
   shares: Pick<Shares, 'list' | 'locate' | 'folders' | 'content'>
-  finder: Pick<ProviderFinder, 'name' | 'known' | 'restricted'>
+  finder: Pick<ProviderFinder, 'addHints' | 'known' | 'restricted'>
   downloads: { list(cid: string): Download[] }
   searches: Pick<Searches, 'search'>
   /** A search that can build result rows. */
@@ -122,9 +122,7 @@ export function checkedTarget(text: string): Typed {
   return target
 }
 
-/**
- * Returns a placeholder target without a cid for an unreachable peer. @throws `error`, unless the download may wait for the peer
- */
+/** Returns a placeholder target without a cid for an unreachable peer. @throws `error`, unless the download may wait for the peer */
 function unresolved(
   peer: PeerKey,
   typed: string,
@@ -245,7 +243,7 @@ export class Targets {
         const row = await this.#row(typed.text, options)
         const { cid, name, restricted, from } = row
         if (cid.includes('/')) return await this.#resolve(cid, options)
-        if (from !== undefined) this.#ports.finder.name(cid, [from])
+        if (from !== undefined) this.#ports.finder.addHints(cid, [from])
         // The paths of restricted hits are not stored.
         const isShare = restricted
           ? parseCid(cid).codec !== 'raw'
@@ -296,7 +294,7 @@ export class Targets {
       { signal, publicOnly: true }
     )) {
       if (event.type !== 'hit') continue
-      finder.name(
+      finder.addHints(
         cid,
         event.providers.map(({ peerId }) => peerId)
       )
@@ -306,13 +304,13 @@ export class Targets {
   }
 
   /** Resolves a target to a peer and a path in that peer's file list. The path is empty if the target names only the peer. */
-  async place(text: string, options: ResolveOptions): Promise<{ peer: PeerKey; path: string }> {
+  async resolvePeerPath(text: string, options: ResolveOptions): Promise<{ peer: PeerKey; path: string }> {
     if (this.#peersNamed(text).length > 0) return { peer: this.peer(text), path: '' }
     const typed = checkedTarget(text)
     if (typed.kind === 'peer' || (typed.kind === 'words' && this.#peersNamed(typed.peer).length > 0))
       return { peer: this.peer(typed.peer), path: typed.path.normalize() }
     const row = typed.kind === 'row' ? await this.#row(typed.text, options) : undefined
-    if (row?.cid.includes('/')) return await this.place(row.cid, options)
+    if (row?.cid.includes('/')) return await this.resolvePeerPath(row.cid, options)
     if (typed.kind === 'words' && typed.path !== '' && this.#isSelf(typed.peer))
       throw this.#noSuchPeer(typed.peer)
     const { cid, from } = await this.resolve(text, { ...options, isFolderOfPeer: true }).catch(error => {
@@ -383,7 +381,7 @@ export class Targets {
   ): Promise<(DownloadTarget & { listed: string }) | undefined> {
     const { cid, folder } = (await this.#ports.kept?.({ peer, path })) ?? {}
     if (cid === undefined) return undefined
-    this.#ports.finder.name(cid, [peer])
+    this.#ports.finder.addHints(cid, [peer])
     const name = path.slice(path.lastIndexOf('/') + 1)
     return { cid, name, from: peer, listed: path, place: { peer, path, isFolder: folder !== undefined } }
   }
@@ -434,7 +432,7 @@ export class Targets {
       const message = `${sources.length} peers have ${text}; choose the folder's author: ${formatPathList(choices)}`
       throw badInput('target', message, 'ambiguous-name')
     }
-    finder.name(
+    finder.addHints(
       file.cid,
       sources.map(({ peerId }) => peerId)
     )
@@ -463,7 +461,7 @@ export class Targets {
   async #locateRestricted(cid: string): Promise<void> {
     const { finder, own, self } = this.#ports
     if ((await finder.known(cid)).length > 0 || (await own.find(cid, self)) !== undefined) return
-    finder.name(cid, (await finder.restricted?.locate(cid)) ?? [])
+    finder.addHints(cid, (await finder.restricted?.locate(cid)) ?? [])
   }
 
   /** Returns the cid of a target, with the name and size from the catalog if known. */
@@ -487,7 +485,7 @@ export class Targets {
       if (address !== `/p2p/${peer}`) await this.#ports.contacts.remember(peer, [address])
       peers.push(peer)
     }
-    this.#ports.finder.name(cid, peers)
+    this.#ports.finder.addHints(cid, peers)
     if (restricted && peers.length > 0) await this.#ports.finder.restricted?.cids.add(peers, [{ cid, name }])
   }
 

@@ -3,7 +3,7 @@
  */
 import { render } from 'preact'
 import { BASE, openSession } from './api/client.ts'
-import { follow } from './api/live.ts'
+import { trackNodeState } from './api/live.ts'
 import { App } from './app.tsx'
 import { checkFirstRun } from './home/first-run.ts'
 import { ignoreDoubleClicks } from './ui/double-click.ts'
@@ -22,7 +22,7 @@ void navigator.serviceWorker
 async function start(): Promise<void> {
   await openSession()
   render(<App />, document.getElementById('page') as HTMLElement)
-  await Promise.all([checkFirstRun(), follow()])
+  await Promise.all([checkFirstRun(), trackNodeState()])
 }
 
 addEventListener('hashchange', () => {

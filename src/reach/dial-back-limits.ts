@@ -24,7 +24,7 @@ export class DialBackLimits {
   /** Checks whether the endpoints may be dialled, and records the dial if so. `unwilling` means that they are never allowed. */
   take(endpoints: readonly IpEndpoint[], now: number): 'call' | 'over-rate' | 'unwilling' {
     const ip = endpoints[0]?.ip
-    if (ip === undefined || !endpoints.every(endpoint => endpoint.ip === ip && isFreePort(endpoint.port)))
+    if (ip === undefined || !endpoints.every(endpoint => endpoint.ip === ip && isDialBackPort(endpoint.port)))
       return 'unwilling'
     this.#dials = this.#dials.filter(({ at }) => now - at < DIAL_WINDOW_MS)
     const isRecent = this.#dials.some(dial => dial.ip === ip && now - dial.at < SAME_IP_MS)
@@ -34,6 +34,6 @@ export class DialBackLimits {
   }
 }
 
-export function isFreePort(port: number): boolean {
+export function isDialBackPort(port: number): boolean {
   return port === HTTPS_PORT || port >= FIRST_UNPRIVILEGED_PORT
 }

@@ -10,9 +10,7 @@ export class PathRetries {
   #attempts = 0
   #dueAt = Number.POSITIVE_INFINITY
 
-  /**
-   * Call when an attempt has ended. The first backoff is the time after which the peer accepts another attempt from our address.
-   */
+  /** Call when an attempt has ended. The first backoff is the time after which the peer accepts another attempt from our address. */
   onAttempt(now: number): void {
     this.#dueAt = now + backoffMs(this.#attempts++, SAME_IP_MS, MAX_BACKOFF_MS)
   }

@@ -9,13 +9,9 @@ export const MAX_CIRCUITS = 512
 /** High enough for a school class to download from one peer. */
 export const MAX_CIRCUITS_TO_PEER = 128
 export const MAX_CIRCUITS_FROM_PEER = 16
-/**
- * The idle time after which a circuit can be evicted. Longer than a download waits for a direct path before it uses its circuit.
- */
+/** The idle time after which a circuit can be evicted. Longer than a download waits for a direct path before it uses its circuit. */
 const IDLE_MS = 5_000
-/**
- * The idle time after which a smaller network's circuit can be evicted. Longer than the gap between a queued download's requests.
- */
+/** The idle time after which a smaller network's circuit can be evicted. Longer than the gap between a queued download's requests. */
 const UNUSED_MS = 20_000
 
 export interface Circuit {

@@ -64,7 +64,7 @@ export class RelayQuota {
     return buckets.every(bucket => bucket.available(now) > 0)
   }
 
-  use(now: number): QuotaUse {
+  usage(now: number): QuotaUse {
     const [totalBytes, networkBytes] = [this.#totalBytes, this.#networkBytes]
     const isLow = (bucket: TokenBucket, bytes: number): boolean => bucket.available(now) < bytes * LOW_SHARE
     return {

@@ -86,7 +86,7 @@ const FORGET_AFTER_REPAIRS = 7 * 24
 
 export interface RepairPlan {
   /** Whether this node is responsible for finding new holders. */
-  isMine: boolean
+  isResponsible: boolean
   /** The number of replicas that are complete or being fetched, not counting the author's original. */
   alive: number
   missing: number
@@ -112,12 +112,12 @@ export function repairPlanOf(
   const complete = all.filter(({ hasAll }) => hasAll)
   const isAuthorOnline = authorAwayMs < repairAfterMs
   // A node with an incomplete replica cannot serve it to new holders.
-  const isMine =
+  const isResponsible =
     copy === undefined || (isLeaving && copy.hasAll) || (!isAuthorOnline && complete[0]?.peer === self)
   // Complete replicas come first, so that a replica is dropped only once its replacement is complete.
   const needed = [...complete, ...all.filter(({ hasAll }) => !hasAll)].slice(0, order.copies)
   return {
-    isMine,
+    isResponsible,
     alive: all.length,
     missing: Math.max(0, order.copies - all.length),
     needed: new Set(needed.map(({ peer }) => peer))

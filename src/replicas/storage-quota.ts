@@ -4,9 +4,7 @@
 import type { PeerKey } from '../base/ports.ts'
 import type { ReplicaRefusal } from '../wire/replica-message.ts'
 
-/**
- * Each author, and each network that offers come from, may use the quota divided by this number, unless the owner knows the peer.
- */
+/** Each author, and each network that offers come from, may use the quota divided by this number, unless the owner knows the peer. */
 const UNTRUSTED_QUOTA_DIVISOR = 10
 /** The maximum number of replicas stored for other nodes. */
 export const MAX_REPLICAS_HELD = 10_000

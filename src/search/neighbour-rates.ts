@@ -14,13 +14,13 @@ import {
 /** The rate limits of one link, as the engine uses them. */
 export type LinkRates = Pick<
   NeighbourRates,
-  'receive' | 'receiveUnasked' | 'refundReceived' | 'sendable' | 'spend' | 'refundSent'
+  'receive' | 'receiveUnsolicited' | 'refundReceived' | 'sendable' | 'spend' | 'refundSent'
 >
 
 /** The rates of a link without limits. */
-export const FREE_LINK: LinkRates = {
+export const UNLIMITED_LINK: LinkRates = {
   receive: () => 'carry',
-  receiveUnasked: () => false,
+  receiveUnsolicited: () => false,
   refundReceived: () => undefined,
   sendable: () => Number.MAX_SAFE_INTEGER,
   spend: () => undefined,
@@ -43,19 +43,19 @@ export class NeighbourRates {
 
   /** Charges a received query. Returns whether to process it, drop it, or give the sender a strike for far exceeding the rate. */
   receive(cost: number, now: number): 'carry' | 'drop' | 'strike' {
-    if (this.#window.note(cost, now)) return 'strike'
+    if (this.#window.record(cost, now)) return 'strike'
     return this.#received.take(cost, now) ? 'carry' : 'drop'
   }
 
   /** Charges an unsolicited message; `cost` is its number of hits, or 1. Returns true if the total warrants a strike. */
-  receiveUnasked(cost: number, now: number): boolean {
-    return this.#window.note(cost, now)
+  receiveUnsolicited(cost: number, now: number): boolean {
+    return this.#window.record(cost, now)
   }
 
   /** Refunds the budget that a received query did not use. The sender learns the amount from this node's report. */
   refundReceived(cost: number, now: number): void {
-    this.#received.giveBack(cost, now)
-    this.#window.giveBack(cost)
+    this.#received.refund(cost, now)
+    this.#window.refund(cost)
   }
 
   /**
@@ -73,7 +73,7 @@ export class NeighbourRates {
   }
 
   refundSent(cost: number, now: number): void {
-    this.#sent.giveBack(cost, now)
+    this.#sent.refund(cost, now)
   }
 }
 

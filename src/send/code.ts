@@ -58,9 +58,7 @@ export function readCode(text: string): SendCode {
   return { address: [number, ...words].join('-'), secret: secret.join('-') }
 }
 
-/**
- * Returns the DHT topic under which an Internet code is announced, or undefined for a LAN code. It does not reveal `addressCid`.
- */
+/** Returns the DHT topic under which an Internet code is announced, or undefined for a LAN code. It does not reveal `addressCid`. */
 export function topicOf({ address }: Pick<SendCode, 'address'>): Uint8Array | undefined {
   return address.split('-').length === 3
     ? sha256(Buffer.from(`p2pnode/rendezvous/1 send ${address}`))

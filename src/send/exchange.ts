@@ -22,7 +22,7 @@ const REQUEST_RATE: Readonly<BucketRate> = { perSecond: 2, burst: 20 }
 export const MAX_RECEIVERS = 1_000
 
 /**
- * Why an exchange is refused. `wrong`: wrong secret; `busy`: no attempt is available now; `used`: another peer has redeemed the
+ * Why an exchange is refused. `wrongTags`: wrong secret; `busy`: no attempt is available now; `used`: another peer has redeemed the
  * code; `over`: the code has expired or been invalidated.
  */
 export type Refusal = 'wrong' | 'busy' | 'used' | 'over'
@@ -33,13 +33,13 @@ export interface ExchangeRequest {
 }
 
 export interface Parties {
-  asker: PeerKey
+  initiator: PeerKey
   sender: PeerKey
 }
 
 /** The initiator's side of one run. */
 export class ExchangeInitiator {
-  readonly ask: ExchangeRequest
+  readonly request: ExchangeRequest
   readonly #scalar: Uint8Array
   readonly #parties: Parties
   #expected: Uint8Array | undefined
@@ -49,13 +49,13 @@ export class ExchangeInitiator {
     const sid = Uint8Array.from(random.bytes(SID_BYTES))
     this.#scalar = sampleScalar(random)
     this.#parties = parties
-    this.ask = { sid, share: shareOf(this.#scalar, inputs(secret, sid)) }
+    this.request = { sid, share: shareOf(this.#scalar, inputs(secret, sid)) }
   }
 
   /** Takes the sender's share, and returns the initiator's tag. @throws CpaceError if the share is invalid */
   prove(share: Uint8Array): Uint8Array {
-    const { sid } = this.ask
-    const [initiator, sender] = parties(this.#parties, this.ask.share, share)
+    const { sid } = this.request
+    const [initiator, sender] = parties(this.#parties, this.request.share, share)
     const key = sessionKey(this.#scalar, share, sid, [initiator, sender])
     this.#expected = tagOf(sender, key, sid)
     return tagOf(initiator, key, sid)
@@ -98,7 +98,7 @@ export class CodeGuard {
   }
 
   /** The number of wrong tags so far. */
-  get wrong(): number {
+  get wrongTags(): number {
     return this.#wrongTags
   }
 
@@ -107,7 +107,7 @@ export class CodeGuard {
   }
 
   /** Reserves an attempt, and returns the sender's share. @throws CpaceError if the initiator's share is invalid */
-  onAsk(initiator: PeerKey, { sid, share }: ExchangeRequest, now: number): Uint8Array | Refusal {
+  onRequest(initiator: PeerKey, { sid, share }: ExchangeRequest, now: number): Uint8Array | Refusal {
     const { secret, self, keep, endsAt, random } = this.#options
     if (this.isGuessed || now >= endsAt) return 'over'
     if (!keep && this.#receivers.size > 0 && !this.#receivers.has(initiator)) return 'used'
@@ -117,7 +117,7 @@ export class CodeGuard {
     if (isFull || this.#runs.has(initiator) || !this.#rate.take(1, now)) return 'busy'
     const scalar = sampleScalar(random)
     const ours = shareOf(scalar, inputs(secret, sid))
-    const both = parties({ asker: initiator, sender: self }, share, ours)
+    const both = parties({ initiator, sender: self }, share, ours)
     const key = sessionKey(scalar, share, sid, both)
     this.#runs.set(initiator, { expected: tagOf(both[0], key, sid), ours: tagOf(both[1], key, sid) })
     return ours
@@ -138,12 +138,12 @@ export class CodeGuard {
   }
 
   /** Releases the peer's attempt, if it has one, because its tag will not arrive. */
-  onGone(initiator: PeerKey): void {
+  onAbort(initiator: PeerKey): void {
     this.#runs.delete(initiator)
   }
 
   /** Whether this peer has access to the transfer. */
-  isFor(peer: PeerKey): boolean {
+  isAuthorised(peer: PeerKey): boolean {
     return peer === this.#options.self || this.#receivers.has(peer)
   }
 }
@@ -156,9 +156,12 @@ function inputs(secret: string, sid: Uint8Array) {
  * Builds both parties, binding each role and PeerId into the associated data. A man in the middle fails, because its PeerId
  * differs from both.
  */
-function parties({ asker, sender }: Parties, ...shares: [Uint8Array, Uint8Array]): [CpaceParty, CpaceParty] {
+function parties(
+  { initiator, sender }: Parties,
+  ...shares: [Uint8Array, Uint8Array]
+): [CpaceParty, CpaceParty] {
   return [
-    { share: shares[0], data: Buffer.from(`asker ${asker}`) },
+    { share: shares[0], data: Buffer.from(`asker ${initiator}`) },
     { share: shares[1], data: Buffer.from(`sender ${sender}`) }
   ]
 }

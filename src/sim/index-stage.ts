@@ -36,8 +36,8 @@ export class IndexStage {
 
   constructor(options: IndexStageOptions) {
     const { requests, query, handlers } = options
-    const { world, asker: requester } = requests
-    const { places: keySpace, contacts } = world.index
+    const { world, requester } = requests
+    const { keySpace, contacts } = world.index
     this.#options = options
     const frequency = (word: string): number =>
       world.frequencyAt(requester, wordNumber(word), MAX_COUNTED_FREQUENCY)
@@ -70,7 +70,7 @@ export class IndexStage {
         { query, matches, keyWords },
         {
           onSent: handlers.onSent,
-          onAnswered: (response, bytes) => this.#onResponse(peer, key, response, bytes)
+          onResponse: (response, bytes) => this.#onResponse(peer, key, response, bytes)
         }
       )
     }
@@ -82,7 +82,7 @@ export class IndexStage {
   #onResponse(peer: number, key: number, { hits, full, closer }: ServerResponse, bytes: number): void {
     const { requests, handlers } = this.#options
     const found = handlers.onHits(requests.world.names.peerOf(peer), hits, bytes)
-    this.#lookup.onAnswer(peer, key, { found, full, closer })
+    this.#lookup.onResponse(peer, key, { found, full, closer })
     this.tick()
   }
 }

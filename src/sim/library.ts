@@ -41,7 +41,7 @@ export class SimLibrary {
   /** The number of file copies in the network that each stored copy represents. */
   readonly scale: number
   /** The maximum number of copies of one file. */
-  readonly mostCopies: number
+  readonly maxCopies: number
   readonly #words: Uint32Array
   readonly #holders: PackedLists
   readonly #filesOfNode: PackedLists
@@ -57,7 +57,7 @@ export class SimLibrary {
   constructor(options: SimLibraryOptions) {
     const { nodes, filesPerNode, random } = options
     this.nodes = nodes
-    this.mostCopies = Math.max(2, Math.floor(nodes * MAX_COPY_FRACTION))
+    this.maxCopies = Math.max(2, Math.floor(nodes * MAX_COPY_FRACTION))
     this.#isHeavy = filesPerNode === 'heavy'
     this.#cumulativeSizes = cumulativeSums(nodes, () =>
       this.#isHeavy ? drawHeavyLibrarySize(random) : drawLibrarySize(random)
@@ -67,7 +67,7 @@ export class SimLibrary {
     const copies = assignCopies(
       this.#isHeavy ? Math.min(total, stored) : stored,
       this.#cumulativeSizes,
-      this.mostCopies,
+      this.maxCopies,
       random
     )
     this.scale = this.#isHeavy ? Math.max(1, total / stored) : 1

@@ -19,7 +19,7 @@ const MAX_TRIES = 4 * MIN_DEGREE
 export class NatNetwork {
   readonly routers: Routers
   readonly publicNodes: readonly number[]
-  readonly guests: readonly number[]
+  readonly natNodes: readonly number[]
   readonly graph: Graph
   readonly #random: Random
   readonly #networks: string[]
@@ -34,16 +34,16 @@ export class NatNetwork {
     const all = Array.from({ length: nodes }, (_, node) => node)
     this.routers = routers
     this.publicNodes = all.filter(node => routers.isPublic(node))
-    this.guests = all.filter(node => !routers.isPublic(node))
+    this.natNodes = all.filter(node => !routers.isPublic(node))
     this.#random = random
     this.#networks = all.map(node => routers.networkOf(node))
     this.#neighbours = all.map(() => [])
     this.#dialled = all.map(() => [])
     this.#reservations = all.map(() => [])
     // An evicted node is appended to the queue, and tries again.
-    const joining = [...this.publicNodes, ...this.guests]
+    const joining = [...this.publicNodes, ...this.natNodes]
     for (const node of joining) joining.push(...this.#link(node))
-    const reserving = [...this.guests]
+    const reserving = [...this.natNodes]
     for (const client of reserving) reserving.push(...this.#reserve(client))
     const edges = this.#neighbours.flatMap((peers, node) =>
       peers.flatMap(peer => (node < peer ? [node, peer] : []))
@@ -92,8 +92,8 @@ export class NatNetwork {
   }
 
   /**
-   * Records the pair at both ends if `host` admits the newcomer. @returns the evicted nodes, or undefined if the newcomer is
-   * refused
+   * Records the pair at both ends if `host` admits the newcomer.
+   * @returns the evicted nodes, or undefined if the newcomer is refused
    */
   #admit(slots: number[][], max: number, host: number, newcomer: number): number[] | undefined {
     const networkOf = (node: number): string => this.#networks[node] as string

@@ -13,9 +13,7 @@ import type { World } from './world.ts'
 const NAME_WORDS = 3
 const NOT_FETCHED: FetchResult = { path: 'none', isConfirmed: false, needsDht: false }
 
-/**
- * Simulates downloading the target of a successful search, or else its first real result. Undefined if the query has no target.
- */
+/** Simulates downloading the target of a successful search, or else its first real result. Undefined if the query has no target. */
 export function fetchResult(
   world: World,
   routes: Routes,
@@ -33,12 +31,12 @@ export function fetchResult(
       .flatMap(each => (each.cid === row.cid ? each.providers : []))
       .map(({ peerId }) => world.names.nodeOf(peerId) as number)
       .filter(node => world.isHonest(node) && holders.includes(node))
-    const paths = providers.map(node => (node === query.asker ? 'direct' : routes.pathTo(node, row.size)))
+    const paths = providers.map(node => (node === query.requester ? 'direct' : routes.pathTo(node, row.size)))
     const reached = providers.filter((_, i) => paths[i] !== 'none')
     return {
       path: paths.includes('direct') ? 'direct' : paths.includes('relayed') ? 'relayed' : 'none',
       isConfirmed: row.providers.some(({ confirmed }) => confirmed),
-      needsDht: reached.length > 0 && reached.every(node => node !== query.asker && routes.needsDht(node))
+      needsDht: reached.length > 0 && reached.every(node => node !== query.requester && routes.needsDht(node))
     }
   }
   const first = attempt(rows)
@@ -50,7 +48,7 @@ export function fetchResult(
 }
 
 export function natReport(world: World, nat: NatNetwork): NatReport {
-  const { publicNodes, guests, graph } = nat
+  const { publicNodes, natNodes, graph } = nat
   const { records } = world.index
   const load = (of: (node: number) => number): Load => {
     const values = publicNodes.map(of)
@@ -64,12 +62,12 @@ export function natReport(world: World, nat: NatNetwork): NatReport {
     routers: ROUTER_MIX,
     sharedAddresses: SHARED_ADDRESSES,
     publicNodes: publicNodes.length,
-    guests: guests.length,
+    guests: natNodes.length,
     neighbours: load(node => graph.neighboursOf(node).length),
     reservations: load(node => nat.reservationsOf(node).length),
     records: load(node => records.loadOf(node).records),
     fullServers: publicNodes.filter(node => records.loadOf(node).accepted < 1).length,
-    guestsWithoutNeighbour: guests.filter(node => graph.neighboursOf(node).length === 0).length,
-    guestsWithoutReservation: guests.filter(node => nat.reservationsOf(node).length === 0).length
+    guestsWithoutNeighbour: natNodes.filter(node => graph.neighboursOf(node).length === 0).length,
+    guestsWithoutReservation: natNodes.filter(node => nat.reservationsOf(node).length === 0).length
   }
 }

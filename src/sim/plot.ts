@@ -30,7 +30,7 @@ interface Panel {
   title: string
   top: number
   /** Maps a value to its height, from 0 at the bottom to 1 at the top. */
-  place: (value: number) => number
+  scale: (value: number) => number
   ticks: Array<{ value: number; label: string }>
   value: (report: ClassReport) => number | null
   label: (value: number) => string
@@ -70,7 +70,7 @@ function costPanel({ strategies }: SimReport): Panel {
   return {
     title: 'messages per query, network-wide',
     top: TOP,
-    place: value => Math.log10(Math.max(1, value)) / decades,
+    scale: value => Math.log10(Math.max(1, value)) / decades,
     ticks: Array.from({ length: decades + 1 }, (_, i) => ({
       value: 10 ** i,
       label: (10 ** i).toLocaleString('en')
@@ -84,7 +84,7 @@ function successPanel(): Panel {
   return {
     title: 'successful queries (target found, or no hits if there is no target)',
     top: TOP + PANEL_HEIGHT + GAP,
-    place: value => value,
+    scale: value => value,
     ticks: [0, 0.25, 0.5, 0.75, 1].map(value => ({ value, label: `${100 * value} %` })),
     value: ({ success }) => success,
     label: value => `${(100 * value).toFixed(value > 0.99 && value < 1 ? 1 : 0)} %`
@@ -92,8 +92,8 @@ function successPanel(): Panel {
 }
 
 function drawPanel(panel: Panel, { strategies }: SimReport): string[] {
-  const { title, top, place, ticks, value, label } = panel
-  const y = (of: number): number => top + PANEL_HEIGHT * (1 - place(of))
+  const { title, top, scale, ticks, value, label } = panel
+  const y = (of: number): number => top + PANEL_HEIGHT * (1 - scale(of))
   const group = (WIDTH - LEFT - RIGHT) / strategies.length
   const bar = (0.8 * group) / QUERY_CLASSES.length
   const parts = [text(LEFT, top - HEADROOM, title)]

@@ -57,15 +57,15 @@ export class QueryMatches {
       count: () => library.sizeOf(node),
       search: (_query, { limit, provider, cursor = '0' }) => {
         const files = provider === undefined ? this.files : this.at(node)
-        const offers: ProviderEntry[] = []
+        const matches: ProviderEntry[] = []
         for (let i = Number(cursor); i < files.length; i++) {
-          if (offers.length >= limit) return { offers, cursor: String(i) }
+          if (matches.length >= limit) return { matches, cursor: String(i) }
           const file = files[i] as number
           for (const holder of provider === undefined ? library.holdersOf(file) : [node])
             if (holder === node || known.isKnown(node, holder))
-              offers.push({ provider: names.peerOf(holder), entry: this.entryOf(file) })
+              matches.push({ provider: names.peerOf(holder), entry: this.entryOf(file) })
         }
-        return { offers }
+        return { matches }
       }
     }
   }

@@ -61,9 +61,7 @@ export class Records {
     this.#refusals.clear()
   }
 
-  /**
-   * Returns a server's load. It is computed only with NAT, because the total limit is never approached if every node is a server.
-   */
+  /** Returns a server's load. It is computed only with NAT, because the total limit is never approached if every node is a server. */
   loadOf(server: number): ServerLoad {
     if (this.#world.nat === undefined) return NO_LOAD
     this.#loads ??= recordLoads(this.#world, word =>

@@ -23,7 +23,7 @@ const FAILED_DIAL_BYTES = 180
 
 export class Requests {
   readonly world: World
-  readonly asker: number
+  readonly requester: number
   /** The routes to nodes behind NAT. Undefined if every node can be dialled. */
   readonly routes: Routes | undefined
   readonly #network: VirtualNetwork
@@ -34,7 +34,7 @@ export class Requests {
   constructor(world: World, network: VirtualNetwork, requester: number, routes?: Routes) {
     this.routes = routes
     this.world = world
-    this.asker = requester
+    this.requester = requester
     this.#network = network
     this.#connected = new Set(world.graph.neighboursOf(requester))
   }
@@ -45,7 +45,7 @@ export class Requests {
 
   link(peer: number): { isWarm: boolean; rttMs: number | null } {
     const isWarm = this.#connected.has(peer)
-    return { isWarm, rttMs: isWarm ? 2 * this.world.latencyMs(this.asker, peer) : null }
+    return { isWarm, rttMs: isWarm ? 2 * this.world.latencyMs(this.requester, peer) : null }
   }
 
   /** Sends a request. @param onArrived - called when it reaches the peer. @returns false if the peer cannot be reached */
@@ -60,7 +60,7 @@ export class Requests {
     let roundTrips = STREAM_ROUND_TRIPS
     if (relay === undefined) roundTrips += this.#dial(peer)
     else if (!this.#circuits.has(peer)) {
-      setupMs = 2 * this.#dial(relay) * this.world.latencyMs(this.asker, relay)
+      setupMs = 2 * this.#dial(relay) * this.world.latencyMs(this.requester, relay)
       this.#dial(peer)
       this.#circuits.set(peer, relay)
       roundTrips += CIRCUIT_ROUND_TRIPS
@@ -73,7 +73,7 @@ export class Requests {
   }
 
   /** Sends a peer's response. @param onArrived - called when it reaches the searching node */
-  answer(kind: MessageKind, peer: number, bytes: number, onArrived: () => void): void {
+  respond(kind: MessageKind, peer: number, bytes: number, onArrived: () => void): void {
     this.#network.after(this.#transmit(kind, peer, bytes), onArrived)
   }
 
@@ -90,8 +90,8 @@ export class Requests {
   #transmit(kind: MessageKind, peer: number, bytes: number): number {
     const relay = this.#circuits.get(peer)
     this.#network.count(kind, bytes)
-    if (relay === undefined) return this.world.latencyMs(this.asker, peer)
+    if (relay === undefined) return this.world.latencyMs(this.requester, peer)
     this.#network.count(kind, bytes)
-    return this.world.latencyMs(this.asker, relay) + this.world.latencyMs(relay, peer)
+    return this.world.latencyMs(this.requester, relay) + this.world.latencyMs(relay, peer)
   }
 }

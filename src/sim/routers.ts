@@ -7,9 +7,7 @@ export type RouterType = 'none' | 'mapping' | 'punchable' | 'symmetric'
 
 /** The fraction of each router type among the nodes behind NAT. */
 export const ROUTER_MIX = { mapping: 0.2, punchable: 0.65, symmetric: 0.15 } as const
-/**
- * The fraction of NAT nodes without a port mapping that share a school's or carrier's address, and the mean size of such a group.
- */
+/** The fraction of NAT nodes without a port mapping that share a school's or carrier's address, and the mean size of such a group. */
 export const SHARED_ADDRESSES = { share: 0.25, guests: 40 } as const
 
 export class Routers {

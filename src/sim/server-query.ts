@@ -27,37 +27,37 @@ export interface ServerResponse {
 export interface IndexServerHandlers {
   onSent(bytes: number): void
   /** Called when the response arrives. Never called if the server does not respond. */
-  onAnswered(response: ServerResponse, bytes: number): void
+  onResponse(response: ServerResponse, bytes: number): void
 }
 
 export function queryServer(
   requests: Requests,
   peer: number,
   request: ServerRequest,
-  { onSent, onAnswered }: IndexServerHandlers
+  { onSent, onResponse }: IndexServerHandlers
 ): void {
-  const key = requests.world.index.places.keyOf(request.keyWords)
+  const key = requests.world.index.keySpace.keyOf(request.keyWords)
   const sent = findBytes(request.query.text)
   onSent(sent)
   requests.send('find', peer, sent, () => {
     const response = responseOf(requests, peer, key, request)
     if (response === undefined) return
     const bytes = foundBytes(response)
-    requests.answer('found', peer, bytes, () => {
+    requests.respond('found', peer, bytes, () => {
       for (const [provider, ageMs] of response.addresses ?? []) requests.routes?.learn(provider, ageMs)
-      onAnswered(response, bytes)
+      onResponse(response, bytes)
     })
   })
 }
 
 /** Returns a server's response, or undefined if it never responds. */
 function responseOf(
-  { world, asker: requester }: Requests,
+  { world, requester }: Requests,
   peer: number,
   key: number,
   { query, matches, keyWords }: ServerRequest
 ): ServerResponse | undefined {
-  const behaviour = world.characterOf(peer)
+  const behaviour = world.behaviourOf(peer)
   if (behaviour === 'dropper') return undefined
   if (behaviour === 'spammer') return { hits: world.fakesOf(peer, query.text), full: false, closer: [] }
   const stored = world.index.records.find(peer, matches, keyWords)

@@ -94,9 +94,9 @@ function queriesFor({ session }: Strategy, { queries, floodQueries }: Simulation
 }
 
 export function runTogether(world: World, queries: readonly SimQuery[], strategy: Strategy): QueryResult[] {
-  const nodes = new VirtualNodes(world, strategy.limits, queries[0]?.asker ?? 0)
+  const nodes = new VirtualNodes(world, strategy.limits, queries[0]?.requester ?? 0)
   const runs = queries.map((query, i) => {
-    const routes = world.nat && new Routes(world, world.nat, query.asker)
+    const routes = world.nat && new Routes(world, world.nat, query.requester)
     const run = new QueryRun(world, query, strategy, routes, nodes)
     run.startIn(i * START_INTERVAL_MS)
     return { run, routes }

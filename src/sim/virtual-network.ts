@@ -51,7 +51,7 @@ export interface VirtualNetworkOptions {
   /** Creates a node's engine, once per node. Returns undefined for a node that ignores all messages. */
   nodeAt: (node: number) => NetworkNode | undefined
   /** Called with every action of a node's engine other than `send`. */
-  onNews: (node: number, action: Exclude<SearchAction<number>, { kind: 'send' }>) => void
+  onEngineEvent: (node: number, action: Exclude<SearchAction<number>, { kind: 'send' }>) => void
 }
 
 interface NodeState {
@@ -88,7 +88,7 @@ export class VirtualNetwork {
   perform(node: number, actions: readonly SearchAction<number>[]): void {
     for (const action of actions) {
       if (action.kind === 'send') this.#send(node, action.to, action.message)
-      else this.#options.onNews(node, action)
+      else this.#options.onEngineEvent(node, action)
     }
     this.#scheduleTick(node, this.#stateOf(node))
   }

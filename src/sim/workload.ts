@@ -12,7 +12,7 @@ export type QueryClass = (typeof QUERY_CLASSES)[number]
 
 export interface SimQuery {
   class: QueryClass
-  asker: number
+  requester: number
   words: number[]
   /** The file that the user is searching for. Undefined for the class `none`. */
   target: number | undefined
@@ -67,7 +67,7 @@ function withTarget(
   if (holders.includes(requester) || !holders.some(holder => world.isHonest(holder))) return undefined
   return {
     class: queryClass,
-    asker: requester,
+    requester,
     words: sample([...world.library.wordsOf(target)], count, random),
     target
   }
@@ -83,5 +83,5 @@ function withoutTarget(world: World, random: Random): SimQuery | undefined {
   const words = [drawWord(), drawWord()]
   const hasMatches = words[0] === words[1] || library.filesWithAll(words).length > 0
   if (hasMatches || !world.isHonest(requester)) return undefined
-  return { class: 'none', asker: requester, words, target: undefined }
+  return { class: 'none', requester, words, target: undefined }
 }

@@ -15,7 +15,7 @@ const DONE = 2
 
 export interface InFlight {
   /** The peers with an outstanding request for the block, and the time of each request. */
-  askers: Map<PeerKey, number>
+  requestedFrom: Map<PeerKey, number>
   /** Whether the block has been received and is being verified. */
   held: boolean
 }
@@ -69,11 +69,11 @@ export class BlockTable {
   }
 
   /** Whether any partial source has a missing block. */
-  get isOffered(): boolean {
+  get isAnyMissingAvailable(): boolean {
     return this.#copies?.some((copies, block) => copies > 0 && this.#status[block] === MISSING) === true
   }
 
-  offersMissing(have: BlockAvailability): boolean {
+  hasMissingBlockIn(have: BlockAvailability): boolean {
     for (let at = this.#status.indexOf(MISSING); at >= 0; at = this.#status.indexOf(MISSING, at + 1))
       if (have === 'all' || have.has(at)) return true
     return false
@@ -102,13 +102,13 @@ export class BlockTable {
     return this.#status[block] === MISSING
   }
 
-  ask(block: number, peer: PeerKey, now: number): void {
+  request(block: number, peer: PeerKey, now: number): void {
     const entry = this.#inFlight.get(block)
     if (entry !== undefined) {
-      entry.askers.set(peer, now)
+      entry.requestedFrom.set(peer, now)
       return
     }
-    this.#inFlight.set(block, { askers: new Map([[peer, now]]), held: false })
+    this.#inFlight.set(block, { requestedFrom: new Map([[peer, now]]), held: false })
     this.#status[block] = IN_FLIGHT
     this.#missing--
   }
@@ -117,7 +117,7 @@ export class BlockTable {
   receive(block: number, peer: PeerKey): void {
     const entry = this.#inFlight.get(block)
     if (entry === undefined) return
-    entry.askers.delete(peer)
+    entry.requestedFrom.delete(peer)
     entry.held = true
   }
 
@@ -125,7 +125,7 @@ export class BlockTable {
   release(block: number, peer: PeerKey): void {
     const entry = this.#inFlight.get(block)
     if (entry === undefined) return
-    entry.askers.delete(peer)
+    entry.requestedFrom.delete(peer)
     if (!entry.held) this.#requeueIfUnrequested(block, entry)
   }
 
@@ -146,7 +146,7 @@ export class BlockTable {
     this.#status[block] = DONE
     this.#taken.delete(block)
     this.#done++
-    return entry === undefined ? [] : [...entry.askers.keys()]
+    return entry === undefined ? [] : [...entry.requestedFrom.keys()]
   }
 
   /** Adds (`by` 1) or removes (-1) a partial source's blocks in the availability counts. Complete sources need not be counted. */
@@ -207,7 +207,7 @@ export class BlockTable {
   }
 
   #requeueIfUnrequested(block: number, entry: InFlight): void {
-    if (entry.askers.size > 0) return
+    if (entry.requestedFrom.size > 0) return
     this.#inFlight.delete(block)
     this.#status[block] = MISSING
     this.#missing++

@@ -22,15 +22,13 @@ export const MAX_UNVERIFIED_BLOCKS = 8
 /** The maximum number of concurrent sources per download. */
 export const MAX_SOURCES = 32
 
-/**
- * The bounds of the inactivity timeout after which a source's requests are reassigned, in ms. Very slow sources get the maximum.
- */
+/** The bounds of the inactivity timeout after which a source's requests are reassigned, in ms. Very slow sources get the maximum. */
 export const MIN_SILENCE_MS = 5_000
 export const MAX_SILENCE_MS = 30_000
 /** The inactivity timeout allows a source the time to send this many bytes at its measured rate: four socket reads. */
 export const SILENCE_BYTES = 256 * 1024
 /** A gap this long between two ticks is a local stall (sleep, a busy disk), so no source times out because of it, in ms. */
-export const OWN_SILENCE_MS = 2_000
+export const LOCAL_STALL_MS = 2_000
 /** How long the end game waits before requesting a block again if its source is silent or has an unknown rate, in ms. */
 export const END_GAME_TIMEOUT_MS = 1_000
 /** The maximum number of sources from which the same block is requested in the end game. */

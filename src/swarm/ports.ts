@@ -37,8 +37,6 @@ export interface ServedFile extends FileTraits {
 
 /** Looks up the files that this node can serve: shares and running downloads. */
 export interface BlockSource {
-  /**
-   * Returns undefined both if `root` is unknown and if `requester` may not access it: the two cases must be indistinguishable.
-   */
+  /** Returns undefined both if `root` is unknown and if `requester` may not access it: the two cases must be indistinguishable. */
   find(root: string, requester: PeerKey): Promise<ServedFile | undefined>
 }

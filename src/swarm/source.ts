@@ -24,11 +24,11 @@ export interface SwarmSource {
   blockBytes: number
   addedAt: number
   /** The blocks requested and not yet received, in request order. */
-  asked: Set<number>
+  requested: Set<number>
   meter: RateMeter
   roundTripMs: number
   /** The time of the source's last response or data, or of the first request after an idle period. */
-  heardAt: number
+  lastActiveAt: number
   busyUntil: number
   /** This node's position in the source's upload queue, if the last `busy` response reported one. */
   position: number | undefined
@@ -50,10 +50,10 @@ export function newSwarmSource(
     have,
     blockBytes,
     addedAt: now,
-    asked: new Set(),
+    requested: new Set(),
     meter: new RateMeter(now),
     roundTripMs: DEFAULT_ROUND_TRIP_MS,
-    heardAt: now,
+    lastActiveAt: now,
     busyUntil: 0,
     position: undefined,
     takenUntil: 0,
@@ -85,9 +85,7 @@ export function windowOf({ meter, roundTripMs, blockBytes }: SwarmSource, now: n
   return Math.min(maxWindow, blocks < 0.1 ? 1 : 1 + Math.ceil(blocks))
 }
 
-/**
- * Estimates the time for the source to send `blocks` more blocks, in ms. Assumes an average connection if its rate is unknown.
- */
+/** Estimates the time for the source to send `blocks` more blocks, in ms. Assumes an average connection if its rate is unknown. */
 export function etaMs({ meter, roundTripMs, blockBytes }: SwarmSource, blocks: number, now: number): number {
   const rate = meter.rate(now)
   return rate === 0 ? END_GAME_TIMEOUT_MS / 4 : roundTripMs + ((blocks * blockBytes) / rate) * 1000
@@ -104,7 +102,7 @@ export function requestedBlockEtaMs(
     return now - requestedAt > END_GAME_TIMEOUT_MS ? Number.POSITIVE_INFINITY : 0
   }
   // The rate of a fast source that fell silent still looks good for many seconds.
-  if (now - source.heardAt > END_GAME_TIMEOUT_MS + etaMs(source, 1, now)) return Number.POSITIVE_INFINITY
-  const position = [...source.asked].indexOf(block) + 1
+  if (now - source.lastActiveAt > END_GAME_TIMEOUT_MS + etaMs(source, 1, now)) return Number.POSITIVE_INFINITY
+  const position = [...source.requested].indexOf(block) + 1
   return Math.max(0, etaMs(source, position, now) - (position === 1 ? now - requestedAt : 0))
 }

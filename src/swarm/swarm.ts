@@ -16,6 +16,7 @@ import {
   BUSY_RETRY_MS,
   BUSY_RETRY_PER_POSITION_MS,
   CROWD_FORMING_MS,
+  LOCAL_STALL_MS,
   MAX_BUSY_RETRY_MS,
   MAX_END_GAME_SOURCES,
   MAX_IN_FLIGHT_BLOCKS,
@@ -23,7 +24,6 @@ import {
   MAX_SOURCES,
   MAX_UNVERIFIED_BLOCKS,
   MIN_SILENCE_MS,
-  OWN_SILENCE_MS,
   READ_AHEAD_BLOCKS,
   TAKEN_RETRY_MS,
   URGENT_BLOCKS
@@ -107,7 +107,11 @@ export class Swarm {
   /** Whether the download can progress: no block is missing, a block is in flight, or a source has a missing block. */
   get canProgress(): boolean {
     const isUnderway = this.#table.missing === 0 || this.#table.inFlight.size > 0
-    return isUnderway || this.#sources.values().some(({ have }) => have === 'all') || this.#table.isOffered
+    return (
+      isUnderway ||
+      this.#sources.values().some(({ have }) => have === 'all') ||
+      this.#table.isAnyMissingAvailable
+    )
   }
 
   /** Whether a source has refused blocks that it claimed to have, and nothing else can be requested. */
@@ -128,7 +132,7 @@ export class Swarm {
   /** Returns the sources that have an unrequested block, plus the peers in `expected` that are not sources yet. */
   usefulPeers(expected: readonly PeerKey[]): PeerKey[] {
     if (this.hasRequestedAll) return []
-    const useful = this.#sources.values().filter(({ have }) => this.#table.offersMissing(have))
+    const useful = this.#sources.values().filter(({ have }) => this.#table.hasMissingBlockIn(have))
     return [...useful.map(({ peer }) => peer), ...expected.filter(peer => !this.#sources.has(peer))]
   }
 
@@ -139,7 +143,9 @@ export class Swarm {
       .flatMap(position => Array.from({ length: URGENT_BLOCKS }, (_, i) => position + i))
       .filter(block => block < this.#table.size)
     const isAwaited = (source: SwarmSource): boolean =>
-      next.some(block => (this.#table.isMissing(block) ? hasBlock(source, block) : source.asked.has(block)))
+      next.some(block =>
+        this.#table.isMissing(block) ? hasBlock(source, block) : source.requested.has(block)
+      )
     return [...this.#sources.values()].flatMap(source => (isAwaited(source) ? source.peer : []))
   }
 
@@ -174,8 +180,8 @@ export class Swarm {
     if (source === undefined) return
     this.#sources.delete(peer)
     this.#table.countCopies(source.have, -1)
-    for (const block of source.asked) this.#table.release(block, peer)
-    const [first] = source.asked
+    for (const block of source.requested) this.#table.release(block, peer)
+    const [first] = source.requested
     if (first !== undefined) setMostRecent(this.#interrupted, peer, first, MAX_SOURCES)
   }
 
@@ -212,7 +218,7 @@ export class Swarm {
 
   /** Cancels all outstanding requests. */
   cancelAll(): void {
-    for (const source of this.#sources.values()) this.#cancel(source, [...source.asked])
+    for (const source of this.#sources.values()) this.#cancel(source, [...source.requested])
   }
 
   onRoundTrip(peer: PeerKey, ms: number): void {
@@ -225,14 +231,14 @@ export class Swarm {
     const source = this.#sources.get(peer)
     if (source === undefined) return
     source.meter.add(bytes, now)
-    source.heardAt = now
+    source.lastActiveAt = now
   }
 
   /** Records that all bytes of a block have arrived. The block is not done until `onBlock`. */
   onReceived(peer: PeerKey, block: number, now: number): void {
     const source = this.#sources.get(peer)
-    if (source === undefined || !source.asked.delete(block)) return
-    source.heardAt = now
+    if (source === undefined || !source.requested.delete(block)) return
+    source.lastActiveAt = now
     if (!this.#table.isDone(block)) this.#table.receive(block, peer)
   }
 
@@ -244,7 +250,7 @@ export class Swarm {
       return false
     }
     for (const other of this.#table.finish(block)) {
-      this.#sources.get(other)?.asked.delete(block)
+      this.#sources.get(other)?.requested.delete(block)
       this.#actions.push({ kind: 'cancel', peer: other, blocks: [block] })
     }
     return true
@@ -258,7 +264,7 @@ export class Swarm {
   }
 
   /** Discards a received block that was incomplete or could not be stored, without penalising its sender. */
-  onLost(peer: PeerKey, block: number, now: number): void {
+  onDiscarded(peer: PeerKey, block: number, now: number): void {
     this.onReceived(peer, block, now)
     this.#table.reject(block)
   }
@@ -273,9 +279,9 @@ export class Swarm {
   ): void {
     const source = this.#sources.get(peer)
     if (source === undefined) return
-    source.heardAt = now
+    source.lastActiveAt = now
     for (const block of blocks) {
-      if (source.asked.delete(block)) this.#table.release(block, peer)
+      if (source.requested.delete(block)) this.#table.release(block, peer)
     }
     if (reason === 'busy') {
       const waitMs = position === undefined ? BUSY_RETRY_MS : BUSY_RETRY_PER_POSITION_MS * (1 + position)
@@ -309,7 +315,8 @@ export class Swarm {
     this.#discountLocalStall(now)
     for (const source of [...this.#sources.values()]) {
       const timeouts = this.#timeouts.get(source.peer) ?? 0
-      if (source.asked.size === 0 || now - source.heardAt <= silenceTimeoutMs(source, timeouts, now)) continue
+      if (source.requested.size === 0 || now - source.lastActiveAt <= silenceTimeoutMs(source, timeouts, now))
+        continue
       setMostRecent(this.#timeouts, source.peer, timeouts + 1, MAX_SOURCES)
       this.#drop(source.peer, 'timeout')
     }
@@ -324,7 +331,7 @@ export class Swarm {
       state:
         source.busyUntil > now
           ? { status: 'busy', position: source.position }
-          : { status: source.asked.size > 0 ? 'active' : 'waiting' }
+          : { status: source.requested.size > 0 ? 'active' : 'waiting' }
     }))
   }
 
@@ -338,9 +345,9 @@ export class Swarm {
   #discountLocalStall(now: number): void {
     const gap = this.#tickedAt === undefined ? 0 : now - this.#tickedAt
     this.#tickedAt = now
-    if (gap < OWN_SILENCE_MS) return
+    if (gap < LOCAL_STALL_MS) return
     for (const source of this.#sources.values())
-      source.heardAt = Math.max(source.heardAt, now - MIN_SILENCE_MS / 2)
+      source.lastActiveAt = Math.max(source.lastActiveAt, now - MIN_SILENCE_MS / 2)
   }
 
   /** Requests blocks round-robin, one per source, so that a shared limit does not starve the last source. */
@@ -357,7 +364,7 @@ export class Swarm {
       for (const source of candidates) {
         const { peer, cursor } = source
         const block =
-          left > 0 && source.asked.size < windowOf(source, now)
+          left > 0 && source.requested.size < windowOf(source, now)
             ? this.#pick(source, capacity > 0, now)
             : undefined
         if (block === undefined || !admit(this.#wanted(peer, block))) {
@@ -386,12 +393,12 @@ export class Swarm {
   }
 
   #recordRequest(source: SwarmSource, block: number, now: number): void {
-    if (source.asked.size === 0) {
-      source.heardAt = now
+    if (source.requested.size === 0) {
+      source.lastActiveAt = now
       source.meter.skip(now)
     }
-    source.asked.add(block)
-    this.#table.ask(block, source.peer, now)
+    source.requested.add(block)
+    this.#table.request(block, source.peer, now)
   }
 
   #pick(source: SwarmSource, mayBegin: boolean, now: number): number | undefined {
@@ -444,7 +451,7 @@ export class Swarm {
   /** After a reader has seeked, cancels the requests that are queued at a source and are not just ahead of a reader. */
   #cancelQueuedRequests(): void {
     for (const source of this.#sources.values()) {
-      const [, ...waiting] = source.asked
+      const [, ...waiting] = source.requested
       this.#cancel(
         source,
         waiting.filter(block => !this.#isRead(block, READ_AHEAD_BLOCKS))
@@ -455,7 +462,7 @@ export class Swarm {
   #cancel(source: SwarmSource, blocks: number[]): void {
     if (blocks.length === 0) return
     for (const block of blocks) {
-      source.asked.delete(block)
+      source.requested.delete(block)
       this.#table.release(block, source.peer)
     }
     this.#actions.push({ kind: 'cancel', peer: source.peer, blocks })
@@ -467,11 +474,11 @@ export class Swarm {
    */
   #pickLate(source: SwarmSource, now: number, isEligible: (block: number) => boolean): number | undefined {
     let worst: number | undefined
-    let worstMs = 2 * etaMs(source, source.asked.size + 1, now)
-    for (const [block, { askers, held }] of this.#table.inFlight) {
-      if (held || askers.size >= MAX_END_GAME_SOURCES || askers.has(source.peer)) continue
+    let worstMs = 2 * etaMs(source, source.requested.size + 1, now)
+    for (const [block, { requestedFrom, held }] of this.#table.inFlight) {
+      if (held || requestedFrom.size >= MAX_END_GAME_SOURCES || requestedFrom.has(source.peer)) continue
       if (!hasBlock(source, block) || !isEligible(block)) continue
-      for (const [peer, requestedAt] of askers) {
+      for (const [peer, requestedAt] of requestedFrom) {
         const otherSource = this.#sources.get(peer)
         if (otherSource === undefined) continue
         const arrivesInMs = requestedBlockEtaMs(otherSource, block, requestedAt, now)

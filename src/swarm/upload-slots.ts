@@ -43,7 +43,7 @@ export class UploadSlots {
   }
 
   /** Decides whether `peer` may be sent blocks. Each call keeps its slot or queue position from expiring. */
-  ask(peer: PeerKey, now: number): SlotDecision {
+  request(peer: PeerKey, now: number): SlotDecision {
     this.#expire(now)
     const slot = this.#active.get(peer)
     if (slot !== undefined) {
@@ -71,7 +71,7 @@ export class UploadSlots {
   }
 
   /** Records that one of the peer's streams has started or finished sending blocks. */
-  work(peer: PeerKey, change: 'begins' | 'ends', now: number): void {
+  onStreamActivity(peer: PeerKey, change: 'begins' | 'ends', now: number): void {
     const streams = (this.#sendingStreams.get(peer) ?? 0) + (change === 'begins' ? 1 : -1)
     if (streams > 0) this.#sendingStreams.set(peer, streams)
     else this.#sendingStreams.delete(peer)

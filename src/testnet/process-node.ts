@@ -140,7 +140,7 @@ export async function remoteApi(
   const client = prefix.length === 0 ? own : own.at(await relay(run, own.url, data, prefix))
   return {
     ...testApi(remoteNode(client, async signal => (await openClient(data, signal)).at(client.url))),
-    browse: async peer => (await client.ask('GET /browse/:peer', { params: { peer } })).entries
+    browse: async peer => (await client.request('GET /browse/:peer', { params: { peer } })).entries
   }
 }
 

@@ -24,7 +24,7 @@ export function remoteNode(
         yield* (await clientFor((args.at(-1) as { signal: AbortSignal }).signal)).events(...request(args))
       }
     return async (...args) => {
-      const output = await client.ask(...request(args))
+      const output = await client.request(...request(args))
       return list === undefined ? output : Reflect.get(output, list)
     }
   })

@@ -109,9 +109,7 @@ function secretIn(text: string): Target | undefined {
   return LINK_PART.test(text) || keyMaterialIn(text).length > 0 ? { kind: 'fragment', text } : undefined
 }
 
-/**
- * Returns the runs that look like base64url: they mix upper and lower case and, unlike names, are not mostly words and numbers.
- */
+/** Returns the runs that look like base64url: they mix upper and lower case and, unlike names, are not mostly words and numbers. */
 function keyMaterialIn(text: string): string[] {
   return (text.match(LONG_RUN) ?? []).filter(run => {
     const count = (pattern: RegExp): number => (run.match(pattern) ?? []).length / run.length

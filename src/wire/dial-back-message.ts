@@ -18,7 +18,7 @@ const MESSAGE = form.oneOf<DialBackMessage, pb.CallMessage>({
   declined: form.record({ reason: form.word(REASONS) })
 })
 
-export const [encodeCallMessage, decodeCallMessage] = codecOf(
+export const [encodeDialBackMessage, decodeDialBackMessage] = codecOf(
   pb.CallMessage,
   MESSAGE,
   MAX_DIAL_BACK_FRAME_BYTES

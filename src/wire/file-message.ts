@@ -116,9 +116,7 @@ export type FileResponse =
   | { type: 'have'; id: number; first: number; bits: Uint8Array; total: number }
   | { type: 'sources'; id: number; sources: KnownSource[] }
   | { type: 'end'; id: number }
-  /**
-   * Refuses only `block` if that is set, and otherwise the entire request. `position`: the 1-based queue position, with `busy`.
-   */
+  /** Refuses only `block` if that is set, and otherwise the entire request. `position`: the 1-based queue position, with `busy`. */
   | { type: 'refused'; id: number; reason: FileRefusal; block?: number; position?: number }
 
 export type FileMessage = FileRequest | FileResponse

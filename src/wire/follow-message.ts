@@ -93,15 +93,11 @@ export interface VersionRequest {
   maxUnreadable?: number | undefined
   /** Requests the folder's upstream instead of a version. */
   trace?: boolean | undefined
-  /**
-   * Makes the message a receipt instead of a request: the concatenated hashes of the files that an inbox's creator has stored.
-   */
+  /** Makes the message a receipt instead of a request: the concatenated hashes of the files that an inbox's creator has stored. */
   stored?: Uint8Array | undefined
   /** Sent to the author: the number of files that the sender retains and the author has lost. */
   kept?: number | undefined
-  /**
-   * Sent by the author: requests this page, from 1, of the cids that the receiver has of its oldest version newer than `after`.
-   */
+  /** Sent by the author: requests this page, from 1, of the cids that the receiver has of its oldest version newer than `after`. */
   keptPage?: number | undefined
 }
 

@@ -55,8 +55,8 @@ export function record<Value, Wire>(
 }
 
 /**
- * Returns the form of a `oneof`; e.g. the type `get-pages` maps to the field `getPages`. @param unknown - the result of decoding
- * an unknown type
+ * Returns the form of a `oneof`; e.g. the type `get-pages` maps to the field `getPages`.
+ * @param unknown - the result of decoding an unknown type
  */
 export function oneOf<Message extends { type: string }, Wire>(
   forms: Variants<Message, Wire>,

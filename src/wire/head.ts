@@ -5,9 +5,7 @@ import * as pb from './generated/catalog.js'
 import { HASH_BYTES, MAX_ENVELOPE_BYTES, MAX_HEAD_TTL_S, MAX_PAGES } from './limits.ts'
 import { LISTING, type ListingState } from './listing.ts'
 
-/**
- * A provider's versioned statement about all its entries. The signature covers its encoding, which is forwarded byte for byte.
- */
+/** A provider's versioned statement about all its entries. The signature covers its encoding, which is forwarded byte for byte. */
 export interface Head {
   provider: PeerKey
   nickname: string

@@ -12,9 +12,7 @@ export const MAX_CATALOG_FRAME_BYTES = 256 * 1024
 /** The maximum size of an announcement, in bytes. Gossipsub forwards it about six times at every hop. */
 export const MAX_ANNOUNCEMENT_BYTES = 64 * 1024
 
-/**
- * The maximum size of a head's signed envelope, in bytes. It takes 330 with an Ed25519 key, and 1,400 with a 4,096-bit RSA key.
- */
+/** The maximum size of a head's signed envelope, in bytes. It takes 330 with an Ed25519 key, and 1,400 with a 4,096-bit RSA key. */
 export const MAX_ENVELOPE_BYTES = 2 * 1024
 /** The maximum number of heads per frame. This many of the largest heads always fit. */
 export const MAX_HEADS_PER_FRAME = 100
@@ -32,9 +30,7 @@ export const MAX_PAGES = 8_000
 /** Length of a sha2-256 digest, bytes. */
 export const HASH_BYTES = 32
 
-/**
- * The maximum length of a query as the user types it, in UTF-8 bytes: the longest name, some filters and a margin. Never flooded.
- */
+/** The maximum length of a query as the user types it, in UTF-8 bytes: the longest name, some filters and a margin. Never flooded. */
 export const MAX_TYPED_QUERY_BYTES = 1_024
 /** The maximum length of a query's text, in UTF-8 bytes. */
 export const MAX_QUERY_TEXT_BYTES = 128
@@ -73,9 +69,7 @@ export const MAX_HITS_PER_FRAME = 50
 export const MAX_HIT_PROVIDERS = 8
 /** The maximum number of alternative addresses in a refusal. */
 export const MAX_REFERRALS = 3
-/**
- * The maximum number of forwarded queries that a report lists. They fit into a frame even with two of the longest PeerIds each.
- */
+/** The maximum number of forwarded queries that a report lists. They fit into a frame even with two of the longest PeerIds each. */
 export const MAX_VISITS = 400
 /** The maximum of a count in a report, a uint32. Larger counts saturate at this value. */
 export const MAX_REPORT_COUNT = 0xffff_ffff
@@ -136,9 +130,7 @@ export const MAX_VALUE_NAME_BYTES = 64
 export const MAX_QUESTION_NAMES = 8
 /** The maximum number of hops that a question travels from the requester. */
 export const MAX_QUESTION_HOPS = 64
-/**
- * The maximum time that a requester waits, in ms. Every node remembers a question at least this long, so it is counted only once.
- */
+/** The maximum time that a requester waits, in ms. Every node remembers a question at least this long, so it is counted only once. */
 export const MAX_QUESTION_MS = 2 * 60_000
 /** The maximum number of nodes whose signed values are sent individually. With one short value each, they take half a frame. */
 export const MAX_SIGNED_NODES = 256

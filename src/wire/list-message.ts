@@ -122,9 +122,7 @@ export function comparePositions(a: Position, b: Position): number {
   return first < second ? -1 : Number(first > second)
 }
 
-/**
- * Returns a name that distinguishes a share from others with the same name: `Music~1a2b3c4d`, or `notes~1a2b3c4d.txt` for a file.
- */
+/** Returns a name that distinguishes a share from others with the same name: `Music~1a2b3c4d`, or `notes~1a2b3c4d.txt` for a file. */
 export function uniqueName(name: string, share: string, isFile: boolean): string {
   const dot = isFile ? name.lastIndexOf('.') : -1
   return dot > 0 ? `${name.slice(0, dot)}~${share}${name.slice(dot)}` : `${name}~${share}`

@@ -58,9 +58,7 @@ export type RehashState = (typeof REHASH_STATES)[number]
 export type ReplicaRefusal = (typeof REFUSALS)[number]
 
 export type ReplicaMessage =
-  /**
-   * `order`: a signed envelope. `holders`: the holders that were offered the file earlier; it is fetched from the last of them.
-   */
+  /** `order`: a signed envelope. `holders`: the holders that were offered the file earlier; it is fetched from the last of them. */
   | { type: 'offer'; order: Uint8Array; holders: HolderContact[] }
   | { type: 'keep'; items: KeepItem[] }
   | { type: 'drop'; items: DropItem[] }

@@ -14,7 +14,7 @@ import type { Entry } from '../../src/wire/entry.ts'
 import { pageKey } from '../../src/wire/page.ts'
 import { MemoryEntryStore } from '../support/memory-entry-store.ts'
 import { cidOf, entries, entry } from '../unit/catalog/fixtures.ts'
-import { manyOf, offersOf, stepsOf } from './entry-store.ts'
+import { allMatches, fullPageOf, searchSteps } from './entry-store.ts'
 
 const NOW = 1_750_000_000_000
 
@@ -28,7 +28,7 @@ export function entryStoreContract(
     afterEach(close)
 
     const find = (store: EntryStore, text: string): string[] =>
-      offersOf(store, text).map(match => `${match.provider}:${match.entry.path}`)
+      allMatches(store, text).map(match => `${match.provider}:${match.entry.path}`)
 
     it('finds an entry as soon as its page is stored, and not after the page is dropped', () => {
       const store = open()
@@ -46,11 +46,11 @@ export function entryStoreContract(
       store.dropPage('ana', '01')
       assert.deepEqual(find(store, 'apple'), ['bob:apple'])
       assert.deepEqual(
-        store.facts('ana').map(({ hash }) => hash),
+        store.pageSummaries('ana').map(({ hash }) => hash),
         []
       )
       assert.deepEqual(
-        store.facts('bob').map(({ hash }) => hash),
+        store.pageSummaries('bob').map(({ hash }) => hash),
         ['01']
       )
     })
@@ -91,7 +91,7 @@ export function entryStoreContract(
       store.putPage('ana', 'new', [entry('img new', { size: 10, modified: days(1) })])
       store.batch(() => {
         for (let page = 0; page < 48; page++)
-          store.putPage('ana', `${page}`, manyOf('img', page, { size: 10, modified: days(9) }))
+          store.putPage('ana', `${page}`, fullPageOf('img', page, { size: 10, modified: days(9) }))
       })
       assert.deepEqual(find(store, 'img size:>1MB'), ['ana:img large'])
       assert.deepEqual(find(store, 'img newer:2d'), ['ana:img new'])
@@ -103,7 +103,7 @@ export function entryStoreContract(
       store.putPage('bob', '01', [entry('apple 1'), entry('apple 2')])
       store.putPage('cho', '02', [entry('apple 3')])
       const counts = (text: string, limit: number) =>
-        Array.from(stepsOf(store, text, { limit }), paths => paths.length)
+        Array.from(searchSteps(store, text, { limit }), paths => paths.length)
       assert.deepEqual(counts('apple', 2), [2, 1])
       assert.deepEqual(counts('apple', 3), [3])
       assert.deepEqual(counts('size:>=0', 3), [3])
@@ -114,11 +114,11 @@ export function entryStoreContract(
       const store = open()
       store.putPage('ana', 'first', [entry('red apple 1')])
       store.batch(() => {
-        for (let page = 0; page < 24; page++) store.putPage('ana', `${page}`, manyOf('apple red', page))
+        for (let page = 0; page < 24; page++) store.putPage('ana', `${page}`, fullPageOf('apple red', page))
       })
       store.putPage('ana', 'last', [entry('red apple 2')])
       assert.deepEqual(
-        [...stepsOf(store, '"red apple"', { limit: 10 })],
+        [...searchSteps(store, '"red apple"', { limit: 10 })],
         [['red apple 2'], [], [], ['red apple 1']]
       )
     })
@@ -126,9 +126,9 @@ export function entryStoreContract(
     it('returns each of more than 2,000 entries with the same cid once @slow', () => {
       const store = open()
       const [cid, other] = [cidOf('empty'), cidOf('other')]
-      const pages = Array.from({ length: 18 }, (_, i) => manyOf('copy', i, { cid: i % 2 ? cid : other }))
+      const pages = Array.from({ length: 18 }, (_, i) => fullPageOf('copy', i, { cid: i % 2 ? cid : other }))
       for (const [i, page] of pages.entries()) store.putPage(i < 2 ? 'ana' : 'bob', `${i}`, page)
-      const found = (text: string, range: SearchRange) => [...stepsOf(store, text, range)].flat().sort()
+      const found = (text: string, range: SearchRange) => [...searchSteps(store, text, range)].flat().sort()
       const paths = (of: Entry[]) => of.map(({ path }) => path).sort()
       const sameCid = pages.flat().filter(each => each.cid === cid)
       assert.deepEqual(found(`cid:${cid}`, { limit: 700 }), paths(sameCid))
@@ -144,7 +144,7 @@ export function entryStoreContract(
       store.putPage('bob', '0', kept.slice(10))
       const seen: string[] = []
       let page = 0
-      for (const paths of stepsOf(store, 'apple', { limit: 3 })) {
+      for (const paths of searchSteps(store, 'apple', { limit: 3 })) {
         seen.push(...paths)
         store.dropPage('ana', 'old')
         for (const provider of ['ana', 'bob']) {
@@ -167,7 +167,7 @@ export function entryStoreContract(
       const { cursor } = store.search(parseQuery('apple', NOW), { limit: 2 })
       store.dropPage('ana', 'before')
       store.putPage('ana', 'after', entries(10, 'there apple'))
-      const rest = [...stepsOf(store, 'apple', { limit: 3, cursor })].flat()
+      const rest = [...searchSteps(store, 'apple', { limit: 3, cursor })].flat()
       assert.deepEqual(
         [rest.length, new Set(rest).size, rest.filter(path => path.startsWith('there')).length],
         [12, 12, 10]
@@ -179,7 +179,7 @@ export function entryStoreContract(
       for (const each of [store, other]) each.putPage('ana', '01', entries(3, 'apple'))
       const foreign = other.search(parseQuery('apple', NOW), { limit: 2 }).cursor
       for (const cursor of [foreign, 'x', ':', 'a:-1'])
-        assert.equal([...stepsOf(store, 'apple', { limit: 9, cursor })].flat().length, 3, cursor)
+        assert.equal([...searchSteps(store, 'apple', { limit: 9, cursor })].flat().length, 3, cursor)
     })
 
     it('returns a page exactly as it was stored', () => {
@@ -215,7 +215,7 @@ export function entryStoreContract(
         entry('apple 2', { modified: 300 }),
         entry('apple 3', { modified: 200 })
       ])
-      assert.deepEqual([...stepsOf(store, 'apple', { limit: 2 })], [['apple 3', 'apple 2'], ['apple 1']])
+      assert.deepEqual([...searchSteps(store, 'apple', { limit: 2 })], [['apple 3', 'apple 2'], ['apple 1']])
     })
 
     it('finds every provider of a cid', () => {
@@ -231,7 +231,7 @@ export function entryStoreContract(
     it('lists all entries with a cid, or at least every provider if there are thousands @slow', () => {
       const store = open()
       const cid = cidOf('empty')
-      store.putPage('bob', 'first', manyOf('a', 0, { cid }))
+      store.putPage('bob', 'first', fullPageOf('a', 0, { cid }))
       assert.equal(store.byCid(cid).length, 256)
       store.batch(() => {
         for (const [i, copy] of entries(2_100, 'b').entries())
@@ -289,16 +289,18 @@ export function entryStoreContract(
         const many = Array.from({ length: 256 }, (_, i) => entry(`apple ${page} ${i}`, { modified: 5 }))
         store.putPage('bob', `${page}`, many)
       }
-      assert.deepEqual([...stepsOf(store, 'apple', { limit: 10, provider: 'ana' })], [['apple of ana']])
-      assert.deepEqual([...stepsOf(store, 'apple', { limit: 10, provider: 'cho' })], [[]])
+      assert.deepEqual([...searchSteps(store, 'apple', { limit: 10, provider: 'ana' })], [['apple of ana']])
+      assert.deepEqual([...searchSteps(store, 'apple', { limit: 10, provider: 'cho' })], [[]])
     })
 
     it('returns the metadata of pages without their entries', () => {
       const store = open()
       const [a, b] = [entry('a', { size: 5 }), entry('b', { size: 7 })]
       store.putPage('ana', '01', [a, b])
-      assert.deepEqual(store.facts('ana'), [{ hash: '01', count: 2, bytes: 12, firstKey: pageKey(a) }])
-      assert.deepEqual(store.facts('bob'), [])
+      assert.deepEqual(store.pageSummaries('ana'), [
+        { hash: '01', count: 2, bytes: 12, firstKey: pageKey(a) }
+      ])
+      assert.deepEqual(store.pageSummaries('bob'), [])
       assert.deepEqual([store.hasPage('ana', '01'), store.hasPage('ana', '02')], [true, false])
     })
 
@@ -382,7 +384,7 @@ entryStoreContract('AllEntries', () => {
     dropPage: (provider, hash) => storeOf(provider).dropPage(provider, hash),
     dropProvider: provider => storeOf(provider).dropProvider(provider),
     hasPage: (provider, hash) => storeOf(provider).hasPage(provider, hash),
-    facts: provider => storeOf(provider).facts(provider),
+    pageSummaries: provider => storeOf(provider).pageSummaries(provider),
     page: (provider, hash) => storeOf(provider).page(provider, hash),
     batch: run => run(),
     search: (...query) => all.search(...query),

@@ -12,21 +12,21 @@ const NOW = 1_750_000_000_000
 type Searchable = Pick<EntryStore, 'search'>
 
 /** Returns a full page of entries whose paths contain `word`. */
-export function manyOf(word: string, page: number, fields: Partial<Entry> = {}): Entry[] {
+export function fullPageOf(word: string, page: number, fields: Partial<Entry> = {}): Entry[] {
   return Array.from({ length: 256 }, (_, i) => entry(`${word} ${page} ${i}`, fields))
 }
 
 /** Returns every match of a query. */
-export function offersOf(store: Searchable, text: string): ProviderEntry[] {
-  return matchingEntries(store, parseQuery(text, NOW), { limit: Infinity }).offers
+export function allMatches(store: Searchable, text: string): ProviderEntry[] {
+  return matchingEntries(store, parseQuery(text, NOW), { limit: Infinity }).matches
 }
 
 /** Yields the paths that each step of a search returns. Steps run lazily. */
-export function* stepsOf(store: Searchable, text: string, range: SearchRange): Generator<string[]> {
+export function* searchSteps(store: Searchable, text: string, range: SearchRange): Generator<string[]> {
   let { cursor } = range
   do {
     const found = store.search(parseQuery(text, NOW), { ...range, cursor })
     cursor = found.cursor
-    yield found.offers.map(({ entry }) => entry.path)
+    yield found.matches.map(({ entry }) => entry.path)
   } while (cursor !== undefined)
 }

@@ -9,7 +9,7 @@ import { SqliteEntryStore } from '../../src/adapters/sqlite/index.ts'
 import type { EntryStore } from '../../src/catalog/ports.ts'
 import { MemoryEntryStore } from '../support/memory-entry-store.ts'
 import { entry } from '../unit/catalog/fixtures.ts'
-import { offersOf } from './entry-store.ts'
+import { allMatches } from './entry-store.ts'
 
 const NAMES = [
   '我的茶.txt',
@@ -77,7 +77,7 @@ describe('File names in an EntryStore', () => {
   for (const [kind, store] of Object.entries(stores)) {
     for (const { text, finds } of QUERIES) {
       it(`are matched correctly against the query ${text} in a ${kind}`, () => {
-        const hits = offersOf(store, text).map(({ entry }) => NAMES.indexOf(entry.path))
+        const hits = allMatches(store, text).map(({ entry }) => NAMES.indexOf(entry.path))
         assert.deepEqual(hits.sort(), finds)
       })
     }

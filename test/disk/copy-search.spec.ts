@@ -27,7 +27,7 @@ function follow(
     placed,
     files,
     reshares,
-    downloads: { list: () => [], written: assert.fail },
+    downloads: { list: () => [], finishedDownload: assert.fail },
     clock: new ManualClock(),
     stopped: new AbortController().signal,
     mimeOf: () => '',

@@ -31,7 +31,8 @@ describe('A data folder', () => {
       await writeFile(path, bytes.subarray(0, bytes.length >> 1))
     },
     empty: path => writeFile(path, ''),
-    'overwritten with garbage': async path => writeFile(path, Buffer.alloc((await readFile(path)).length, 'x\n')),
+    'overwritten with garbage': async path =>
+      writeFile(path, Buffer.alloc((await readFile(path)).length, 'x\n')),
     gone: path => rm(path)
   }
   const files = { 'CURRENT file': /^CURRENT$/, manifest: /^MANIFEST-/, table: /\.ldb$/ }

@@ -14,7 +14,7 @@ import type { FileMetadata } from '../../src/node/share/share-ports.ts'
 import { BLOCK_BYTES } from '../../src/wire/limits.ts'
 import { perTest } from '../support/per-test.ts'
 import { requires } from '../support/platform.ts'
-import { factsNow, temporaryFolder } from './files/temporary.ts'
+import { currentMetadata, temporaryFolder } from './files/temporary.ts'
 
 function hold(files: Holdings, cid: string, file: FileMetadata, audience: HoldOptions['audience'] = 'all') {
   return files.hold({ files: [{ cid, file }] }, { audience })
@@ -43,7 +43,7 @@ describe('Holdings', () => {
   it('keeps the audiences of two holdings of one path apart', async () => {
     await using folder = await temporaryFolder()
     const { root } = manifestOf(Buffer.from('x'))
-    const file = await factsNow(await folder.write('a', 'x'))
+    const file = await currentMetadata(await folder.write('a', 'x'))
     const files = holdings()
     const shared = hold(files, root, file)
     const sent = hold(files, root, file, requester => requester === 'ann')
@@ -60,7 +60,7 @@ describe('Holdings', () => {
   it('serves the blocks and inner nodes of a file in place', async () => {
     await using folder = await temporaryFolder()
     const manifest = manifestOf(BIG)
-    const file = await factsNow(await folder.write('big.bin', BIG))
+    const file = await currentMetadata(await folder.write('big.bin', BIG))
     const files = holdings(manifest.digests)
     hold(files, manifest.root, file)
     const served = await files.find(manifest.root, 'ann')
@@ -80,7 +80,7 @@ describe('Holdings', () => {
   it('serves the traits of a send that overlaps a restricted share', async () => {
     await using folder = await temporaryFolder()
     const { root: cid } = manifestOf(Buffer.from('x'))
-    const file = await factsNow(await folder.write('a', 'x'))
+    const file = await currentMetadata(await folder.write('a', 'x'))
     const files = holdings()
     hold(files, cid, file, () => true)
     files.hold({ files: [{ cid, file, traits: { private: true } }] }, { audience: () => true })
@@ -91,7 +91,7 @@ describe('Holdings', () => {
     await using folder = await temporaryFolder()
     const { root } = manifestOf(new Uint8Array(0))
     const files = holdings()
-    hold(files, root, await factsNow(await folder.write('empty', '')))
+    hold(files, root, await currentMetadata(await folder.write('empty', '')))
     const served = await files.find(root, 'ann')
     assert.equal((await served!.read(0)).length, 0)
     assert.deepEqual(await served!.innerNodes(), [])
@@ -101,10 +101,15 @@ describe('Holdings', () => {
     await using folder = await temporaryFolder()
     const { root } = manifestOf(Buffer.from('x'))
     const files = holdings()
-    hold(files, root, await factsNow(await folder.write('private', 'x')), requester => requester === 'ann')
+    hold(
+      files,
+      root,
+      await currentMetadata(await folder.write('private', 'x')),
+      requester => requester === 'ann'
+    )
     assert.equal((await files.find(root, 'ann'))?.name, 'private')
     assert.equal(await files.find(root, 'bob'), undefined)
-    const open = await factsNow(await folder.write('public', 'x'))
+    const open = await currentMetadata(await folder.write('public', 'x'))
     const held = hold(files, root, open)
     assert.equal((await files.find(root, 'bob'))?.name, 'public')
     held[Symbol.dispose]()
@@ -127,10 +132,10 @@ describe('Holdings', () => {
     it(`refuses a file that is ${name}, before and while it is served`, async () => {
       await using folder = await temporaryFolder()
       const { root } = manifestOf(MEDIUM)
-      const file = await factsNow(await folder.write('a', MEDIUM))
+      const file = await currentMetadata(await folder.write('a', MEDIUM))
       await utimes(file.absolute, 1_000, 1_000)
       const files = holdings()
-      hold(files, root, await factsNow(file.absolute))
+      hold(files, root, await currentMetadata(file.absolute))
       const served = await files.find(root, 'ann')
       await served!.read(0)
       await change(file)
@@ -145,7 +150,7 @@ describe('Holdings', () => {
     const files = holdings()
     const roots = names.map(each => manifestOf(Buffer.from(each)).root)
     for (const [i, each] of names.entries())
-      hold(files, roots[i] as string, await factsNow(await folder.write(each)))
+      hold(files, roots[i] as string, await currentMetadata(await folder.write(each)))
     await appendFile(folder.join('file 7'), 'x')
     await unlink(folder.join('file 8'))
     const found = await Promise.all(roots.map(root => files.find(root, 'ann')))
@@ -164,8 +169,8 @@ describe('Holdings', () => {
     const [small, large] = [await folder.write('small'), await folder.write('large', MEDIUM)]
     const files = holdings()
     const roots = [manifestOf(Buffer.from('small')).root, manifestOf(MEDIUM).root] as const
-    hold(files, roots[0], await factsNow(small))
-    hold(files, roots[1], await factsNow(large))
+    hold(files, roots[0], await currentMetadata(small))
+    hold(files, roots[1], await currentMetadata(large))
     for (const path of [small, large]) {
       await unlink(path)
       execFileSync('mkfifo', [path])
@@ -179,7 +184,7 @@ describe('Holdings', () => {
     const path = await folder.write('large', MEDIUM)
     const files = holdings()
     const { root } = manifestOf(MEDIUM)
-    hold(files, root, await factsNow(path))
+    hold(files, root, await currentMetadata(path))
     const served = await files.find(root, 'ann')
     await unlink(path)
     execFileSync('mkfifo', [path])
@@ -189,7 +194,7 @@ describe('Holdings', () => {
   it('reports a vanished file without revealing its path', async () => {
     await using folder = await temporaryFolder()
     const { root } = manifestOf(MEDIUM)
-    const file = await factsNow(await folder.write('a', MEDIUM))
+    const file = await currentMetadata(await folder.write('a', MEDIUM))
     const files = holdings()
     hold(files, root, file)
     const served = await files.find(root, 'ann')
@@ -204,14 +209,14 @@ describe('Holdings', () => {
     await using folder = await temporaryFolder()
     const manifest = manifestOf(BIG)
     const files = holdings(new Uint8Array(96))
-    hold(files, manifest.root, await factsNow(await folder.write('a', BIG)))
+    hold(files, manifest.root, await currentMetadata(await folder.write('a', BIG)))
     await assert.rejects((await files.find(manifest.root, 'ann'))!.innerNodes(), isFault('changed'))
   })
 
   it('keeps reading an open file that has just been moved, but no longer finds it', async () => {
     await using folder = await temporaryFolder()
     const { root } = manifestOf(MEDIUM)
-    const file = await factsNow(await folder.write('a', MEDIUM))
+    const file = await currentMetadata(await folder.write('a', MEDIUM))
     const files = holdings()
     hold(files, root, file)
     const served = await files.find(root, 'ann')

@@ -53,7 +53,7 @@ describe('An update that follows a killed update', () => {
     const killed = new Placement(record, copy, ports, signal)
     await killed.begin({ rows: [{ ...row, wanted: content('v2') }] })
     const [target, path] = [join(root, 'a'), join(root, 'a (2)')]
-    killed.announce([target])
+    killed.markPlacing([target])
     fs.writeFileSync(target, 'edited')
     fs.writeFileSync(path, 'v2')
     killed.onPlaced(target, { path, manifest: manifestOf(content('v2')), outcome: 'written' })
@@ -86,7 +86,12 @@ describe('An update that follows a killed update', () => {
   it('recognises a conflict copy that has taken over the original name', async () => {
     leaveKilledUpdate({ 'a (2)': 'v2' }, 'a (2)')
     const { record, copy, ports, row } = nextRun()
-    const killedAfterPlanning = new Planner(record, copy, { ...ports, oldFile: () => assert.fail() }, signal)
+    const killedAfterPlanning = new Planner(
+      record,
+      copy,
+      { ...ports, prepareTrash: () => assert.fail() },
+      signal
+    )
     await killedAfterPlanning.examine([{ row, action: 'add', found: undefined }])
     assert.deepEqual(fs.readdirSync(root), ['a'])
     await assertWritesTo('a')

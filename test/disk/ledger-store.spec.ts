@@ -13,7 +13,7 @@ import type { SqliteLedgerStore } from '../../src/adapters/sqlite/index.ts'
 import { openDataFolder } from '../../src/adapters/system/data-folder.ts'
 import { ledgerStoreIn } from '../../src/daemon/features/ledger-store.ts'
 import type { PrivateFile } from '../../src/node/share/privacy/ports.ts'
-import { SmallDisk, whyNoDisks } from '../network/torture-disk.ts'
+import { SmallDisk, smallDiskSkipReason } from '../network/torture-disk.ts'
 import { writeTree } from '../support/file-tree.ts'
 import { type TemporaryFolder, temporaryFolder } from './files/temporary.ts'
 
@@ -72,7 +72,7 @@ describe('The database of the private ledger', () => {
     store.markPathsImported()
     assert.equal(store.mentions('1', 'a', '/a'), false)
     await reopen()
-    assert.deepEqual([existsSync(join(data, 'private.db')), store.doubt], [false, undefined])
+    assert.deepEqual([existsSync(join(data, 'private.db')), store.gap], [false, undefined])
   })
 
   it('imports and deletes the JSON files, including their journal and their damage marker', async () => {
@@ -80,7 +80,7 @@ describe('The database of the private ledger', () => {
     assert.deepEqual(await jsonFiles(), [])
     await reopen()
     assertImported()
-    assert.deepEqual([store.doubt, store.hasPaths, setAsidePaths], ['restored', true, []])
+    assert.deepEqual([store.gap, store.hasPaths, setAsidePaths], ['restored', true, []])
   })
 
   const corruptions: Record<string, () => Promise<unknown>> = {
@@ -99,7 +99,7 @@ describe('The database of the private ledger', () => {
       await reopen(() => writeTree(data, JSON_LEDGER).then(corrupt))
       await reopen()
       assert.deepEqual(
-        [cids()[0], store.doubt, setAsidePaths.length],
+        [cids()[0], store.gap, setAsidePaths.length],
         ['listed', 'damaged', what.endsWith('lost') ? 0 : 1]
       )
     })
@@ -110,22 +110,22 @@ describe('The database of the private ledger', () => {
       await using database = await open(join(data, 'private.db'), 'r+')
       await database.write('x'.repeat(3 * 4_096), 2 * 4_096)
     })
-    const { revision, doubt } = store
-    assert.deepEqual([doubt, store.filesAt('1'), store.doubt], [undefined, [], 'damaged'])
+    const { revision, gap } = store
+    assert.deepEqual([gap, store.filesAt('1'), store.gap], [undefined, [], 'damaged'])
     assert.notEqual(store.revision, revision)
     await reopen()
-    assert.deepEqual([store.doubt, setAsidePaths.length], ['damaged', 1])
+    assert.deepEqual([store.gap, setAsidePaths.length], ['damaged', 1])
   })
 
   it('survives a kill while it is being replaced by its in-memory copy', async () => {
     await reopen(() => writeTree(data, JSON_LEDGER))
     await reopen(() => rename(join(data, 'private.db'), join(data, 'private.db-draft')))
     assertImported()
-    assert.equal(store.doubt, undefined)
+    assert.equal(store.gap, undefined)
   })
 
   it('imports into memory on a full disk, and retains changes until space is freed', async function () {
-    if (await whyNoDisks()) this.skip()
+    if (await smallDiskSkipReason()) this.skip()
     await using disk = await SmallDisk.mount(data, 0)
     await using _closed = { [Symbol.asyncDispose]: () => store.close() }
     await writeTree(data, JSON_LEDGER)
@@ -145,7 +145,7 @@ describe('The database of the private ledger', () => {
       await store.flush()
     }
     await reopen()
-    assert.deepEqual([cids(), store.doubt], [['listed', 'journaled', 'first', 'second'], undefined])
+    assert.deepEqual([cids(), store.gap], [['listed', 'journaled', 'first', 'second'], undefined])
     assert.deepEqual(await jsonFiles(), [])
   })
 
@@ -225,7 +225,7 @@ describe('The database of the private ledger', () => {
       assert.ok(await upgraded.datastore.has(KEY).finally(upgraded.close))
       await reopen()
       assertImported()
-      assert.deepEqual([store.doubt, await jsonFiles()], [undefined, []], `step ${step}`)
+      assert.deepEqual([store.gap, await jsonFiles()], [undefined, []], `step ${step}`)
     }
   })
 })

@@ -7,8 +7,8 @@ const NFS = 0x6969
 /** Makes a full scan of one folder appear to take 80 s, during which the periodic check of the shares runs. */
 class SlowScanner extends Scanner {
   slow = ''
-  looks = 0
-  pass: (ms: number) => Promise<void> = async () => {}
+  scans = 0
+  advance: (ms: number) => Promise<void> = async () => {}
   readonly #waiting: Array<() => void> = []
 
   override async inspect(path: string): ReturnType<Scanner['inspect']> {
@@ -19,12 +19,12 @@ class SlowScanner extends Scanner {
   override async *scan(...[root, options]: Parameters<Scanner['scan']>): ReturnType<Scanner['scan']> {
     yield* super.scan(root, options)
     if (root !== this.slow) return
-    this.looks++
-    await this.pass(80_000)
+    this.scans++
+    await this.advance(80_000)
   }
 
   /** Resolves at the next periodic check of the shares, which inspects the root of the other share. */
-  async checked(): Promise<void> {
+  async nextCheck(): Promise<void> {
     await new Promise<void>(resolve => this.#waiting.push(resolve))
   }
 }
@@ -34,9 +34,9 @@ describe('Shares on a network disk', () => {
     const scanner = new SlowScanner()
     const watcher = new Watcher(async () => ({ type: NFS }))
     await using net = await ShareFixture.start({ checkMs: 10, ports: { scanner, watcher } })
-    scanner.pass = async ms => {
+    scanner.advance = async ms => {
       net.aheadMs += ms
-      await scanner.checked()
+      await scanner.nextCheck()
     }
     await net.folder.write('slow/a', '1')
     await net.folder.write('other/b', '2')
@@ -46,15 +46,15 @@ describe('Shares on a network disk', () => {
     const { id } = await net.shares.share(scanner.slow)
     await net.shares.scan(id, { signal: AbortSignal.timeout(30_000) })
     assert.equal(net.shares.list()[1]?.state, 'ready')
-    const { looks } = scanner
+    const { scans } = scanner
     // The rescan interval starts when a scan ends, and is longer after a slow scan.
     net.aheadMs += 61_000
-    await scanner.checked()
+    await scanner.nextCheck()
     assert.equal(net.shares.list()[1]?.state, 'ready')
     // Stopping ends the checks, so the last scan must not wait for one.
-    scanner.pass = async () => {}
+    scanner.advance = async () => {}
     net.aheadMs += 10 * 60_000
-    await net.until(() => scanner.looks > looks)
+    await net.until(() => scanner.scans > scans)
   })
 
   it('are watched once, not again for each full scan', async () => {

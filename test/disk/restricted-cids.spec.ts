@@ -14,7 +14,7 @@ async function open(
 ): Promise<RestrictedCids & AsyncDisposable> {
   const cids = new RestrictedCids({
     store: new SqliteRestrictedCidStore(folder.join('ben/restricted.db'), path => errors.push(path)),
-    released: legacyCidList(folder.join('ben/restricted.json')),
+    legacyList: legacyCidList(folder.join('ben/restricted.json')),
     clock: systemClock,
     catalog: { byCid: () => [] },
     onError: error => errors.push(error)

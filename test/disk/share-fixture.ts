@@ -152,8 +152,8 @@ export class ShareFixture implements AsyncDisposable {
   }
 
   /**
-   * Records existing files as a finished download would. @param options.copy - the id of a local copy to continue, as an update
-   * does
+   * Records existing files as a finished download would.
+   * @param options.copy - the id of a local copy to continue, as an update does
    */
   async downloaded(
     path: string,
@@ -261,7 +261,7 @@ export function cidOf(text: string): string {
 }
 
 /** Returns the fixture's only share, and asserts that it has no other. */
-export function only(fixture: ShareFixture): Share {
+export function onlyShare(fixture: ShareFixture): Share {
   const [share, ...others] = fixture.shares.list()
   assert.equal(others.length, 0)
   return share!

@@ -8,7 +8,7 @@ import { BLOCK_BYTES } from '../../src/wire/limits.ts'
 import { requires } from '../support/platform.ts'
 import { zeroManifest } from '../unit/content/files.ts'
 import { importTree } from '../unit/content/importer.ts'
-import { only, ShareFixture } from './share-fixture.ts'
+import { onlyShare, ShareFixture } from './share-fixture.ts'
 
 async function importerCid(files: Record<string, string | Uint8Array>): Promise<string> {
   const content = Object.entries(files).map(
@@ -19,7 +19,7 @@ async function importerCid(files: Record<string, string | Uint8Array>): Promise<
 
 /** A hasher that holds all jobs until `release` is called. */
 class HeldHasher implements FileHasher {
-  readonly asked: string[] = []
+  readonly requested: string[] = []
   paused = false
   #inner: () => FileHasher
   #released = Promise.withResolvers<void>()
@@ -29,7 +29,7 @@ class HeldHasher implements FileHasher {
   }
 
   async hash(file: FileMetadata, options: HashOptions): Promise<Uint8Array> {
-    this.asked.push(file.absolute)
+    this.requested.push(file.absolute)
     options.onProgress?.(1)
     await this.#released.promise
     return await this.#inner().hash(file, options)
@@ -43,7 +43,7 @@ class HeldHasher implements FileHasher {
     this.paused = false
   }
 
-  go(): void {
+  release(): void {
     this.#released.resolve()
   }
 }
@@ -57,7 +57,7 @@ describe('Shares as folders', () => {
     assert.equal(before.cid, null)
     await net.scan()
     const cid = await importerCid(files)
-    assert.deepEqual([only(net).cid, only(net).state], [cid, 'ready'])
+    assert.deepEqual([onlyShare(net).cid, onlyShare(net).state], [cid, 'ready'])
     const { modified, ...entry } = net.folders.get('s')!
     const size = 3 + 2 * BLOCK_BYTES + 5
     assert.deepEqual(entry, { cid, name: 's', path: 's', size, mime: 'inode/directory' })
@@ -106,7 +106,7 @@ describe('Shares as folders', () => {
     await net.folder.write('s/x/b', '2')
     await net.shares.share(net.folder.join('s'))
     await net.scan()
-    const first = only(net).cid
+    const first = onlyShare(net).cid
     assert.equal(first, await importerCid({ a: '1', 'x/b': '2' }))
     await net.folder.write('s/x/c', '3')
     const second = await importerCid({ a: '1', 'x/b': '2', 'x/c': '3' })
@@ -120,7 +120,7 @@ describe('Shares as folders', () => {
     await rm(net.folder.join('s/y'), { recursive: true })
     const left = await importerCid({ a: '1' })
     await net.until(() => net.folders.get('s')?.cid === left)
-    await net.shares.unshare(only(net).id)
+    await net.shares.unshare(onlyShare(net).id)
     assert.equal(net.folders.size, 0)
   })
 
@@ -135,7 +135,7 @@ describe('Shares as folders', () => {
     assert.deepEqual([file.name, file.size, file.cid], ['b', 2, net.announced.get('s/sub/b')?.cid])
     const sub = await net.shares.locate(net.folder.join('s/sub'))
     assert.deepEqual([sub.name, sub.size, sub.cid], ['sub', 2, await importerCid({ b: '22' })])
-    assert.equal((await net.shares.locate(net.folder.join('s'))).cid, only(net).cid)
+    assert.equal((await net.shares.locate(net.folder.join('s'))).cid, onlyShare(net).cid)
     await assert.rejects(net.shares.locate(net.folder.join('s/.hidden')), /left out of the share/)
     await assert.rejects(net.shares.locate(net.folder.join('elsewhere')), /not shared/)
   })
@@ -147,15 +147,15 @@ describe('Shares as folders', () => {
     await symlink('/', net.folder.join('f/mine'))
     await net.downloaded(net.folder.join('f'), [{ placed, manifest: zeroManifest(5) }])
     await net.scan()
-    assert.deepEqual([net.paths, only(net).errors], [['f/sub/a'], []])
+    assert.deepEqual([net.paths, onlyShare(net).errors], [['f/sub/a'], []])
     await rm(net.folder.join('f/sub'), { recursive: true })
     await symlink('/', net.folder.join('f/sub'))
     await net.scan()
-    const paths = only(net).errors.map(({ path }) => path)
+    const paths = onlyShare(net).errors.map(({ path }) => path)
     assert.deepEqual([net.paths, paths], [[], []])
     await mkdir(net.folder.join('f/.p2pignore'))
     await net.scan()
-    const { path, message } = only(net).errors[0]!
+    const { path, message } = onlyShare(net).errors[0]!
     assert.deepEqual(
       [path, message.includes('nothing in this folder is shared while .p2pignore')],
       ['', true]
@@ -221,17 +221,17 @@ describe('Hashing of shares', () => {
     const old = new Date('2020-01-01')
     for (const name of ['s/a', 's/b']) await utimes(await net.folder.write(name, '1234'), old, old)
     await net.shares.share(net.folder.join('s'))
-    await net.until(() => hasher.asked.length === 2)
+    await net.until(() => hasher.requested.length === 2)
     uptime += 1_000
     // Progress must not depend on the wall clock.
     behindMs = 60 * 60_000
-    const { progress, cid, state } = only(net)
+    const { progress, cid, state } = onlyShare(net)
     assert.deepEqual([cid, state, progress?.bytesDone, progress?.filesPerS], [null, 'scanning', 2, 0])
     const { bytesPerS, etaS } = progress!
     assert.ok(bytesPerS >= 1 && bytesPerS <= 2 && etaS! >= 1, JSON.stringify(progress))
-    hasher.go()
+    hasher.release()
     await net.scan()
-    assert.deepEqual([only(net).progress, only(net).state], [null, 'ready'])
+    assert.deepEqual([onlyShare(net).progress, onlyShare(net).state], [null, 'ready'])
     assert.ok(net.events.some(event => event.type === 'share:updated' && event.share.progress !== null))
   })
 
@@ -241,10 +241,10 @@ describe('Hashing of shares', () => {
     await utimes(await net.folder.write('s/a', '1'), 1, 1)
     await net.shares.share(net.folder.join('s'))
     await net.scan()
-    assert.deepEqual([only(net).state, only(net).pending, net.pool.bytesHashed], ['paused', 1, 0])
+    assert.deepEqual([onlyShare(net).state, onlyShare(net).pending, net.pool.bytesHashed], ['paused', 1, 0])
     net.shares.resumeHashing()
     await net.scan()
-    assert.deepEqual([only(net).state, net.paths, net.pool.bytesHashed], ['ready', ['s/a'], 1])
+    assert.deepEqual([onlyShare(net).state, net.paths, net.pool.bytesHashed], ['ready', ['s/a'], 1])
   })
 
   it('falls back to polling every minute, with a warning, if the folder cannot be watched', async () => {
@@ -257,8 +257,8 @@ describe('Hashing of shares', () => {
     await net.folder.write('s/a', '1')
     await net.shares.share(net.folder.join('s'))
     await net.scan()
-    assert.match(only(net).warning ?? '', /no watches left.*up to a minute/)
-    assert.deepEqual(only(net).errors, [])
+    assert.match(onlyShare(net).warning ?? '', /no watches left.*up to a minute/)
+    assert.deepEqual(onlyShare(net).errors, [])
     await net.folder.write('s/b', '2')
     net.aheadMs += 61_000
     await net.until(() => net.announced.has('s/b'))
@@ -271,6 +271,6 @@ describe('Hashing of shares', () => {
     const working = new Watcher()
     watcher.watch = (root, changed) => working.watch(root, changed)
     await net.scan()
-    assert.equal(only(net).warning, null)
+    assert.equal(onlyShare(net).warning, null)
   })
 })

@@ -5,7 +5,7 @@ import { NodeError } from '../../src/node/api/errors.ts'
 import type { FileHasher, FileMetadata } from '../../src/node/share/share-ports.ts'
 import { BLOCK_BYTES } from '../../src/wire/limits.ts'
 import { zeroManifest } from '../unit/content/files.ts'
-import { cidOf, only, ShareFixture } from './share-fixture.ts'
+import { cidOf, onlyShare, ShareFixture } from './share-fixture.ts'
 
 const unpaused = { pause: () => {}, resume: () => {} }
 
@@ -29,9 +29,9 @@ describe('Hashing of shared files', () => {
     let writes = 4
     class AppendingScanner extends Scanner {
       /** Appends a byte each time the file's metadata is read, until the writes are used up. */
-      override async facts(absolute: string): Promise<FileMetadata | undefined> {
+      override async metadata(absolute: string): Promise<FileMetadata | undefined> {
         if (writes-- > 0) await appendFile(absolute, 'x')
-        return await super.facts(absolute)
+        return await super.metadata(absolute)
       }
     }
     await using net = await ShareFixture.start({ ports: { scanner: new AppendingScanner(async () => []) } })
@@ -61,7 +61,7 @@ describe('Hashing of shared files', () => {
       await net.shares.share(net.folder.join('s'))
       await net.scan()
       assert.equal(net.announced.get('s/a')?.cid, calls > 1 ? cidOf('x!') : undefined)
-      assert.deepEqual([only(net).pending, only(net).state], [0, 'ready'])
+      assert.deepEqual([onlyShare(net).pending, onlyShare(net).state], [0, 'ready'])
     }
   })
 
@@ -78,11 +78,11 @@ describe('Hashing of shared files', () => {
     await net.folder.write('s/a', 'x')
     await net.shares.share(net.folder.join('s'))
     await net.scan()
-    assert.deepEqual(only(net).errors, [{ path: 'a', message: 'the disk reported an I/O error' }])
-    assert.deepEqual([only(net).files, only(net).hashed, only(net).pending], [1, 0, 0])
+    assert.deepEqual(onlyShare(net).errors, [{ path: 'a', message: 'the disk reported an I/O error' }])
+    assert.deepEqual([onlyShare(net).files, onlyShare(net).hashed, onlyShare(net).pending], [1, 0, 0])
     broken = false
     await net.scan()
-    assert.deepEqual([net.paths, only(net).errors], [['s/a'], []])
+    assert.deepEqual([net.paths, onlyShare(net).errors], [['s/a'], []])
   })
 
   it('rehashes a file that changed before the hasher returned its result', async () => {
@@ -125,7 +125,7 @@ describe('Hashing of shared files', () => {
     await rename(written, net.folder.join('s/\u00e9'))
     await net.scan()
     net.shares.resumeHashing()
-    await net.until(() => only(net).state === 'ready')
+    await net.until(() => onlyShare(net).state === 'ready')
     assert.equal(net.announced.get('s/\u00e9')?.cid, cidOf('x'))
   })
 
@@ -133,23 +133,23 @@ describe('Hashing of shared files', () => {
     await using net = await ShareFixture.start()
     await net.folder.write('s/a', 'x')
     await net.shares.share(net.folder.join('s'))
-    await net.until(() => only(net).pending === 1)
+    await net.until(() => onlyShare(net).pending === 1)
     net.clockAheadMs = -60 * 60_000
     await net.scan()
-    assert.deepEqual([only(net).state, net.paths], ['ready', ['s/a']])
+    assert.deepEqual([onlyShare(net).state, net.paths], ['ready', ['s/a']])
   })
 
   it('hashes the files if the hash cache fails, and reports the failure once', async () => {
     const errors: unknown[] = []
     const onCacheError = (error: unknown): void => void errors.push(error)
     await using net = await ShareFixture.start({ ports: { onCacheError } })
-    net.index.recall = () => {
+    net.index.lookup = () => {
       throw new Error('the disk fails')
     }
     for (const name of ['a', 'b', 'c']) await net.folder.write(`s/${name}`, 'x')
     await net.shares.share(net.folder.join('s'))
     await net.scan()
-    assert.deepEqual([only(net).state, net.paths], ['ready', ['s/a', 's/b', 's/c']])
+    assert.deepEqual([onlyShare(net).state, net.paths], ['ready', ['s/a', 's/b', 's/c']])
     // The error is reported once, not per file, since a share may have 100,000 files.
     assert.equal(errors.length, 1)
   })

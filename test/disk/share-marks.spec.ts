@@ -12,7 +12,7 @@ import { eventually } from '../../src/testnet/eventually.ts'
 import { writeTree } from '../support/file-tree.ts'
 import { ManualClock } from '../support/manual-clock.ts'
 import { requires } from '../support/platform.ts'
-import { cidOf, only, ShareFixture } from './share-fixture.ts'
+import { cidOf, onlyShare, ShareFixture } from './share-fixture.ts'
 
 describe('A share with unavailable published paths', () => {
   let net: ShareFixture
@@ -36,7 +36,7 @@ describe('A share with unavailable published paths', () => {
     resume: () => pool.resume()
   }
   const ports = { hasher, scanner: new DiskScanner() }
-  const version = (path = '') => net.shares.folders.folderFor('peer', { share: only(net).id, path })!
+  const version = (path = '') => net.shares.folders.folderFor('peer', { share: onlyShare(net).id, path })!
   const marks = (path = ''): string[] => {
     assert.ok(version(path).root, 'there is a version')
     return version(path).unreadable.sort()
@@ -102,14 +102,14 @@ describe('A share with unavailable published paths', () => {
     }
     await net.scan()
     assert.deepEqual([marks(), net.paths], [['log'], ['docs/kept', 'docs/note']])
-    assert.deepEqual(only(net).waiting, [
+    assert.deepEqual(onlyShare(net).waiting, [
       { path: 'log', why: 'busy', wasPublished: true },
       { path: 'fresh', why: 'busy', wasPublished: false }
     ])
     assert.equal((await net.shares.locate(root)).unavailable, 1)
     beforeHash = () => {}
     await net.shares.settled(root, { signal: AbortSignal.timeout(30_000) })
-    assert.deepEqual([marks(), net.paths.length, only(net).waiting], [[], 4, undefined])
+    assert.deepEqual([marks(), net.paths.length, onlyShare(net).waiting], [[], 4, undefined])
   })
 
   it('marks the files missing from a replaced top folder, until each is restored or the owner confirms', async () => {
@@ -119,15 +119,15 @@ describe('A share with unavailable published paths', () => {
       await writeTree(root, { fresh: '4' })
     })
     assert.deepEqual(marks(), ['a', 'b', 'sub/c'])
-    assert.match(only(net).warning ?? '', /is missing 3 .* shares --confirm/)
-    assert.equal(only(net).reason, 'folder-replaced')
+    assert.match(onlyShare(net).warning ?? '', /is missing 3 .* shares --confirm/)
+    assert.equal(onlyShare(net).reason, 'folder-replaced')
     await restart(() => writeTree(root, { a: '1', b: '2' }))
     await rm(join(root, 'fresh'))
     await net.scan()
     // The watcher may report the removal after the scan, and there is no version while it is checked.
     await eventually(() => assert.deepEqual(marks(), ['sub/c']))
     await net.shares.confirm()
-    await eventually(() => assert.deepEqual([marks(), only(net).warning], [[], null]))
+    await eventually(() => assert.deepEqual([marks(), onlyShare(net).warning], [[], null]))
   })
 
   it('publishes an empty version only if the top folder is the directory that held the files', async () => {
@@ -152,7 +152,7 @@ describe('A share with unavailable published paths', () => {
     await assert.rejects(net.shares.move(root, join(copy, 'a')), /is a file/)
     await net.shares.move(root, copy)
     await restart()
-    assert.partialDeepStrictEqual(only(net), { id, path: copy, to: ['peer'], files: 1 })
+    assert.partialDeepStrictEqual(onlyShare(net), { id, path: copy, to: ['peer'], files: 1 })
     assert.deepEqual(version(), before)
   })
 
@@ -165,12 +165,12 @@ describe('A share with unavailable published paths', () => {
     await writeTree(root, { small: 'changed', other: 'c' })
     await eventually(async () => {
       await advance(2_000)
-      return only(net).waiting !== undefined
+      return onlyShare(net).waiting !== undefined
     })
     assert.equal(version().root, undefined)
     small.resolve()
     await untilPublished('docs/other')
-    assert.deepEqual([marks(), only(net).waiting?.[0]?.why], [['film'], 'hashing'])
+    assert.deepEqual([marks(), onlyShare(net).waiting?.[0]?.why], [['film'], 'hashing'])
   })
 
   it('marks unreadable and withheld paths across a restart, and no others', async () => {
@@ -178,7 +178,7 @@ describe('A share with unavailable published paths', () => {
     failFor('locked', 'unknown')
     for (const name of ['plan', 'letter']) {
       await writeFile(net.folder.join(name), `received ${name}`)
-      await net.ledger.keep(net.folder.join(name), cidOf(`received ${name}`))
+      await net.ledger.markPrivate(net.folder.join(name), cidOf(`received ${name}`))
       await rename(net.folder.join(name), join(root, name))
     }
     await writeTree(root, { 'sub/locked': 'changed', unknown: 'f', '.p2pignore': 'ignored\n' })
@@ -230,7 +230,7 @@ describe('A share with unavailable published paths', () => {
     }
     await assert.rejects(net.shares.forgetDisk(mount), { reason: 'no-missing-disk' })
     await restart(() => setMounted(false))
-    assert.deepEqual(only(net).waiting, [{ path: 'a/usb', why: 'disk-missing', wasPublished: true }])
+    assert.deepEqual(onlyShare(net).waiting, [{ path: 'a/usb', why: 'disk-missing', wasPublished: true }])
     await setMounted(true)
     await net.scan()
     assert.deepEqual([marks(), net.paths.length], [[], 3])
@@ -253,7 +253,7 @@ describe('A share with unavailable published paths', () => {
       await net.folder.write('data/private-files.damaged', '')
     })
     await net.shares.confirm()
-    const { remarks } = only(net)
+    const { remarks } = onlyShare(net)
     assert.ok(net.shares.warnings()[0]?.message.startsWith(root))
     disks = ['usb']
     await rename(elsewhere, mount)
@@ -262,7 +262,7 @@ describe('A share with unavailable published paths', () => {
     assert.match(remarks.join(), /disk.*--confirm/)
     await net.shares.confirm()
     await net.scan()
-    assert.deepEqual([net.paths.length, only(net).remarks], [3, []])
+    assert.deepEqual([net.paths.length, onlyShare(net).remarks], [3, []])
   })
 
   it('is not confirmed if its disk was unmounted since its last scan', async () => {
@@ -280,7 +280,7 @@ describe('A share with unavailable published paths', () => {
       await rename(root, `${root} away`)
       await mkdir(root)
     })
-    assert.match(only(net).errors[0]!.message, /empty directory/)
+    assert.match(onlyShare(net).errors[0]!.message, /empty directory/)
   })
 
   it('stores a change without rewriting the other paths', async () => {

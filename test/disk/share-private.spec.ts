@@ -13,11 +13,11 @@ import {
 } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { JsonShareStore, Scanner } from '../../src/adapters/files/index.ts'
-import { withheldOf } from '../../src/node/share/share-summary.ts'
+import { withheldWarnings } from '../../src/node/share/share-summary.ts'
 import type { ShareOptions } from '../../src/node/share/shares.ts'
 import { writeTree } from '../support/file-tree.ts'
 import { requires } from '../support/platform.ts'
-import { cidOf, only, ShareFixture } from './share-fixture.ts'
+import { cidOf, onlyShare, ShareFixture } from './share-fixture.ts'
 
 describe('Private downloads in a share', () => {
   let net: ShareFixture
@@ -80,7 +80,10 @@ describe('Private downloads in a share', () => {
     await receive(join(root, 'sub/later'), 'later')
     await assert.rejects(share({ withPrivate: true, to: 'all' }), /already shared/)
     await restart()
-    assert.deepEqual([await shared(), only(net).to], [['album/a', 'album/own', 'album/sub/b'], ['friend']])
+    assert.deepEqual(
+      [await shared(), onlyShare(net).to],
+      [['album/a', 'album/own', 'album/sub/b'], ['friend']]
+    )
     await writeTree(net.folder.join('other'), { own: 'other' })
     await copyFile(join(root, 'a'), net.folder.join('other/a'))
     await share({}, net.folder.join('other'))
@@ -114,14 +117,14 @@ describe('Private downloads in a share', () => {
   it('stay withheld when the ledger is damaged, along with all new files, until the owner confirms', async () => {
     await share()
     await writeFile(join(root, 'upload.part'), 'passport')
-    await net.ledger.keep(join(root, 'upload.part'), cidOf('passport'))
+    await net.ledger.markPrivate(join(root, 'upload.part'), cidOf('passport'))
     await rename(join(root, 'upload.part'), join(root, 'passport'))
     const list = net.folder.join('data/private.db')
     await restart(async () => truncate(list, (await stat(list)).size - 3))
     await writeTree(root, { fresh: 'fresh' })
     await restart()
     assert.deepEqual([await shared(), net.ledger.warnings().length], [['album/own'], 1])
-    assert.partialDeepStrictEqual(only(net).errors, [{ reason: 'private-list-damaged' }])
+    assert.partialDeepStrictEqual(onlyShare(net).errors, [{ reason: 'private-list-damaged' }])
     assert.partialDeepStrictEqual(net.ledger.warnings(), [{ reason: 'private-list-damaged' }])
     await rm(join(root, 'passport'))
     await net.shares.confirm()
@@ -141,7 +144,7 @@ describe('Private downloads in a share', () => {
       yield* scan(...args)
     }
     await restart(() => rm(net.folder.join('data/private.db')), { scanner })
-    const { errors } = only(net)
+    const { errors } = onlyShare(net)
     const confirming = net.shares.confirm()
     gate.resolve()
     assert.partialDeepStrictEqual(await confirming, [{ confirmed: { published: ['passport'] } }])
@@ -204,13 +207,13 @@ describe('Private downloads in a share', () => {
     await writeTree(root, { 'z/id_rsa': '-----BEGIN OPENSSH PRIVATE KEY-----\n' })
     await receive(join(root, 'passport'), 'passport')
     await share()
-    const { errors, moreErrors } = only(net)
+    const { errors, moreErrors } = onlyShare(net)
     assert.deepEqual([errors.length, moreErrors], [100, 52])
     assert.deepEqual(
       errors.slice(-2).map(({ path }) => path),
       ['z/id_rsa', 'passport']
     )
-    assert.equal(withheldOf(net.shares.list()).length, 1)
+    assert.equal(withheldWarnings(net.shares.list()).length, 1)
   })
 
   it('stay withheld in a share that was missing when the owner confirmed', async () => {
@@ -259,27 +262,27 @@ describe('Private downloads in a share', () => {
 
   it('are recognised after an edit and a move on a disk without creation times', async () => {
     const scanner = new (class extends Scanner {
-      override async facts(path: string) {
-        return { ...(await super.facts(path))!, birthtimeNs: 0n }
+      override async metadata(path: string) {
+        return { ...(await super.metadata(path))!, birthtimeNs: 0n }
       }
     })()
     await restart(undefined, { scanner })
     await writeFile(net.folder.join('got'), 'secret')
-    await net.ledger.keep(net.folder.join('got'), cidOf('secret'))
+    await net.ledger.markPrivate(net.folder.join('got'), cidOf('secret'))
     await appendFile(net.folder.join('got'), ' and a note')
     await rename(net.folder.join('got'), join(root, 'moved'))
     await restart(undefined, { scanner })
     const edited = {
-      file: await scanner.facts(join(root, 'moved')),
+      file: await scanner.metadata(join(root, 'moved')),
       cid: cidOf('secret and a note'),
       wasPublished: () => false
     }
-    assert.equal(net.ledger.judge({ id: 'album' }, edited), 'private')
+    assert.equal(net.ledger.classify({ id: 'album' }, edited), 'private')
     await net.ledger.release('album', [edited])
-    assert.equal(net.ledger.judge({ id: 'album' }, edited), 'released')
+    assert.equal(net.ledger.classify({ id: 'album' }, edited), 'released')
     // The next download gets the same inode number.
-    await net.ledger.keep(join(root, 'moved'), cidOf('next'))
-    assert.equal(net.ledger.judge({ id: 'album' }, { ...edited, cid: cidOf('next, edited') }), 'private')
+    await net.ledger.markPrivate(join(root, 'moved'), cidOf('next'))
+    assert.equal(net.ledger.classify({ id: 'album' }, { ...edited, cid: cidOf('next, edited') }), 'private')
   })
 
   it('are imported once from the record of their share', async () => {
@@ -293,7 +296,7 @@ describe('Private downloads in a share', () => {
     await restart(async () =>
       assert.doesNotMatch(JSON.stringify(await stored('shares.json')), /note|incoming/)
     )
-    assert.deepEqual([await shared(), net.ledger.doubt], [['album/fresh', 'album/own'], undefined])
+    assert.deepEqual([await shared(), net.ledger.gap], [['album/fresh', 'album/own'], undefined])
   })
 
   it('have a ledger revision that changes only when the ledger does', async () => {

@@ -78,7 +78,7 @@ describe('A private download on an exFAT disk', function () {
     await restart(async () => {}, { checkMs: 5 })
     await net.ledger.refresh(disk.path, AbortSignal.timeout(30_000))
     await disk.replug([])
-    const file = { ...(await new Scanner().facts(at('got/salary')))!, absolute: at('public/renamed') }
+    const file = { ...(await new Scanner().metadata(at('got/salary')))!, absolute: at('public/renamed') }
     await eventually(() => net.ledger.has(file, ''))
     await editAndMove('renamed')
     await net.shares.share(at('public'))
@@ -118,8 +118,8 @@ describe('A private download on an exFAT disk', function () {
   it('does not block startup, a share on another disk or shutdown when its disk hangs', async () => {
     await net.shares.unshare(at('public'))
     const scanner = new (class extends Scanner {
-      override facts(path: string): ReturnType<Scanner['facts']> {
-        return path.startsWith(disk.path) ? new Promise(() => {}) : super.facts(path)
+      override metadata(path: string): ReturnType<Scanner['metadata']> {
+        return path.startsWith(disk.path) ? new Promise(() => {}) : super.metadata(path)
       }
     })()
     await restart(async () => {}, { ports: { scanner } })

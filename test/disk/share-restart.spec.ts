@@ -6,7 +6,7 @@ import type { ScanOptions } from '../../src/node/share/share-ports.ts'
 import { completeClock } from '../../src/node/timing/system-clock.ts'
 import { BLOCK_BYTES } from '../../src/wire/limits.ts'
 import type { TemporaryFolder } from './files/temporary.ts'
-import { cidOf, only, ShareFixture } from './share-fixture.ts'
+import { cidOf, onlyShare, ShareFixture } from './share-fixture.ts'
 
 /** A scanner whose scans wait until `release` is called. */
 class SlowScanner extends Scanner {
@@ -56,7 +56,7 @@ describe('Shares after a restart', () => {
     await before.scan()
     await before.stop()
     await using net = await ShareFixture.start({ folder: before.folder })
-    assert.equal(only(net).id, id)
+    assert.equal(onlyShare(net).id, id)
     await net.scan()
     assert.deepEqual(net.paths, ['s/a', 's/big'])
     assert.equal(net.pool.bytesHashed, 0)
@@ -100,12 +100,12 @@ describe('Shares after a restart', () => {
     const folder = await stoppedWith('s/a', 's/b/c')
     const before = await ShareFixture.start({ folder })
     await before.scan()
-    const { cid } = only(before)
+    const { cid } = onlyShare(before)
     await before.stop()
     await folder.write('data/files.db', 'this is no database'.repeat(300))
     await using net = await ShareFixture.start({ folder })
     await net.scan()
-    assert.deepEqual([only(net).cid, net.paths], [cid, ['s/a', 's/b/c']])
+    assert.deepEqual([onlyShare(net).cid, net.paths], [cid, ['s/a', 's/b/c']])
   })
 
   it('detect that an empty folder has replaced their drive', async () => {
@@ -114,8 +114,8 @@ describe('Shares after a restart', () => {
     await mkdir(folder.join('s'))
     await using net = await ShareFixture.start({ folder })
     await net.scan()
-    assert.equal(only(net).state, 'paused')
-    assert.ok(net.index.row(only(net).id, 'a'))
+    assert.equal(onlyShare(net).state, 'paused')
+    assert.ok(net.index.row(onlyShare(net).id, 'a'))
   })
 
   it('continue the one-hour grace period of a missing folder, and reset it if the folder returned meanwhile', async () => {

@@ -10,7 +10,7 @@ import { problemsOf } from '../../src/node/share/share-summary.ts'
 import { BLOCK_BYTES } from '../../src/wire/limits.ts'
 import { requires } from '../support/platform.ts'
 import { zeroManifest } from '../unit/content/files.ts'
-import { only, ShareFixture } from './share-fixture.ts'
+import { onlyShare, ShareFixture } from './share-fixture.ts'
 
 describe('Resharing a finished download', () => {
   it('shares only the downloaded file, without hashing it, even after a restart', async () => {
@@ -78,7 +78,7 @@ describe('Resharing a finished download', () => {
     const { bytesHashed } = net.pool
     const later = await net.folder.write('downloads/b', Buffer.alloc(6))
     await net.downloaded(later, zeroManifest(6))
-    assert.equal(only(net).reshared, undefined)
+    assert.equal(onlyShare(net).reshared, undefined)
     await net.scan()
     assert.deepEqual([net.paths, net.pool.bytesHashed], [['downloads/a', 'downloads/b'], bytesHashed])
   })

@@ -8,7 +8,7 @@ import { BLOCK_BYTES } from '../../src/wire/limits.ts'
 import { requires } from '../support/platform.ts'
 import { itUnprivileged } from '../support/unprivileged.ts'
 import { zeroManifest } from '../unit/content/files.ts'
-import { cidOf, only, ShareFixture } from './share-fixture.ts'
+import { cidOf, onlyShare, ShareFixture } from './share-fixture.ts'
 
 describe('Shares', () => {
   it('announces the files of a folder, by their cids and paths in the share', async () => {
@@ -29,7 +29,7 @@ describe('Shares', () => {
     })
     assert.ok(Math.abs(modified - Date.now()) < 60_000)
     assert.equal(net.announced.get('music/deep/b.txt')?.cid, cidOf(''))
-    const { files, bytes, hashed, pending, errors, state, path } = only(net)
+    const { files, bytes, hashed, pending, errors, state, path } = onlyShare(net)
     assert.deepEqual([files, bytes, hashed, pending, errors, state], [2, 3, 2, 0, [], 'ready'])
     assert.equal(path, net.folder.join('music'))
     // The two files and the folder.
@@ -41,7 +41,7 @@ describe('Shares', () => {
     await net.shares.share(await net.folder.write('a.txt', 'x'))
     await net.scan()
     assert.deepEqual(net.paths, ['a.txt'])
-    assert.equal(only(net).cid, cidOf('x'))
+    assert.equal(onlyShare(net).cid, cidOf('x'))
   })
 
   it('serves the announced files, including their inner nodes', async () => {
@@ -101,10 +101,10 @@ describe('Shares', () => {
     await net.until(() => net.announced.has('s/v2/a'))
     await symlink('real', net.folder.join('s/v3'))
     const errors = [{ path: 'v3', message: 'a link to a folder that is already shared as v2' }]
-    await net.until(() => only(net).errors.length > 0 && only(net).state === 'ready')
-    assert.deepEqual([net.paths, only(net).errors], [['s/real/a', 's/v2/a'], errors])
+    await net.until(() => onlyShare(net).errors.length > 0 && onlyShare(net).state === 'ready')
+    assert.deepEqual([net.paths, onlyShare(net).errors], [['s/real/a', 's/v2/a'], errors])
     await net.scan()
-    assert.deepEqual([net.paths, only(net).errors], [['s/real/a', 's/v2/a'], errors])
+    assert.deepEqual([net.paths, onlyShare(net).errors], [['s/real/a', 's/v2/a'], errors])
     assert.deepEqual(net.withdrawn, [])
   })
 
@@ -141,7 +141,7 @@ describe('Shares', () => {
     await chmod(await net.folder.write('s/closed', 'x'), 0)
     await net.shares.share(net.folder.join('s'))
     await net.scan()
-    assert.equal(only(net).errors[0]!.reason, 'permission-denied')
+    assert.equal(onlyShare(net).errors[0]!.reason, 'permission-denied')
   })
 
   it('announces 2,000 small files in few batches', async () => {
@@ -209,7 +209,7 @@ describe('Shares', () => {
     const deep = `s/${`${'x'.repeat(240)}/`.repeat(4)}`
     for (let i = 0; i < 103; i++) await net.folder.write(deep + i)
     await net.shares.share(net.folder.join('s'))
-    const remark = () => only(net).remarks.join()
+    const remark = () => onlyShare(net).remarks.join()
     // The remark must survive a second scan that finds no changes.
     for (let scan = 0; scan < 2; scan++) {
       await net.scan()
@@ -217,7 +217,7 @@ describe('Shares', () => {
         remark(),
         /^peers can browse and download these files, but searches may miss .* and 102 more$/
       )
-      assert.deepEqual([only(net).errors, only(net).moreErrors], [[], 0])
+      assert.deepEqual([onlyShare(net).errors, onlyShare(net).moreErrors], [[], 0])
     }
     await unlink(net.folder.join(`${deep}0`))
     await net.until(() => remark().endsWith(' and 101 more'))
@@ -234,7 +234,7 @@ describe('Shares', () => {
     await net.scan()
     await unlink(path)
     await net.until(() => net.paths.length === 0)
-    assert.equal(only(net).state, 'paused')
+    assert.equal(onlyShare(net).state, 'paused')
     await net.folder.write('d/a', 'y')
     await net.until(() => net.announced.get('a')?.cid === cidOf('y'))
   })
@@ -248,7 +248,11 @@ describe('Shares', () => {
       { name: 'a path that is already shared', path: 'out/s', message: /already shared/ },
       { name: 'a symlink to a path that is already shared', path: 'link', message: /already shared/ },
       { name: 'a path inside a share', path: 'out/s/a', message: /is inside .*, which is already shared/ },
-      { name: 'a folder that contains a share', path: 'out', message: /contains the share .*; unshare .* first/ }
+      {
+        name: 'a folder that contains a share',
+        path: 'out',
+        message: /contains the share .*; unshare .* first/
+      }
     ]
     for (const { name, path, message } of refused) {
       it(name, async function () {
@@ -291,7 +295,7 @@ describe('Shares', () => {
     scanner.inspect = async () => throws('root')()
     await reported.promise
     scanner.inspect = inspect
-    assert.deepEqual([only(net).state, only(net).errors], ['ready', []])
+    assert.deepEqual([onlyShare(net).state, onlyShare(net).errors], ['ready', []])
     assert.ok((await net.served.find(cidOf('x'), 'ann')) != null)
   })
 
@@ -317,11 +321,11 @@ describe('Shares', () => {
     await assert.rejects(net.shares.share(net.folder.join('s')), /the disk is full/)
     await assert.rejects(net.shares.unshare(file), /the disk is full/)
     await net.scan()
-    assert.deepEqual([only(net).path, net.paths], [file, ['a']])
+    assert.deepEqual([onlyShare(net).path, net.paths], [file, ['a']])
     isFull = false
     await net.shares.share(net.folder.join('s'))
     await net.scan()
-    assert.deepEqual([only(net).path, saved.length], [net.folder.join('s'), 1])
+    assert.deepEqual([onlyShare(net).path, saved.length], [net.folder.join('s'), 1])
     assert.deepEqual(net.paths, ['s/b', 's/sub/a'])
   })
 

@@ -33,7 +33,7 @@ async function start(store: WantStore = new MemoryWantStore(), given: Partial<Wa
   const clock = { time: 1_000_000_000_000 }
   const wants = new Wants({
     store,
-    search: async (query, limit) => catalogue.search(query, { limit }).offers,
+    search: async (query, limit) => catalogue.search(query, { limit }).matches,
     self: 'me',
     clock: completeClock({ now: () => clock.time }),
     random: seededRandom(3),

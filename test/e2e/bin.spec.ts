@@ -184,7 +184,7 @@ describe('bin/p2pnode', () => {
     const signalled = async (signal: NodeJS.Signals) => {
       const node = new FakeNode()
       node.endless = true
-      node.happened = [{ type: 'neighbour:left', peerId: PEER, nickname: 'bob' }]
+      node.eventLog = [{ type: 'neighbour:left', peerId: PEER, nickname: 'bob' }]
       const token = newToken()
       const server = await startApi({ node, token, host: '127.0.0.1', port: 0, explicit: true })
       try {

@@ -10,8 +10,8 @@ import { join } from 'node:path'
 import { eventually, type ProgramRun, type TestApi } from '../../src/testnet/index.ts'
 import { remoteApi } from '../../src/testnet/process-node.ts'
 import { BLOCK_BYTES } from '../../src/wire/limits.ts'
-import { SmallDisk, whyNoDisks } from '../network/torture-disk.ts'
-import { type Offered, offeredBy, startAlone } from '../support/offered.ts'
+import { SmallDisk, smallDiskSkipReason } from '../network/torture-disk.ts'
+import { type Offered, offeredBy, startIsolated } from '../support/offered.ts'
 import { unpackFixture } from '../support/old-data.ts'
 import { requires } from '../support/platform.ts'
 
@@ -53,7 +53,9 @@ for (const [release, fixture, names] of RELEASES)
     afterEach(() => resources.disposeAsync())
 
     function start(name: string, data = join(folder, name)): ProgramRun {
-      return resources.use(startAlone(data, join(folder, name === 'bob' ? 'downloads' : `${name}-downloads`)))
+      return resources.use(
+        startIsolated(data, join(folder, name === 'bob' ? 'downloads' : `${name}-downloads`))
+      )
     }
 
     /** Starts a node and waits until it shares the expected files. Fails if any other file is shared, even briefly. */
@@ -104,7 +106,7 @@ for (const [release, fixture, names] of RELEASES)
     })
 
     it('shares no extra files while the disk is full, and the same files once space is freed', async function () {
-      const why = await whyNoDisks()
+      const why = await smallDiskSkipReason()
       if (why !== undefined) {
         ;(this.test as Mocha.Test).title += ` [skipped: ${why}]`
         this.skip()

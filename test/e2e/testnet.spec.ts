@@ -32,10 +32,10 @@ describe('p2pnode testnet', () => {
 
     const client = await openClient(first.data, AbortSignal.timeout(30_000))
     assert.equal(client.url, first.api)
-    assert.equal((await client.ask('GET /peers')).peers[0]?.peerId, second.peerId)
-    assert.deepEqual((await client.ask('GET /shares')).shares, [], "the user's settings are ignored")
+    assert.equal((await client.request('GET /peers')).peers[0]?.peerId, second.peerId)
+    assert.deepEqual((await client.request('GET /shares')).shares, [], "the user's settings are ignored")
 
-    await client.ask('POST /leave')
+    await client.request('POST /leave')
     const exited = await run.line(({ type }) => type === 'exited', 30_000)
     assert.deepEqual(exited, { type: 'exited', name: 'node0', code: 0, signal: null })
 

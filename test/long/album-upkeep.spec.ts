@@ -7,7 +7,18 @@ import { join } from 'node:path'
 import { eventually } from '../../src/testnet/index.ts'
 import { findChromium } from '../support/chromium.ts'
 import { button, SOON } from '../support/group-pages.ts'
-import { DELETE, laptops, look, pick, press, see, shows, UNDO, visit, w } from '../support/laptops.ts'
+import {
+  DELETE,
+  inspectIfRequested,
+  laptops,
+  pick,
+  press,
+  see,
+  shows,
+  UNDO,
+  visit,
+  w
+} from '../support/laptops.ts'
 import { picture, writeFiles } from '../support/page-samples.ts'
 import { perTest } from '../support/per-test.ts'
 
@@ -60,7 +71,7 @@ describe(`managing folders in the web page${chromium === undefined ? ' [skipped:
     await see(page, w.browse.selected(1, w.f.bytes(picture(1).length)))
     await press(page, DELETE)
     await expectViewer('1.png', 2, 2)
-    await look(page, 'viewer-deleted')
+    await inspectIfRequested(page, 'viewer-deleted')
     await press(page, UNDO)
     await expectViewer('1.png', 3, 3)
     for (const key of ['ArrowLeft', 'ArrowLeft']) await page.keyboard.press(key)
@@ -90,7 +101,7 @@ describe(`managing folders in the web page${chromium === undefined ? ' [skipped:
     await ana.node.access.unblock(ben.peerId)
     await ana.node.connect(ben.node.status().addresses[0]!, { signal })
     await button(page, `${w.follow.confirm}: Holiday (Ben)`).waitFor()
-    await look(page, 'large-deletion')
+    await inspectIfRequested(page, 'large-deletion')
     await press(page, `${w.follow.decline}: Holiday (Ben)`)
     await hasAll(atAna)
 
@@ -99,7 +110,7 @@ describe(`managing folders in the web page${chromium === undefined ? ' [skipped:
     await pick(page, 'ben')
     await press(page, w.moved.here('ben'))
     await see(page, w.moved.notHere('Ana'))
-    await look(page, 'locate')
+    await inspectIfRequested(page, 'locate')
     await pick(page, w.up)
     await pick(page, 'Summer')
     await press(page, w.moved.here('Summer'))
@@ -108,7 +119,7 @@ describe(`managing folders in the web page${chromium === undefined ? ' [skipped:
     await ben.stop()
     await visit(page, 'García')
     await press(page, `${w.group.hide}: Ben`)
-    await look(page, 'hide')
+    await inspectIfRequested(page, 'hide')
     await press(page, w.group.hide)
     await see(page, w.group.hidden)
     await visit(page, w.home.title)
@@ -145,7 +156,7 @@ describe(`managing folders in the web page${chromium === undefined ? ' [skipped:
     await laptop.node.group.leave()
     await press(page, w.restore.now)
     await see(page, w.moved.kept(1))
-    await look(page, 'kept')
+    await inspectIfRequested(page, 'kept')
     await press(page, `${w.moved.recover}: Holiday`)
     await eventually(async () => (await readdir(join(atAna, 'Ana'))).includes('new.txt'), SOON)
   })
@@ -178,7 +189,7 @@ describe(`managing folders in the web page${chromium === undefined ? ' [skipped:
     }
     await scan()
     await button(page, `${w.moved.confirm}: Notes`).waitFor()
-    await look(page, 'replaced')
+    await inspectIfRequested(page, 'replaced')
     await press(page, `${w.moved.confirm}: Post`)
     await press(page, w.moved.confirm)
     await button(page, `${w.moved.confirm}: Post`).waitFor({ state: 'detached' })

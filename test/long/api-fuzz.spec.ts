@@ -21,9 +21,7 @@ import { CID, PEER } from '../support/api-samples.ts'
 const RUNS = 12
 /** Routes that stop the node, and are therefore skipped. */
 const STOPPING_ROUTES = /\/(leave|shutdown)$/
-/**
- * Server errors that an isolated node may legitimately return, e.g. because no peer has the content or the node is overloaded.
- */
+/** Server errors that an isolated node may legitimately return, e.g. because no peer has the content or the node is overloaded. */
 const EXPECTED_SERVER_ERRORS = new Set([502, 503, 504])
 
 type Responses = Record<number, z.ZodType | { content: Record<string, { schema: z.ZodType }> }>

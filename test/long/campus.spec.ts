@@ -4,7 +4,7 @@ import { setTimeout as wait } from 'node:timers/promises'
 import { eventually } from '../../src/testnet/index.ts'
 import type { ProcessNode } from '../../src/testnet/process-node.ts'
 import { ADDRESS, PASSWORD, PROXY, startCampus, whyNoCampus } from '../network/campus.ts'
-import { findsAndFetches, isReachable } from '../network/home-nodes.ts'
+import { findsAndFetches, waitUntilReachable } from '../network/home-nodes.ts'
 
 const SOON = { within: 60_000 }
 const NGINX_TIMEOUT_MS = 60_000
@@ -33,7 +33,7 @@ describe(`A network that allows only a proxy${skipReason ? ` (skipped: ${skipRea
     await server.group.create('class')
     for (const node of [ana, ben])
       await node.group.join((await server.group.invite(node.peerId.slice(-8))).link)
-    await Promise.all([ana, ben].map(isReachable))
+    await Promise.all([ana, ben].map(waitUntilReachable))
     assert.match((await connectionOf(ben)).address, /tcp\/4801/)
     assert.match((await connectionOf(server, ana)).address, /^\/ip4\/11\.1\.1\.1\/tcp\/\d+\/ws/)
     await findsAndFetches(ana, ben, 3e6)
@@ -57,7 +57,7 @@ describe(`A network that allows only a proxy${skipReason ? ` (skipped: ${skipRea
     ]
     const readers = [await campus.atHome('cai'), await campus.onCampus('dan')]
     for (const [i, author] of authors.entries()) {
-      await isReachable(author)
+      await waitUntilReachable(author)
       await findsAndFetches(campus.server, author, 100)
       const { link } = await author.link((await author.shares())[0]!.path)
       await campus.server.unshare((await campus.server.shares())[0]!.id)

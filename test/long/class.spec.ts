@@ -14,8 +14,8 @@ import {
   findsAndFetches,
   HomeNodes,
   ifRouters,
-  isReachable,
-  skipWithoutRouters
+  skipWithoutRouters,
+  waitUntilReachable
 } from '../network/home-nodes.ts'
 import type { Classroom } from '../support/classroom.ts'
 import { IS_SOAK } from './soak.ts'
@@ -146,7 +146,7 @@ describe(`a class behind routers${ifRouters}`, () => {
 
       const ana = await net.start({ home: 0 }, 'ana', server)
       const ben = await net.start({ home: 2 }, 'ben', server)
-      await Promise.all([ana, ben].map(isReachable))
+      await Promise.all([ana, ben].map(waitUntilReachable))
       await findsAndFetches(ben, ana, SIZE)
 
       await net.start({ server: 1 }, 'second', server)

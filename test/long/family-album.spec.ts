@@ -60,7 +60,7 @@ describe(`a family album${chromium === undefined ? ' [skipped: no chromium in PA
           url: new URL(`?${new URLSearchParams({ path: home })}`, route.request().url()).href
         })
       )
-      await page.goto(`${node.ready.api}/#${(await node.client.ask('POST /login/codes')).code}`)
+      await page.goto(`${node.ready.api}/#${(await node.client.request('POST /login/codes')).code}`)
       return { name, home, page, w }
     }
     const people = await Promise.all([install('Ana', en), install('Ben', es), install('Cy', en)])

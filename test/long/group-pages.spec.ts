@@ -166,7 +166,7 @@ describe(`the web UI for groups and follows${chromium === undefined ? ' [skipped
       assert.equal(await button(ben, `${w.removeShort}: ${FOLDER}`).count(), 0)
 
       const client = await openClient(pages.path(1, 'data'), AbortSignal.timeout(SOON.within))
-      await client.ask('POST /users', { body: { name: 'guest', password: 'blue danube', role: 'user' } })
+      await client.request('POST /users', { body: { name: 'guest', password: 'blue danube', role: 'user' } })
       const guest = await pages.open(1, options)
       await guest.getByRole('searchbox').waitFor()
       await guest.evaluate('localStorage.clear()')

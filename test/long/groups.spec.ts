@@ -9,8 +9,8 @@ import {
   findsAndFetches,
   HomeNodes,
   ifRouters,
-  isReachable,
-  skipWithoutRouters
+  skipWithoutRouters,
+  waitUntilReachable
 } from '../network/home-nodes.ts'
 
 const MB = 1_000_000
@@ -43,7 +43,7 @@ describe(`a group across homes${ifRouters}`, () => {
     assert.ok((await cy.group.join(await invite('cy'))).isReached)
     const link = await invite('dee')
     await founder.stop()
-    for (const node of [ben, cy]) await isReachable(node)
+    for (const node of [ben, cy]) await waitUntilReachable(node)
     const overRelay = `${server.address}/p2p-circuit/p2p/${ben.peerId}`
     await assert.rejects(dee.connect(server.address), /private group/)
     await assert.rejects(dee.connect(overRelay))
@@ -75,7 +75,7 @@ describe(`a group across homes${ifRouters}`, () => {
     await server.group.create('family')
     for (const [label, node] of Object.entries({ ana, ben }))
       await node.group.join((await server.group.invite(label)).link)
-    for (const node of [ana, ben]) await isReachable(node)
+    for (const node of [ana, ben]) await waitUntilReachable(node)
     const [file, bytes] = [join(ana.folder, 'film.mp4'), Buffer.alloc(3 * MB, 'film')]
     await writeFile(file, bytes)
     const sent = ana.cli('send', file, '--to', 'ben')

@@ -4,8 +4,8 @@ import {
   findsAndFetches,
   HomeNodes,
   ifRouters,
-  isReachable,
-  skipWithoutRouters
+  skipWithoutRouters,
+  waitUntilReachable
 } from '../network/home-nodes.ts'
 
 const mappingSkipReason = await whyNoMapping()
@@ -26,12 +26,12 @@ describe(`three homes without a server${ifRouters}`, () => {
         undefined,
         kind === 'mapping' ? {} : { announce: [ADDRESS] }
       )
-      await isReachable(ana)
+      await waitUntilReachable(ana)
       const [ben, cy] = await Promise.all([
         net.start({ home: 1 }, 'ben', undefined, { bootstrap: [ADDRESS] }),
         net.start({ home: 2 }, 'cy', undefined, { bootstrap: [ADDRESS] })
       ])
-      await Promise.all([isReachable(ben), isReachable(cy)])
+      await Promise.all([waitUntilReachable(ben), waitUntilReachable(cy)])
       await findsAndFetches(ben, cy, 3_000_000)
       const isDirect = async (): Promise<void> =>
         assert.match((await ben.peers()).find(({ peerId }) => peerId === cy.peerId)?.address ?? '', /punched/)
@@ -51,7 +51,7 @@ describe(`clock skew${ifRouters}`, () => {
         net.start({ home: 0, clockAheadMs: hours * HOUR_MS }, 'ana', server),
         net.start({ home: 1 }, 'ben', server)
       ])
-      await Promise.all([isReachable(ana), isReachable(ben)])
+      await Promise.all([waitUntilReachable(ana), waitUntilReachable(ben)])
       await findsAndFetches(ben, ana, 300_000)
       await findsAndFetches(ana, ben, 300_000)
       await findsAndFetches(server, ana, 300_000)

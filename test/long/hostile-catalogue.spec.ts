@@ -23,7 +23,7 @@ describe('the catalog with hostile providers', () => {
   after(async () => await siege[Symbol.asyncDispose]())
   afterEach(async () => {
     await eventually(assertOnlyRealEntries)
-    await siege.lift()
+    await siege.endAttack()
   })
 
   async function provider(): Promise<HostileProvider> {
@@ -40,7 +40,7 @@ describe('the catalog with hostile providers', () => {
     it(`rejects an announcement with ${name}, and does not forward it`, async () => {
       const hostile = await provider()
       const heads = (await siege.counts('catalogue')).heads
-      await siege.counted('catalogue', counts, () => say(hostile, siege))
+      await siege.expectCounts('catalogue', counts, () => say(hostile, siege))
       assert.equal((await siege.counts('catalogue')).heads, heads)
       await assertOnlyRealEntries()
       // The announcement was not forwarded: the honest neighbour can be reached only through the node.
@@ -55,10 +55,10 @@ describe('the catalog with hostile providers', () => {
   for (const { name, counts, strikes = 0, pages = [PAGE], spoiled, ...answers } of BAD_PAGES) {
     it(`accepts no entries from a provider with ${name}`, async () => {
       const hostile = await provider()
-      const { envelope } = await hostile.state(pages, spoiled)
+      const { envelope } = await hostile.signStatement(pages, spoiled)
       Object.assign(hostile, answers)
       const linkCountsBefore = await siege.counts('links')
-      await siege.counted('catalogue', counts, () => hostile.push([envelope]))
+      await siege.expectCounts('catalogue', counts, () => hostile.push([envelope]))
       assert.equal(
         ((await siege.counts('links'))['strike-malformed'] ?? 0) -
           (linkCountsBefore['strike-malformed'] ?? 0),
@@ -73,7 +73,7 @@ describe('the catalog with hostile providers', () => {
     it(`${strikes > 0 ? 'resets a stream, with a strike, for' : 'answers "unknown" to'} ${name}`, async () => {
       const host = await siege.attacker()
       const stream = await host.open(CATALOG)
-      await siege.counted('links', { 'strike-malformed': strikes }, async () => {
+      await siege.expectCounts('links', { 'strike-malformed': strikes }, async () => {
         stream.send(bytes())
         await stream.close()
         assert.equal(await stream.ended, end)
@@ -85,7 +85,7 @@ describe('the catalog with hostile providers', () => {
 
   it('does not restore entries from a head that its provider has superseded', async () => {
     const hostile = await provider()
-    const old = await hostile.state([PAGE])
+    const old = await hostile.signStatement([PAGE])
     await hostile.announce(old)
     await eventually(async () => (await siege.node.status()).catalogue.entries === 4)
     await hostile.withdraw()
@@ -94,7 +94,7 @@ describe('the catalog with hostile providers', () => {
       ...old,
       envelope: await sealed(hostile, pb.Head.encode({ ...old.head, nickname: utf8('again') }))
     }
-    await siege.counted('catalogue', { 'head-old-seq': 2 }, async () => {
+    await siege.expectCounts('catalogue', { 'head-old-seq': 2 }, async () => {
       await hostile.announce(again)
       await hostile.push([again.envelope])
     })
@@ -103,23 +103,23 @@ describe('the catalog with hostile providers', () => {
 
   it('keeps the first of two heads with the same sequence number', async () => {
     const hostile = await provider()
-    const first = await hostile.state([PAGE])
+    const first = await hostile.signStatement([PAGE])
     await hostile.push([first.envelope])
     await eventually(async () => (await siege.node.status()).catalogue.entries === 4)
     const other = pageOf([rawEntry('bait/other.txt')])
-    const second = await hostile.state([other], { seq: first.head.seq })
-    await siege.counted('catalogue', { 'head-old-seq': 1 }, () => hostile.push([second.envelope]))
+    const second = await hostile.signStatement([other], { seq: first.head.seq })
+    await siege.expectCounts('catalogue', { 'head-old-seq': 1 }, () => hostile.push([second.envelope]))
     assert.equal((await siege.node.status()).catalogue.entries, 4)
     await hostile.withdraw()
   })
 
   it('pulls the pages if an announced delta does not match the head', async () => {
     const hostile = await provider()
-    const base = await hostile.state([PAGE])
+    const base = await hostile.signStatement([PAGE])
     await hostile.push([base.envelope])
     await eventually(async () => (await siege.node.status()).catalogue.entries === 4)
-    const truth = await hostile.state([pageOf([rawEntry('bait/three.txt')])])
-    await siege.counted('catalogue', { 'delta-misfit': 1 }, () =>
+    const truth = await hostile.signStatement([pageOf([rawEntry('bait/three.txt')])])
+    await siege.expectCounts('catalogue', { 'delta-misfit': 1 }, () =>
       hostile.announce(truth, { baseSeq: base.head.seq, added: [rawEntry('bait/lie.txt')] })
     )
     await eventually(async () => (await siege.node.status()).catalogue.entries === 3)
@@ -137,7 +137,7 @@ describe('the catalog with hostile providers', () => {
     await eventually(async () => (await siege.honest.status()).catalogue.entries === 3)
     const current = await fetchHead(hostile, siege.node.peerId)
     assert.ok(current.seq > old.seq)
-    await siege.counted('catalogue', { 'head-own': 2 }, async () => {
+    await siege.expectCounts('catalogue', { 'head-own': 2 }, async () => {
       await hostile.push([old.envelope, current.envelope])
     })
     assert.deepEqual(await fetchHead(hostile, siege.node.peerId), current)
@@ -153,7 +153,7 @@ describe('the catalog with hostile providers', () => {
     await writeFile(more, 'more')
     await siege.honest.share(more)
     await eventually(async () => (await siege.node.status()).catalogue.entries === 3)
-    await siege.counted('catalogue', { 'head-old-seq': 1 }, () => hostile.push([old.envelope]))
+    await siege.expectCounts('catalogue', { 'head-old-seq': 1 }, () => hostile.push([old.envelope]))
     assert.equal((await siege.node.status()).catalogue.entries, 3)
     await siege.honest.unshare(more)
     await eventually(async () => (await siege.node.status()).catalogue.entries === 2)
@@ -162,14 +162,14 @@ describe('the catalog with hostile providers', () => {
   it('stores one head and one set of entries for a provider that announces continuously', async () => {
     const hostile = await provider()
     const before = await siege.counts('catalogue')
-    await siege.counted('catalogue', { heads: 1 }, async () => {
+    await siege.expectCounts('catalogue', { heads: 1 }, async () => {
       // The rate limit is a burst of 500, then 50/s. 1,500 exceed it even if this machine sends them slowly.
       for (let i = 0; i < 1_500; i++) {
         const added = [rawEntry(`bait/${'x'.repeat(200)}${i}`)]
-        await hostile.announce(await hostile.state([pageOf(added)]), { baseSeq: 1, added })
+        await hostile.announce(await hostile.signStatement([pageOf(added)]), { baseSeq: 1, added })
       }
     })
-    await siege.unharmed()
+    await siege.assertUnharmed()
     const grown = (key: string, now: Counts): number => (now[key] ?? 0) - (before[key] ?? 0)
     await eventually(async () => grown('announcement-over-rate', await siege.counts('catalogue')) > 50)
     const now = await siege.counts('catalogue')
@@ -192,12 +192,12 @@ describe('the catalog with hostile providers', () => {
     for (let i = 0; i < 40; i++) {
       const key = await generateKeyPair('Ed25519')
       const head = { provider: multihash(peerIdFromPrivateKey(key).toString()), key }
-      crowd.push((await stalling.state([PAGE], head)).envelope)
+      crowd.push((await stalling.signStatement([PAGE], head)).envelope)
     }
     await stalling.push(crowd, 0)
-    await eventually(() => stalling.asked > 0)
+    await eventually(() => stalling.requestCount > 0)
     const honest = await provider()
-    const { envelope } = await honest.state([pageOf([rawEntry('fine/one.txt')])])
+    const { envelope } = await honest.signStatement([pageOf([rawEntry('fine/one.txt')])])
     // A stalled pull times out only after a minute, which is longer than this test waits.
     await honest.push([envelope])
     await eventually(async () => (await siege.node.search({ text: 'fine', ttl: 1 })).hits.length === 1)
@@ -216,7 +216,7 @@ describe('the catalog with hostile providers', () => {
       )
       streams.push(stream)
     }
-    await siege.unharmed()
+    await siege.assertUnharmed()
     const extra = await host.open(CATALOG)
     assert.equal(await extra.ended, 'reset')
     for (const stream of streams) stream.reset()

@@ -56,14 +56,14 @@ describe('a node under connection attacks', () => {
     siege = await Siege.start()
   })
   after(async () => await siege[Symbol.asyncDispose]())
-  afterEach(async () => await siege.lift())
+  afterEach(async () => await siege.endAttack())
 
   for (const { name, agent, attack } of IDENTITIES) {
     it(`survives a peer whose identify response contains ${name}`, async () => {
-      const host = await siege.stranger(agent === undefined ? {} : { agent })
+      const host = await siege.unconnectedAttacker(agent === undefined ? {} : { agent })
       await attack(host)
       await host.connect(siege.node.address)
-      await siege.unharmed()
+      await siege.assertUnharmed()
       const seen = (await siege.node.peers()).filter(({ peerId }) => peerId === host.peerId)
       assert.ok(seen.length <= 1)
       assert.ok(JSON.parse(JSON.stringify(seen)))
@@ -83,24 +83,24 @@ describe('a node under connection attacks', () => {
     }
     for (let i = 0; i < 500; i++) host.host.services.pubsub.subscribe(`/topic/${i}/${'x'.repeat(200)}`)
     for (let i = 0; i < 200; i++) await host.host.services.pubsub.publish(`/topic/${i}`, garbage(1_000 + i))
-    await siege.unharmed()
+    await siege.assertUnharmed()
     for (const stream of streams) stream.reset()
   })
 
   it('survives an oversized message on the announcement topic', async () => {
     const host = await siege.attacker()
     await host.publish(TOPIC, new Uint8Array(2 * 1024 * 1024))
-    await siege.unharmed()
+    await siege.assertUnharmed()
     // The sender is now ignored on the topic, but other peers are not.
     const honest = await HostileProvider.on(await siege.attacker())
-    await honest.announce(await honest.state([pageOf([rawEntry('fine/one.txt')])]))
+    await honest.announce(await honest.signStatement([pageOf([rawEntry('fine/one.txt')])]))
     await eventually(async () => (await siege.node.status()).catalogue.entries === 3)
     await honest.withdraw()
   })
 
   it('keeps at most four connections per peer', async () => {
     const host = await siege.attacker()
-    await siege.counted('connections', { 'too-many-of-peer': 16 }, async () => {
+    await siege.expectCounts('connections', { 'too-many-of-peer': 16 }, async () => {
       for (let i = 0; i < 19; i++) await host.connectAgain().catch(() => undefined)
     })
     await eventually(() => host.host.getConnections().length === 4)
@@ -116,10 +116,10 @@ describe('a node under connection attacks', () => {
         const dial = () => host.dial(multiaddr(siege.node.address), { force: true })
         for (let j = 0; j < 4; j++) await eventually(dial)
       }
-      const newcomer = await siege.stranger()
+      const newcomer = await siege.unconnectedAttacker()
       await eventually(() => newcomer.connect(siege.node.address))
       await siege.link(newcomer)
-      await siege.unharmed()
+      await siege.assertUnharmed()
       assert.ok(((await siege.counts('connections')).idle ?? 0) >= 320 - MAX_GUARDED_CONNECTIONS)
     } finally {
       await Promise.all(crowd.map(host => host.stop()))
@@ -127,7 +127,7 @@ describe('a node under connection attacks', () => {
   })
 
   it('survives a peer that connects, sends a hello and disconnects fifty times', async () => {
-    const host = await siege.stranger()
+    const host = await siege.unconnectedAttacker()
     for (let i = 0; i < 50; i++) {
       await eventually(() => host.connect(siege.node.address))
       await siege.link(host)
@@ -146,7 +146,7 @@ describe('a node under connection attacks', () => {
         await sleep(600)
       }
       await sleep(1_000)
-      const newcomer = await siege.stranger()
+      const newcomer = await siege.unconnectedAttacker()
       await newcomer.connect(siege.node.address)
       await siege.link(newcomer)
     } finally {
@@ -169,9 +169,9 @@ describe('a node under connection attacks', () => {
     const stalling = await HostileProvider.on(host)
     stalling.onList = () => new Promise(() => {})
     await host.serve(FILE, () => new Promise(() => {}))
-    const { envelope } = await stalling.state([pageOf([rawEntry('never/comes.txt')])])
+    const { envelope } = await stalling.signStatement([pageOf([rawEntry('never/comes.txt')])])
     await stalling.push([envelope])
-    await eventually(() => stalling.asked > 0)
+    await eventually(() => stalling.requestCount > 0)
     const cid = 'bafkreidgvpkjawlxz6sffxzwgooowe5yt7i6wsyg236mfoks77nywkptdq'
     const got = other.node.get({
       target: `p2p:${cid}?p=${host.address}`,

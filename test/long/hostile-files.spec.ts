@@ -14,19 +14,19 @@ import { eventually } from '../../src/testnet/index.ts'
 import { decodeFileMessage, type FileMessage, type FileResponse } from '../../src/wire/file-message.ts'
 import { cidToBytes } from '../../src/wire/ids.ts'
 import {
-  answerHonestly,
   BAD_NAMES,
   BAD_REQUESTS,
   BAD_SERVERS,
   blocks,
-  endless,
   HOUR_MS,
-  type Lie,
+  type HostileHandler,
+  hugeFile,
   MIB,
-  type Offer,
-  offered,
   on,
+  randomServedFile,
   request,
+  respondHonestly,
+  type ServedFile,
   UNKNOWN
 } from '../network/hostile-file-cases.ts'
 import { FILE, Siege } from '../network/siege.ts'
@@ -42,15 +42,15 @@ describe('a node that serves files to hostile clients', () => {
     root = (await siege.node.shares())[0]!.cid!
   })
   after(async () => await siege[Symbol.asyncDispose]())
-  afterEach(async () => await siege.lift())
+  afterEach(async () => await siege.endAttack())
 
   for (const { name, counts, strikes, deaf = false, bytes } of BAD_REQUESTS) {
     it(`resets a stream for ${name}${strikes > 0 ? ', with a strike' : ''}`, async () => {
       const host = await siege.attacker()
       const stream = await host.open(FILE)
       if (deaf) stream.stopReading()
-      await siege.counted('links', { 'strike-malformed': strikes }, async () =>
-        siege.counted('files', counts, async () => {
+      await siege.expectCounts('links', { 'strike-malformed': strikes }, async () =>
+        siege.expectCounts('files', counts, async () => {
           for (const part of bytes(root)) stream.send(part)
         })
       )
@@ -125,7 +125,7 @@ describe('a node that serves files to hostile clients', () => {
       await turn()
     }
     for (const stream of streams) stream.send(blocks(1_000, root, 0, 1))
-    await siege.unharmed()
+    await siege.assertUnharmed()
     // 96 MiB is the memory bound for all transfers together; the peers requested 1,400 MiB.
     await eventually(() => assert.ok(heldMiB() - before < 96, `${Math.round(heldMiB() - before)} MiB`))
   })
@@ -160,7 +160,7 @@ describe('a node that serves files to hostile clients', () => {
         await sleep(20)
       }
     })()
-    await siege.unharmed()
+    await siege.assertUnharmed()
     dripping.abort()
     await drip
   })
@@ -172,7 +172,7 @@ describe('a node that serves files to hostile clients', () => {
     const first = await host.open(FILE, connection)
     const others = Array.from({ length: 999 }, () => host.open(FILE, connection))
     const opened = await Promise.allSettled(others)
-    await siege.unharmed()
+    await siege.assertUnharmed()
     const streams = opened.flatMap(result => (result.status === 'fulfilled' ? [result.value] : []))
     await eventually(() => streams.filter(({ stream }) => stream.status === 'open').length <= 3)
     first.send(blocks(1, root, 1))
@@ -186,15 +186,15 @@ describe('a node that fetches files from hostile servers', () => {
     siege = await Siege.start()
   })
   after(async () => await siege[Symbol.asyncDispose]())
-  afterEach(async () => await siege.lift())
+  afterEach(async () => await siege.endAttack())
 
   /** Starts a hostile host that serves `offer`. It responds honestly to any request that `lie` does not handle. */
-  async function server(offer: Offer, lie: Lie = () => false): Promise<HostileHost> {
+  async function server(offer: ServedFile, lie: HostileHandler = () => false): Promise<HostileHost> {
     const host = await siege.attacker()
     await host.serve(FILE, async stream => {
       for (let frame = await stream.frame(); frame !== undefined; frame = await stream.frame()) {
         const message = decodeFileMessage(frame)
-        if (!(await lie(message, stream, offer))) answerHonestly(message, stream, offer)
+        if (!(await lie(message, stream, offer))) respondHonestly(message, stream, offer)
       }
       await stream.close()
     })
@@ -206,12 +206,12 @@ describe('a node that fetches files from hostile servers', () => {
 
   for (const [i, { name, state, strikes = 0, lie }] of BAD_SERVERS.entries()) {
     it(`drops a source that ${name}`, async () => {
-      const offer = offered(3 * MIB - 5, 100 + i)
+      const offer = randomServedFile(3 * MIB - 5, 100 + i)
       const host = await server(offer, lie)
       const { root } = offer.manifest
       const target = linkTo(root, host)
       const download = async () => (await siege.node.downloads()).find(({ cid }) => cid === root)
-      await siege.counted('links', { 'strike-malformed': strikes }, async () => {
+      await siege.expectCounts('links', { 'strike-malformed': strikes }, async () => {
         const controller = new AbortController()
         const got = assert.rejects(
           siege.node.get({ target, timeoutMs: HOUR_MS }, { signal: controller.signal })
@@ -238,7 +238,7 @@ describe('a node that fetches files from hostile servers', () => {
   }
 
   it('downloads a file from the honest source when a lying source also serves it', async () => {
-    const offer = offered(5 * MIB, 7)
+    const offer = randomServedFile(5 * MIB, 7)
     const path = join(siege.honest.folder, 'wanted.bin')
     await writeFile(path, offer.bytes)
     await siege.honest.share(path)
@@ -251,10 +251,10 @@ describe('a node that fetches files from hostile servers', () => {
   })
 
   it('fails early with a disk error if the manifest describes a file too large for any disk', async () => {
-    const { root, nodes } = endless()
+    const { root, nodes } = hugeFile()
     let sent = 0
     const host = await server(
-      offered(1, 1),
+      randomServedFile(1, 1),
       on('get-manifest', async (stream, { id }) => {
         for (const node of nodes()) {
           if (stream.stream.writeStatus !== 'writable') return
@@ -273,7 +273,7 @@ describe('a node that fetches files from hostile servers', () => {
   })
 
   it('requests blocks from another source when one does not respond', async () => {
-    const offer = offered(2 * MIB, 8)
+    const offer = randomServedFile(2 * MIB, 8)
     const silent = await server(offer, message => message.type === 'get-blocks')
     const helpful = await server(offer)
     const target = `${linkTo(offer.manifest.root, silent)}&p=${helpful.address}`
@@ -283,14 +283,14 @@ describe('a node that fetches files from hostile servers', () => {
 
   for (const name of BAD_NAMES) {
     it(`saves a file named ${printable(name)} in the downloads folder under a safe name`, async () => {
-      const offer = offered(100, name.length + name.charCodeAt(0))
+      const offer = randomServedFile(100, name.length + name.charCodeAt(0))
       const host = await server(offer)
       const provider = await HostileProvider.on(host)
       const entry = rawEntry(`loot/${name}`, {
         cid: Uint8Array.from(cidToBytes(offer.manifest.root)),
         size: 5
       })
-      const { envelope } = await provider.state([pageOf([entry])])
+      const { envelope } = await provider.signStatement([pageOf([entry])])
       await provider.push([envelope])
       await eventually(async () => (await siege.node.search({ text: 'loot', limit: 1 })).hits.length === 1)
       const { path } = await siege.node.get({ target: '1' })
@@ -303,7 +303,7 @@ describe('a node that fetches files from hostile servers', () => {
   }
 
   it("saves a file in the downloads folder even if the link's name is a path traversal", async () => {
-    const offer = offered(100, 9)
+    const offer = randomServedFile(100, 9)
     const host = await server(offer)
     const { path } = await siege.node.get({ target: linkTo(offer.manifest.root, host, '../../etc/passwd') })
     assert.equal(dirname(path), join(siege.node.folder, 'downloads'))

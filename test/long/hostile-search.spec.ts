@@ -35,13 +35,13 @@ describe('a search link with a hostile peer', () => {
     siege = await Siege.start()
   })
   after(async () => await siege[Symbol.asyncDispose]())
-  afterEach(async () => await siege.lift())
+  afterEach(async () => await siege.endAttack())
 
   for (const { name, bytes } of NO_HELLO) {
     it(`is reset with a strike if it opens with ${name}`, async () => {
       const host = await siege.attacker()
       const stream = await host.open(SEARCH)
-      await siege.counted('links', { 'strike-malformed': 1 }, async () => stream.send(bytes()))
+      await siege.expectCounts('links', { 'strike-malformed': 1 }, async () => stream.send(bytes()))
       assert.equal(await stream.ended, 'reset')
       assert.equal(await siege.isNeighbour(host), false)
     })
@@ -50,7 +50,7 @@ describe('a search link with a hostile peer', () => {
   for (const { name, bytes } of MALFORMED) {
     it(`is reset with a strike after ${name}`, async () => {
       const { host, link } = await siege.neighbour()
-      await siege.counted('links', { 'strike-malformed': 1, 'link-malformed': 1 }, async () =>
+      await siege.expectCounts('links', { 'strike-malformed': 1, 'link-malformed': 1 }, async () =>
         link.send(bytes())
       )
       assert.equal(await link.ended, 'reset')
@@ -61,8 +61,8 @@ describe('a search link with a hostile peer', () => {
   it('drops a query of nine words without forwarding it, and counts a strike', async () => {
     const { link } = await siege.neighbour()
     const before = await siege.counts('search', siege.honest)
-    await siege.counted('links', { 'strike-malformed': 1 }, async () =>
-      siege.counted('search', { 'too-many-words': 1 }, async () =>
+    await siege.expectCounts('links', { 'strike-malformed': 1 }, async () =>
+      siege.expectCounts('search', { 'too-many-words': 1 }, async () =>
         link.sendFrame(query({ text: text('a b c d e f g h i'), ttl: 7, budget: 100 }))
       )
     )
@@ -71,7 +71,7 @@ describe('a search link with a hostile peer', () => {
 
   it('counts an unparsable query as unreadable, and keeps the neighbour', async () => {
     const { host, link } = await siege.neighbour()
-    await siege.counted('search', { 'query-unreadable': 1 }, async () =>
+    await siege.expectCounts('search', { 'query-unreadable': 1 }, async () =>
       link.sendFrame(query({ text: text('size:huge') }))
     )
     assert.ok(await siege.isNeighbour(host))
@@ -81,7 +81,7 @@ describe('a search link with a hostile peer', () => {
     const { host, link } = await siege.neighbour()
     const id = 'ab'.repeat(16)
     const emptyReport = { nodes: 1, queries: 0, answers: 1, bytes: 1, duplicates: 0, truncated: false }
-    await siege.counted(
+    await siege.expectCounts(
       'search',
       { 'unknown-query': 1, 'unasked-report': 1, 'unasked-cancel': 1 },
       async () => {
@@ -100,7 +100,7 @@ describe('a search link with a hostile peer', () => {
     // With ttl 1, the query is not forwarded.
     const asked = nonce()
     other.link.sendFrame(query({ nonce: asked }))
-    await siege.counted('search', { 'unasked-hits': 1 }, async () => {
+    await siege.expectCounts('search', { 'unasked-hits': 1 }, async () => {
       await nextOf(other.link, 'hits')
       link.sendFrame(hitsFrame([hit('made/up')], queryId(asked, 'besieged')))
     })
@@ -110,7 +110,7 @@ describe('a search link with a hostile peer', () => {
     const { link } = await siege.neighbour()
     const outcome = siege.node.search({ text: 'flood', limit: 1_000 })
     const { id } = await nextOf(link, 'query')
-    await siege.counted('search', { 'hit-limit': 50 }, async () => {
+    await siege.expectCounts('search', { 'hit-limit': 50 }, async () => {
       for (let frame = 0; frame < 5; frame++) {
         link.sendFrame(
           hitsFrame(
@@ -129,7 +129,7 @@ describe('a search link with a hostile peer', () => {
     const outcome = siege.node.search({ text: 'flood', limit: 1_000 })
     const { id } = await nextOf(link, 'query')
     const long = `${'x'.repeat(250)}/`.repeat(15)
-    await siege.counted('search', { 'hit-limit': 15 }, async () => {
+    await siege.expectCounts('search', { 'hit-limit': 15 }, async () => {
       for (const frame of [0, 1])
         link.sendFrame(
           hitsFrame(
@@ -147,7 +147,7 @@ describe('a search link with a hostile peer', () => {
     const outcome = siege.node.search({ text: 'rare', ttl: 1 })
     const { id } = await nextOf(link, 'query')
     const self = peerIdFromString(siege.node.peerId).toMultihash().bytes
-    await siege.counted('search', { 'hit-not-matching': 1 }, async () => {
+    await siege.expectCounts('search', { 'hit-not-matching': 1 }, async () => {
       link.sendFrame(
         hitsFrame(
           [
@@ -179,7 +179,7 @@ describe('a search link with a hostile peer', () => {
       duplicates: most,
       truncated: false
     }
-    await siege.counted('search', { 'unasked-report': 1 }, async () => {
+    await siege.expectCounts('search', { 'unasked-report': 1 }, async () => {
       link.sendFrame(encodeSearchMessage({ type: 'report', id: asked.id, ...inflatedReport }))
       link.sendFrame(encodeSearchMessage({ type: 'report', id: asked.id, ...inflatedReport }))
     })
@@ -191,7 +191,7 @@ describe('a search link with a hostile peer', () => {
   it('responds to a query only once, however often it is replayed', async () => {
     const { host, link } = await siege.neighbour()
     const again = query()
-    await siege.counted('search', { duplicate: 499, 'query-answered': 1 }, async () => {
+    await siege.expectCounts('search', { duplicate: 499, 'query-answered': 1 }, async () => {
       for (let i = 0; i < 500; i++) link.sendFrame(again)
     })
     assert.ok(await siege.isNeighbour(host))
@@ -203,12 +203,12 @@ describe('a search link with a hostile peer', () => {
     const droppedBefore = (await siege.counts('search'))['over-rate'] ?? 0
     // Enough queries that even a busy machine reads them faster than the limit refills (512/s).
     for (let i = 0; i < 10_000; i++) link.sendFrame(query({ text: text('nothing') }))
-    await siege.unharmed()
+    await siege.assertUnharmed()
     await eventually(async () => ((await siege.counts('search'))['over-rate'] ?? 0) > droppedBefore)
     assert.deepEqual((await siege.counts('links'))['strike-flooding'] ?? 0, before['strike-flooding'] ?? 0)
     assert.ok(await siege.isNeighbour(host))
     // 41 x 513 is just above four times 512/s for 10 s.
-    await siege.counted('links', { 'strike-flooding': 1 }, async () => {
+    await siege.expectCounts('links', { 'strike-flooding': 1 }, async () => {
       for (let i = 0; i < 41; i++) link.sendFrame(query({ ttl: 7, budget: 512 }))
     })
     assert.ok(await siege.isNeighbour(host))
@@ -220,12 +220,12 @@ describe('a search link with a hostile peer', () => {
     const pages = Array.from({ length: 24 }, (_, page) =>
       pageOf(Array.from({ length: 256 }, (_, i) => rawEntry(`common alpha beta ${page} ${i}.txt`)))
     )
-    await provider.push([(await provider.state(pages)).envelope])
+    await provider.push([(await provider.signStatement(pages)).envelope])
     await eventually(async () => (await siege.node.status()).catalogue.entries > 6_000)
     const before = (await siege.counts('search'))['no-time'] ?? 0
     // Each query scans 5,000 entries and matches none.
     for (let i = 0; i < 500; i++) link.sendFrame(query({ text: text('"beta alpha"') }))
-    await siege.unharmed()
+    await siege.assertUnharmed()
     await eventually(async () => ((await siege.counts('search'))['no-time'] ?? 0) > before + 100)
     assert.ok(await siege.isNeighbour(host))
     await provider.withdraw()
@@ -262,7 +262,7 @@ describe('a search link with a hostile peer', () => {
     await eventually(async () => (await siege.node.status()).catalogue.entries >= 82)
     const { host, link } = await siege.neighbour()
     link.stopReading()
-    await siege.counted('links', { 'link-stalled': 1 }, async () => {
+    await siege.expectCounts('links', { 'link-stalled': 1 }, async () => {
       for (let i = 0; i < 200; i++) link.sendFrame(query({ text: text('txt') }))
     })
     assert.equal(await siege.isNeighbour(host), false)
@@ -277,11 +277,11 @@ describe("a node's peer bans and neighbour limit", () => {
     siege = await Siege.start({ clock: { now: () => Date.now() + laterMs } })
   })
   after(async () => await siege[Symbol.asyncDispose]())
-  afterEach(async () => await siege.lift())
+  afterEach(async () => await siege.endAttack())
 
   it('bans a peer from all protocols for ten minutes at its third strike', async () => {
     const host = await siege.attacker()
-    await siege.counted('links', { 'strike-malformed': 3 }, async () => {
+    await siege.expectCounts('links', { 'strike-malformed': 3 }, async () => {
       for (let i = 0; i < 3; i++) {
         const link = await siege.link(host)
         link.sendFrame(garbage(100))
@@ -301,12 +301,12 @@ describe("a node's peer bans and neighbour limit", () => {
 
   it('disconnects a neighbour at its third flooding strike, and keeps serving the honest neighbour', async () => {
     const { host, link } = await siege.neighbour()
-    await siege.counted('links', { 'strike-flooding': 3 }, async () => {
+    await siege.expectCounts('links', { 'strike-flooding': 3 }, async () => {
       // 40 x 513 is just above four times 512/s for 10 s.
       for (let i = 0; i < 3 * 40; i++) link.sendFrame(query({ ttl: 7, budget: 512 }))
     })
     await eventually(() => !host.isConnected(), { what: 'the end of the connection' })
-    await siege.unharmed()
+    await siege.assertUnharmed()
   })
 
   it('counts the strikes of all protocols together', async () => {
@@ -325,7 +325,7 @@ describe("a node's peer bans and neighbour limit", () => {
     assert.equal((await siege.node.status()).neighbours, 32)
     const late = await siege.attacker()
     const link = await late.open(SEARCH)
-    await siege.counted('links', { 'refused-full': 1 }, async () => link.sendFrame(HELLO))
+    await siege.expectCounts('links', { 'refused-full': 1 }, async () => link.sendFrame(HELLO))
     const refused = await nextOf(link, 'refused')
     assert.equal(refused.reason, 'full')
     assert.deepEqual(refused.addresses, [siege.honest.address])

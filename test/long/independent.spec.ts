@@ -86,7 +86,7 @@ describe('a client that was written from the specification alone', () => {
     const [ann, bob] = [net.node(0), net.node(1)]
     await ann.addValues('temperature', ['20.5', '-3'])
     assert.deepEqual(
-      await client.figures(ann.address, 'temperature'),
+      await client.valueSummaries(ann.address, 'temperature'),
       new Map([
         [ann.peerId, { values: 2, sum: '17.5' }],
         [bob.peerId, { values: 0, sum: '' }]
@@ -99,8 +99,8 @@ describe('a client that was written from the specification alone', () => {
     await using client = await IndependentClient.start(tls(), await generateKeyPair('Ed25519'))
     const node = net.node(0)
     const beach = dagOf(Buffer.from('sand'))
-    await client.offer({ 'Summer Tour/beach.txt': beach }, Date.UTC(2026, 5, 1))
-    await client.tell(node.address)
+    await client.share({ 'Summer Tour/beach.txt': beach }, Date.UTC(2026, 5, 1))
+    await client.pushHead(node.address)
     await net.caughtUp(1)
     const { hits } = await node.search('beach')
     assert.deepEqual(
@@ -111,7 +111,7 @@ describe('a client that was written from the specification alone', () => {
     assert.equal(await readFile(path, 'utf8'), 'sand')
     // A catalog of several pages, announced on the pubsub topic.
     const many = Array.from({ length: 700 }, (_, i) => [`many/${i}.txt`, dagOf(Buffer.from(`file ${i}`))])
-    await client.offer(Object.fromEntries(many), Date.UTC(2026, 5, 1))
+    await client.share(Object.fromEntries(many), Date.UTC(2026, 5, 1))
     await client.publish()
     // 700 entries, plus the file that the node has downloaded.
     await net.caughtUp(701)
@@ -169,7 +169,7 @@ describe('a client that was written from the specification alone', () => {
     it(`serves a file whose block list spans several DAG nodes, over ${name}`, async () => {
       await using net = await oneNode()
       await using peer = await IndependentPeer.start(encrypter)
-      peer.offer(LARGE.file)
+      peer.share(LARGE.file)
       const target = `p2p:${LARGE.file.cid}?p=${encodeURIComponent(peer.address)}`
       const controller = new AbortController()
       const onProgress = ({ bytesDone, size }: Download): void => {
@@ -192,7 +192,7 @@ describe('a client that was written from the specification alone', () => {
       for (const size of SIZES) {
         const bytes = randomBytes(size)
         const file = dagOf(bytes)
-        peer.offer(file)
+        peer.share(file)
         const target = `p2p:${file.cid}?p=${encodeURIComponent(peer.address)}`
         const { path, state } = await net.node(0).get({ target, timeoutMs: 10_000 })
         assert.equal(state, 'done')
@@ -207,7 +207,7 @@ describe('a client that was written from the specification alone', () => {
       const names = Array.from({ length: 200 }, (_, i) => `${String(i).padStart(3, '0')}.txt`)
       const files = Object.fromEntries(names.map(each => [each, dagOf(Buffer.from(`the file ${each}`))]))
       const folder = folderOf(files)
-      for (const file of [folder, ...Object.values(files)]) peer.offer(file)
+      for (const file of [folder, ...Object.values(files)]) peer.share(file)
       const target = `p2p:${folder.cid}?p=${encodeURIComponent(peer.address)}`
       const { path, state } = await net.node(0).get({ target, timeoutMs: 10_000 })
       assert.equal(state, 'done')

@@ -14,7 +14,7 @@ describe('the package', () => {
     const { stdout } = await npm('pack', `git+file://${ROOT}`)
     // The tarball's name is the last line, after the output of the package's scripts.
     await npm('install', '--omit=dev', `./${stdout.trimEnd().split('\n').at(-1)}`)
-    await installed.works()
+    await installed.assertWorks()
   })
 
   it('works when installed globally from git and then reinstalled', async () => {
@@ -23,6 +23,6 @@ describe('the package', () => {
     const args = ['install', '-g', '--prefer-offline', `--prefix=${prefix}`, `git+file://${ROOT}`]
     for (let i = 0; i < 2; i++) await promisify(execFile)('npm', args, { cwd: installed.folder })
     await symlink(join(prefix, 'lib/node_modules'), join(installed.folder, 'node_modules'))
-    await installed.works()
+    await installed.assertWorks()
   })
 })

@@ -3,7 +3,7 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
 import { eventually, type ProcessNode } from '../../src/testnet/index.ts'
-import { findsAndFetches, HomeNodes, isReachable } from '../network/home-nodes.ts'
+import { findsAndFetches, HomeNodes, waitUntilReachable } from '../network/home-nodes.ts'
 import { codeOf, internetHomes, whyNoHomes } from '../network/internet-homes.ts'
 import { moveMachine, restartRouter } from '../network/network-changes.ts'
 import { sha256Of, writeNoise } from '../support/noise-file.ts'
@@ -181,7 +181,7 @@ describe(`members in two homes with a public founder${whyNoHomes ? ` (skipped: $
     assert.equal((await server.group.invite('spare')).isLocalOnly, undefined)
     const member = async (home: number, name: string) => {
       const node = await net.start({ home }, name, undefined, { join: await invite(server, name) })
-      await isReachable(node)
+      await waitUntilReachable(node)
       return node
     }
     const ana = await member(0, 'ana')

@@ -3,7 +3,7 @@ import { rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { eventually } from '../../src/testnet/index.ts'
 import { HOLDER } from '../network/backup-nodes.ts'
-import { findOneAnother, ifLan, LanNodes, skipWithoutLan } from '../network/lan-nodes.ts'
+import { ifLan, LanNodes, skipWithoutLan, untilNeighbours } from '../network/lan-nodes.ts'
 import { perTest } from '../support/per-test.ts'
 import { rights, warnings } from '../system/lan-rights.ts'
 
@@ -29,7 +29,7 @@ describe(`trusted networks${ifLan}`, function () {
       net.start(0, HOLDER),
       net.start(1, { ...HOLDER, trustLan: ['any'] })
     ])
-    await findOneAnother(owner, guest)
+    await untilNeighbours(owner, guest)
     assert.deepEqual(await rights(owner, guest), [false, false, false])
     const saved = join(owner.folder, 'data/networks.json')
     await owner.stop()
@@ -38,7 +38,7 @@ describe(`trusted networks${ifLan}`, function () {
     await rm(saved)
     await rm(join(owner.folder, 'data/witnesses'), { recursive: true })
     owner = await net.start(0, HOLDER)
-    await findOneAnother(owner, guest)
+    await untilNeighbours(owner, guest)
     assert.match(await warnings(owner), /public network 11.77.0.0\/24 is trusted/)
     assert.partialDeepStrictEqual((await owner.status()).warningDetails, [
       { reason: 'public-network-trusted' }

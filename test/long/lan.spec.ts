@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict'
 import { eventually } from '../../src/testnet/index.ts'
 import {
-  findOneAnother,
-  finds,
+  assertDiscovery,
+  assertFindsFile,
   ifLan,
   joinedAt,
   LanNodes,
-  loseOneAnother,
-  meet,
-  NOTICE_MS,
-  skipWithoutLan
+  LOSS_DETECTION_MS,
+  skipWithoutLan,
+  untilDisconnected,
+  untilNeighbours
 } from '../network/lan-nodes.ts'
 import { perTest } from '../support/per-test.ts'
 
@@ -23,17 +23,17 @@ describe(`two nodes on a LAN whose cable is pulled${ifLan}`, () => {
   it('are neighbours again once the cable is plugged back in', async () => {
     const net = test.use(await LanNodes.create())
     const [first, second] = [await net.start(0), await net.start(1)]
-    await findOneAnother(first, second)
+    await untilNeighbours(first, second)
     await net.lan.cable(1, 'down')
     const pulledAt = Date.now()
-    await loseOneAnother(first, second)
+    await untilDisconnected(first, second)
     console.log(`      both noticed the loss after ${Date.now() - pulledAt} ms`)
     await eventually(() => Date.now() - pulledAt > OUTAGE_MS, { within: OUTAGE_MS + 1_000 })
     await net.lan.cable(1, 'up')
     const pluggedAt = Date.now()
-    await findOneAnother(first, second)
+    await untilNeighbours(first, second)
     console.log(`      neighbours again ${Date.now() - pluggedAt} ms after the plug`)
-    await finds(first, second)
+    await assertFindsFile(first, second)
   })
 })
 
@@ -45,27 +45,30 @@ describe(`two nodes on a LAN without bootstrap addresses${ifLan}`, () => {
   it('discover each other without DHCP, using link-local 169.254 addresses', async () => {
     const own = ['169.254.3.1/16', '169.254.9.2/16']
     const net = test.use(await LanNodes.create({ addresses: host => own.slice(host, host + 1) }))
-    await meet(net, /^\/ip4\/169\.254\.3\.1\/tcp\//)
+    await assertDiscovery(net, /^\/ip4\/169\.254\.3\.1\/tcp\//)
   })
 
   it('discover each other on an IPv6-only LAN', async () => {
     const net = test.use(await LanNodes.create({ addresses: host => [`fd77::${host + 1}/64`] }))
     // The address includes a zone if the second node dialled.
-    await meet(net, /^\/ip6(zone\/eth0\/ip6)?\/(fe80:|fd77::1\/)/)
+    await assertDiscovery(net, /^\/ip6(zone\/eth0\/ip6)?\/(fe80:|fd77::1\/)/)
   })
 
   it('rediscover each other after both are killed and restarted in turn with their saved state', async () => {
     const net = test.use(await LanNodes.create())
     const first = await net.start(0)
     const second = await net.start(1)
-    await findOneAnother(first, second)
+    await untilNeighbours(first, second)
     await first.kill()
-    await eventually(() => joinedAt(second, first) === undefined, { within: NOTICE_MS, what: 'the loss' })
+    await eventually(() => joinedAt(second, first) === undefined, {
+      within: LOSS_DETECTION_MS,
+      what: 'the loss'
+    })
     await second.kill()
     const again = await net.start(1)
     assert.deepEqual(await again.peers(), [])
     const late = await net.start(0)
-    await findOneAnother(again, late)
-    await finds(late, again)
+    await untilNeighbours(again, late)
+    await assertFindsFile(late, again)
   })
 })

@@ -12,7 +12,7 @@ import { MovedPeers } from '../../src/adapters/libp2p/host/moved-peers.ts'
 import { OwnAddresses } from '../../src/adapters/libp2p/host/own-addresses.ts'
 import { directTls } from '../../src/adapters/tls/index.ts'
 import { eventually } from '../../src/testnet/index.ts'
-import { findOneAnother, ifLan, LanNodes, skipWithoutLan } from '../network/lan-nodes.ts'
+import { ifLan, LanNodes, skipWithoutLan, untilNeighbours } from '../network/lan-nodes.ts'
 import { perTest } from '../support/per-test.ts'
 
 describe('a node whose machine moves from Wi-Fi to a cable', () => {
@@ -45,7 +45,7 @@ describe('a node whose machine moves from Wi-Fi to a cable', () => {
     const other = await ann.dial(ipv6 as never, { force: true })
     let own = new Set(['127.0.0.1', '::1'])
     const moved = Promise.withResolvers<void>()
-    const options = { host: ann, onNew: moved.resolve, onError: moved.reject, current: () => own }
+    const options = { host: ann, onAddressAdded: moved.resolve, onError: moved.reject, current: () => own }
     const addresses = new OwnAddresses(options)
     test.use({ [Symbol.asyncDispose]: async () => addresses.stop() })
     await addresses.start()
@@ -81,7 +81,7 @@ describe(`a node that gets a public address while it runs${ifLan}`, function () 
   it('announces the new address and reports itself as public', async () => {
     const net = test.use(await LanNodes.create())
     const [first, second] = [await net.start(0), await net.start(1)]
-    await findOneAnother(first, second)
+    await untilNeighbours(first, second)
     await net.lan.ip(0, 'address', 'add', '11.77.0.1/24', 'dev', 'eth0')
     const isAnnounced = async (): Promise<void> => {
       const { addresses, reachability } = await first.status()

@@ -8,8 +8,8 @@ import {
   findsAndFetches,
   HomeNodes,
   ifRouters,
-  isReachable,
-  skipWithoutRouters
+  skipWithoutRouters,
+  waitUntilReachable
 } from '../network/home-nodes.ts'
 import { sha256Of, writeNoise } from '../support/noise-file.ts'
 
@@ -29,7 +29,7 @@ describe(`two homes behind routers${ifRouters}`, function () {
       net.start({ home: 0 }, 'ana', server),
       net.start({ home: 1 }, 'ben', server)
     ])
-    await Promise.all([ana, ben].map(isReachable))
+    await Promise.all([ana, ben].map(waitUntilReachable))
     await findsAndFetches(ben, ana, FILE_BYTES)
     assert.match((await ben.peers()).find(({ peerId }) => peerId === ana.peerId)?.address ?? '', /webrtc/)
   })
@@ -48,7 +48,7 @@ describe(`two homes behind routers${ifRouters}`, function () {
       net.start({ home: 0 }, 'ana', server),
       net.start({ home: 1 }, 'ben', server)
     ])
-    await Promise.all([ana, ben].map(isReachable))
+    await Promise.all([ana, ben].map(waitUntilReachable))
     assert.equal(await sha256Of((await ben.get({ target: link, timeoutMs: 20_000 })).path), sum)
   })
 })

@@ -10,8 +10,8 @@ import {
   findsAndFetches,
   HomeNodes,
   ifRouters,
-  isReachable,
-  skipWithoutRouters
+  skipWithoutRouters,
+  waitUntilReachable
 } from '../network/home-nodes.ts'
 import { sha256Of, writeNoise } from '../support/noise-file.ts'
 
@@ -34,7 +34,7 @@ async function start(net: HomeNodes, relay: Partial<DaemonOptions> = {}): Promis
     net.start({ home: 0, hasWebRtc: false }, 'ana', server),
     net.start({ home: 1, hasWebRtc: false }, 'ben', server)
   ])
-  await Promise.all([ana, ben].map(isReachable))
+  await Promise.all([ana, ben].map(waitUntilReachable))
   return { server, ana, ben }
 }
 
@@ -75,7 +75,7 @@ describe(`TCP hole punching${ifRouters}`, () => {
     await net.internet.renumber(0)
     await net.internet.line(0, 'up')
     const again = await net.start({ home: 0, hasWebRtc: false }, 'ana', server)
-    await isReachable(again)
+    await waitUntilReachable(again)
     await findsAndFetches(ben, again, FILE_BYTES)
     assert.match(await addressOf(again, ben), /11\.2\.0\.2.*punched/)
   })
@@ -87,7 +87,7 @@ describe(`TCP hole punching${ifRouters}`, () => {
     const member = async (name: string, home: number): Promise<ProcessNode> => {
       const node = await net.start({ home, hasWebRtc: false }, name)
       await node.group.join((await server.group.invite(name)).link)
-      await isReachable(node)
+      await waitUntilReachable(node)
       return node
     }
     const [ana, ben] = await Promise.all([member('ana', 0), member('ben', 1)])

@@ -10,7 +10,7 @@ import { join, relative, sep } from 'node:path'
 import { ctrFrom, formatEncryptedLink } from '../../src/encryption/index.ts'
 import type { Download } from '../../src/node/api/api.ts'
 import { eventually, type TestNode, Testnet } from '../../src/testnet/index.ts'
-import { SmallDisk, whyNoDisks } from '../network/torture-disk.ts'
+import { SmallDisk, smallDiskSkipReason } from '../network/torture-disk.ts'
 import { readTree, writeTree } from '../support/file-tree.ts'
 import { perTest } from '../support/per-test.ts'
 import { requires } from '../support/platform.ts'
@@ -195,7 +195,7 @@ describe('a download', () => {
   })
 
   it('waits for its disk instead of writing under the mount point', async function () {
-    const skipReason = await whyNoDisks()
+    const skipReason = await smallDiskSkipReason()
     if (skipReason !== undefined) {
       this.test!.title += ` [skipped: ${skipReason}]`
       this.skip()

@@ -72,11 +72,11 @@ describe('60 real nodes over TCP', () => {
       for (const query of QUERY_CLASSES.flatMap(name => drawQueries(world, name, 5))) {
         const { rows } = new QueryRun(world, query, strategy).run()
         const text = queryText(query.words)
-        const { hits } = await net.node(query.asker).search({ text, ...strategy.session })
+        const { hits } = await net.node(query.requester).search({ text, ...strategy.session })
         assert.deepEqual(
           hits.map(({ name }) => name).sort(),
           rows.map(({ name }) => name).sort(),
-          `${strategy.name}: node ${query.asker} asks for ${text}`
+          `${strategy.name}: node ${query.requester} asks for ${text}`
         )
         found += hits.length
       }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
 import { eventually } from '../../src/testnet/index.ts'
 import { BackupNodes, WITHIN } from '../network/backup-nodes.ts'
-import { SlowLine } from '../support/slow-line.ts'
+import { SlowLink } from '../support/slow-link.ts'
 
 describe('a 128 kbit/s link', () => {
   it('carries a folder download without reconnecting, and a dead peer is still detected', async () => {
@@ -12,7 +12,7 @@ describe('a 128 kbit/s link', () => {
     const ana = await net.start('ana')
     await ana.share(net.path('album'))
     const { cid } = await eventually(() => ana.link(net.path('album')), WITHIN)
-    await using line = await SlowLine.open(ana.address, 16_000)
+    await using line = await SlowLink.open(ana.address, 16_000)
     const ben = await net.start('ben', {}, [{ ...ana, address: `${line.address}/p2p/${ana.peerId}` }])
     const connectedAt = (await ben.peers())[0]?.since
     await ben.get({ target: cid, output: net.path('copy') })

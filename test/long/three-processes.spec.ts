@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import { eventually, ProgramRun } from '../../src/testnet/index.ts'
-import { loopback, Nodes, startsAndDeaths } from '../network/processes.ts'
+import { loopback, Nodes, survivesStartsAndKills } from '../network/processes.ts'
 import { perTest } from '../support/per-test.ts'
 
 describe('nodes in separate processes', () => {
@@ -29,5 +29,5 @@ describe('nodes in separate processes', () => {
   })
 
   it("find and download each other's files when three start in any order, even after the first is killed", () =>
-    startsAndDeaths(test, { count: 3, seed: 3, victims: [0] }))
+    survivesStartsAndKills(test, { count: 3, seed: 3, victims: [0] }))
 })

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { torture } from '../network/torture.ts'
-import { whyNoDisks } from '../network/torture-disk.ts'
+import { smallDiskSkipReason } from '../network/torture-disk.ts'
 
 /**
  * Seeds that together cover every kind of source and disk fault; torture.spec.ts uses other seeds. The seeds of a row run
@@ -16,7 +16,7 @@ describe('a transfer under random faults', () => {
   const diskFaults = new Set<string>()
 
   before(async () => {
-    diskSkipReason = await whyNoDisks()
+    diskSkipReason = await smallDiskSkipReason()
   })
 
   for (const seeds of SEEDS) {

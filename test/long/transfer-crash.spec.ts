@@ -1,7 +1,7 @@
 /**
  * Tests crashes during the transfer of a large file. Only the test that kills the downloader limits the rate.
  */
-import { getterDies, sourceDies, sourceLies } from '../network/transfer-crash.ts'
+import { getterDies, sourceDies, sourceSendsCorruptBlocks } from '../network/transfer-crash.ts'
 import { perTest } from '../support/per-test.ts'
 import { IS_SOAK } from './soak.ts'
 
@@ -16,7 +16,7 @@ describe(`a transfer of ${SIZE_MIB} MiB between processes`, () => {
   it('continues from the other source when one source is killed midway', () => sourceDies(test, SIZE))
 
   it('bans and reports a source that sends corrupt blocks, and ends with the correct file', () =>
-    sourceLies(test, SIZE))
+    sourceSendsCorruptBlocks(test, SIZE))
 
   it('resumes automatically after each of three kill -9, and fetches at most 16 MiB again', async () => {
     const losses = await getterDies(test, SIZE, BYTES_PER_SECOND, [0.3, 0.6, 0.9])

@@ -28,7 +28,7 @@ class Pair implements AsyncDisposable {
   readonly #nodes: SearchNode[]
   readonly links: Libp2pAggregateLinks[]
   /** The messages that each node has received. */
-  readonly heard: AggregateMessage[][] = [[], []]
+  readonly received: AggregateMessage[][] = [[], []]
   broken = 0
 
   private constructor(nodes: SearchNode[]) {
@@ -49,7 +49,7 @@ class Pair implements AsyncDisposable {
     const pair = new Pair(nodes)
     for (const [i, links] of pair.links.entries()) {
       await links.start()
-      links.onMessage((_peer, message) => pair.heard[i]?.push(message))
+      links.onMessage((_peer, message) => pair.received[i]?.push(message))
       links.onBroken(() => pair.broken++)
     }
     await connect(pair.node(0), pair.node(1))
@@ -65,8 +65,8 @@ class Pair implements AsyncDisposable {
     return this.links[from]?.send(this.node(1 - from).id, message) === true
   }
 
-  async hears(i: number, count: number): Promise<void> {
-    await eventually(() => this.heard[i]?.length === count, { what: `${count} messages at ${i}` })
+  async waitForMessages(i: number, count: number): Promise<void> {
+    await eventually(() => this.received[i]?.length === count, { what: `${count} messages at ${i}` })
   }
 
   /** Returns the number of open aggregate streams between the two nodes. */
@@ -92,12 +92,12 @@ describe('aggregate streams', () => {
     await using pair = await Pair.start()
     assert.equal(pair.streams(), 0)
     assert.ok(pair.send(0, QUESTION))
-    await pair.hears(1, 1)
-    assert.deepEqual(pair.heard[1], [QUESTION])
+    await pair.waitForMessages(1, 1)
+    assert.deepEqual(pair.received[1], [QUESTION])
     assert.ok(pair.send(1, DECLINED))
-    await pair.hears(0, 1)
+    await pair.waitForMessages(0, 1)
     for (let i = 0; i < 20; i++) pair.send(i % 2, DECLINED)
-    await Promise.all([pair.hears(0, 11), pair.hears(1, 11)])
+    await Promise.all([pair.waitForMessages(0, 11), pair.waitForMessages(1, 11)])
     assert.deepEqual([pair.opened(0), pair.opened(1), pair.broken], [1, 0, 0])
   })
 
@@ -107,7 +107,7 @@ describe('aggregate streams', () => {
       pair.send(0, DECLINED)
       pair.send(1, QUESTION)
     }
-    await Promise.all([pair.hears(0, 10), pair.hears(1, 10)])
+    await Promise.all([pair.waitForMessages(0, 10), pair.waitForMessages(1, 10)])
     assert.ok(pair.streams() <= 2)
     assert.equal(pair.broken, 0)
   })
@@ -121,7 +121,7 @@ describe('aggregate streams', () => {
     ] as const) {
       pair.send(from, DECLINED)
       pair.send(from, QUESTION)
-      await pair.hears(1 - from, 2 * Math.ceil(count / 2))
+      await pair.waitForMessages(1 - from, 2 * Math.ceil(count / 2))
       await pair.clock.advance(IDLE_MS - 1)
       assert.equal(pair.streams(), 1, 'not yet')
       await pair.clock.advance(1)
@@ -134,22 +134,22 @@ describe('aggregate streams', () => {
     await using pair = await Pair.start()
     pair.send(0, QUESTION)
     await pair.clock.advance(2_500)
-    await pair.hears(1, 1)
-    assert.deepEqual(pair.heard[1], [{ ...QUESTION, timeLeftMs: 6_500 }])
+    await pair.waitForMessages(1, 1)
+    assert.deepEqual(pair.received[1], [{ ...QUESTION, timeLeftMs: 6_500 }])
   })
 
   it('queue up to MAX_QUEUED_MESSAGES messages, and refuse the next', async () => {
     await using pair = await Pair.start()
     for (let i = 0; i < MAX_QUEUED_MESSAGES; i++) assert.ok(pair.send(0, DECLINED))
     assert.ok(!pair.send(0, DECLINED))
-    await pair.hears(1, MAX_QUEUED_MESSAGES)
+    await pair.waitForMessages(1, MAX_QUEUED_MESSAGES)
     assert.ok(pair.send(0, DECLINED))
   })
 
   it('close with the neighbour link, and refuse further messages', async () => {
     await using pair = await Pair.start()
     pair.send(0, DECLINED)
-    await pair.hears(1, 1)
+    await pair.waitForMessages(1, 1)
     pair.node(0).links.close(pair.node(1).id)
     await eventually(() => pair.streams() === 0)
     assert.ok(!pair.send(0, DECLINED))
@@ -158,14 +158,14 @@ describe('aggregate streams', () => {
   it('notify both sides when they break, and reopen for the next message', async () => {
     await using pair = await Pair.start()
     pair.send(0, QUESTION)
-    await pair.hears(1, 1)
+    await pair.waitForMessages(1, 1)
     for (const { streams } of pair.node(1).host.getConnections()) {
       for (const stream of streams)
         if (stream.protocol === AGGREGATE_PROTOCOL) stream.abort(new Error('test'))
     }
     await eventually(() => pair.broken === 2)
     pair.send(0, QUESTION)
-    await pair.hears(1, 2)
+    await pair.waitForMessages(1, 2)
     assert.equal(pair.opened(0), 2)
   })
 })

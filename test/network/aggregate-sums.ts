@@ -9,7 +9,7 @@ import { eventually, line, Testnet } from '../../src/testnet/index.ts'
 const heldBy = (i: number): string[] => [`${i}.${i}5`, `-1${'0'.repeat(i % 25)}`, `0.${'0'.repeat(i)}1`]
 
 /** Asserts that in each topology the sum is exact, whichever node is queried, and costs two messages per link. */
-export async function sumsAsLinksCome(nodes: number, timeoutMs: number): Promise<void> {
+export async function assertSumsAsLinksAreAdded(nodes: number, timeoutMs: number): Promise<void> {
   await using net = await Testnet.start({ nodes, topology: line }, async ({ nodes }) => {
     await Promise.all(nodes.map(node => node.addValues(undefined, heldBy(node.index))))
   })
@@ -23,7 +23,7 @@ export async function sumsAsLinksCome(nodes: number, timeoutMs: number): Promise
       [answer.value, answer.nodes, answer.trusted, answer.complete, answer.missing],
       [sum, nodes, 0, true, []]
     )
-    const messages = (await sent(net)) - before
+    const messages = (await aggregateMessagesSent(net)) - before
     before += messages
     assert.equal(messages, 2 * links)
   }
@@ -40,7 +40,7 @@ export async function sumsAsLinksCome(nodes: number, timeoutMs: number): Promise
 }
 
 /** Returns the total number of aggregate messages that all nodes have sent. */
-export async function sent(net: Testnet): Promise<number> {
+export async function aggregateMessagesSent(net: Testnet): Promise<number> {
   let messages = 0
   for (const node of net.nodes) {
     const counts = (await node.stats()).aggregate ?? {}

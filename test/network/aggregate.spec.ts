@@ -9,7 +9,7 @@ import { AGGREGATE_PROTOCOL } from '../../src/adapters/libp2p/values/aggregate-l
 import { eventually, line, ring, type TestNode, Testnet } from '../../src/testnet/index.ts'
 import { encodeSearchMessage } from '../../src/wire/search-message.ts'
 import { HostileHost } from '../support/hostile-host.ts'
-import { sent, sumsAsLinksCome } from './aggregate-sums.ts'
+import { aggregateMessagesSent, assertSumsAsLinksAreAdded } from './aggregate-sums.ts'
 
 /** A query timeout in ms that exceeds the test timeout, so that an answer proves that the query did not wait for it. */
 const AMPLE_MS = 120_000
@@ -19,7 +19,7 @@ const onTcp = { listen: ['/ip4/127.0.0.1/tcp/0'] }
 
 describe('an aggregate query to the whole network', () => {
   it('returns the exact sum from any node, with two messages per link, as links are added', () =>
-    sumsAsLinksCome(10, AMPLE_MS))
+    assertSumsAsLinksAreAdded(10, AMPLE_MS))
 })
 
 describe('an aggregate query to a ring of three nodes', () => {
@@ -98,7 +98,7 @@ describe('an aggregate query to a ring of three nodes', () => {
 
   it('can run 50 times concurrently, with several names batched into each message', async () => {
     await Promise.all(net.nodes.map(node => node.addValues('many 7', [`${node.index}`])))
-    const before = await sent(net)
+    const before = await aggregateMessagesSent(net)
     const answers = await Promise.all(
       Array.from({ length: 50 }, (_, i) => net.node(0).aggregate({ op: 'sum', name: `many ${i}` }))
     )
@@ -106,7 +106,7 @@ describe('an aggregate query to a ring of three nodes', () => {
       answers.map(({ value, complete }) => [value, complete]),
       Array.from({ length: 50 }, (_, i) => [i === 7 ? '3' : '0', true])
     )
-    assert.equal((await sent(net)) - before, 2 * 3 * Math.ceil(50 / 8))
+    assert.equal((await aggregateMessagesSent(net)) - before, 2 * 3 * Math.ceil(50 / 8))
   })
 
   it("still includes a node's values after that node restarts", async () => {
@@ -165,9 +165,7 @@ describe('an aggregate query to a network with failures', () => {
   })
 })
 
-/**
- * Makes `host` a neighbour of `node` that reads aggregate queries and never responds. `asked` resolves when it has received one.
- */
+/** Makes `host` a neighbour of `node` that reads aggregate queries and never responds. `asked` resolves when it has received one. */
 async function silentNeighbour(host: HostileHost, node: TestNode): Promise<{ asked: Promise<void> }> {
   const { promise: asked, resolve } = Promise.withResolvers<void>()
   await host.serve(SEARCH_PROTOCOL, async link => {

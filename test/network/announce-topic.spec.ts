@@ -20,7 +20,7 @@ interface Member {
   id: string
   topic: GossipAnnounceTopic
   /** The received messages, each as its text and the sender's id, separated by a space. */
-  heard: string[]
+  received: string[]
 }
 
 /** Starts one host per validator, and connects them in a full mesh. */
@@ -31,16 +31,16 @@ async function startMembers(resources: AsyncDisposableStack, validators: Validat
     const host = await startBareHost(await generateKeyPair('Ed25519'))
     resources.defer(async () => await host.stop())
     const topic = new GossipAnnounceTopic(host.services.pubsub)
-    const heard: string[] = []
+    const received: string[] = []
     topic.onAnnouncement(async (bytes, from) => {
       const text = Buffer.from(bytes).toString()
-      heard.push(`${text} ${from}`)
+      received.push(`${text} ${from}`)
       return validate(text, from)
     })
     for (const address of addresses) await host.dial(address)
     addresses.push(host.getMultiaddrs())
     const pubsub = host.services.pubsub as Member['pubsub']
-    members.push({ pubsub, id: host.peerId.toString(), topic, heard })
+    members.push({ pubsub, id: host.peerId.toString(), topic, received })
   }
   const others = members.length - 1
   await eventually(() => members.every(({ topic }) => topic.mesh().length === others))
@@ -57,8 +57,8 @@ describe('the announcement topic', () => {
     const [ann, bob, cid] = await startMembers(resources, [accept, accept, validate])
     assert.ok(ann !== undefined && bob !== undefined && cid !== undefined)
     await ann.topic.publish(Buffer.from('news'))
-    await eventually(() => assert.equal(cid.heard.length, 2), { what: 'a second copy' })
-    assert.deepEqual(cid.heard.toSorted(), [`news ${ann.id}`, `news ${bob.id}`].toSorted())
+    await eventually(() => assert.equal(cid.received.length, 2), { what: 'a second copy' })
+    assert.deepEqual(cid.received.toSorted(), [`news ${ann.id}`, `news ${bob.id}`].toSorted())
   })
 
   it('graylists a peer that sent three invalid messages (gossipsub 1.1, P4)', async () => {

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path'
 import { Readable } from 'node:stream'
 import { run } from '../../src/cli/main.ts'
 import { eventually } from '../../src/testnet/index.ts'
-import { aWorld } from '../support/cli-world.ts'
+import { aProcessContext } from '../support/cli-context.ts'
 import { type Daemon, startDaemon } from '../support/running-daemon.ts'
 import { SendNodes } from './send-nodes.ts'
 
@@ -15,7 +15,7 @@ describe('share --to for an existing share', () => {
   let ana: Daemon
   let notes: string
   let [ben, eva] = ['', '']
-  const current = async () => (await ana.client.ask('GET /shares')).shares[0]!
+  const current = async () => (await ana.client.request('GET /shares')).shares[0]!
 
   beforeEach(async () => {
     nodes = await SendNodes.create()
@@ -47,7 +47,9 @@ describe('share --to for an existing share', () => {
 
   it('prompts for confirmation in a terminal', async () => {
     const answering = async (answer: string) => {
-      const environment = aWorld({ stdin: Object.assign(Readable.from([`${answer}\n`]), { isTTY: true }) })
+      const environment = aProcessContext({
+        stdin: Object.assign(Readable.from([`${answer}\n`]), { isTTY: true })
+      })
       const code = await run(['--data', ana.data, 'share', notes, '--to', 'all'], environment)
       assert.match(environment.printed.err, /everyone else.*\nchange the audience\? \[y\/N\]/)
       return [code, (await current()).to]

@@ -15,7 +15,7 @@ import { createNode, type NodeOptions } from '../../src/daemon.ts'
 import type { NodeApi, PutEvent, PutRequest, Replica } from '../../src/node/api/api.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { lastOf, type TestApi, testApi } from '../../src/testnet/test-node.ts'
-import { aWorld } from '../support/cli-world.ts'
+import { aProcessContext } from '../support/cli-context.ts'
 
 export const WITHIN = { within: 30_000 }
 export const HOLDER = { pledge: { size: 100_000_000, forAll: false, peers: [] } }
@@ -100,7 +100,7 @@ export class BackupNodes implements AsyncDisposable {
       async cli(...words) {
         server ??= serve(api, data)
         await server
-        const environment = aWorld()
+        const environment = aProcessContext()
         return { code: await run(['--data', data, ...words], environment), ...environment.printed }
       },
       async backUp(path, request) {

@@ -20,7 +20,7 @@ import { EnvelopeSeal } from '../../src/adapters/libp2p/announce/envelope.ts'
 import type { CacheLimits } from '../../src/catalog/index.ts'
 import { CatalogSync } from '../../src/node/announce/catalog-sync.ts'
 import { systemClock } from '../../src/node/timing/system-clock.ts'
-import { offersOf } from '../contract/entry-store.ts'
+import { allMatches } from '../contract/entry-store.ts'
 import { MemoryEntryStore } from '../support/memory-entry-store.ts'
 import { MemoryPages } from '../support/memory-pages.ts'
 import { openProtocols } from '../support/open-protocols.ts'
@@ -102,7 +102,7 @@ export async function startCatalogNode(
     store,
     pages,
     strikes,
-    find: text => offersOf(store, text).map(({ provider, entry }) => `${provider}/${entry.path}`),
+    find: text => allMatches(store, text).map(({ provider, entry }) => `${provider}/${entry.path}`),
     async [Symbol.asyncDispose]() {
       await sync.stop()
       await exchange.stop()
@@ -116,7 +116,7 @@ export async function connect(from: { host: Libp2p }, to: { host: Libp2p }): Pro
 }
 
 /** Whether each of two nodes knows that the other subscribes to the announcement topic. */
-export function hearEachOther(a: CatalogNode, b: CatalogNode): boolean {
+export function areMutuallySubscribed(a: CatalogNode, b: CatalogNode): boolean {
   const seesSubscriber = (x: CatalogNode, y: CatalogNode): boolean =>
     x.host.services.pubsub.getSubscribers(ANNOUNCE_TOPIC).some(peer => peer.toString() === y.id)
   return seesSubscriber(a, b) && seesSubscriber(b, a)

@@ -10,14 +10,14 @@ import { encodeAnnouncement } from '../../src/wire/announcement.ts'
 import { encodeHead, type Head } from '../../src/wire/head.ts'
 import { pagesRoot } from '../../src/wire/page.ts'
 import { entries, entry } from '../unit/catalog/fixtures.ts'
-import { connect, hearEachOther, startBareHost, startCatalogNode } from './catalog-hosts.ts'
+import { areMutuallySubscribed, connect, startBareHost, startCatalogNode } from './catalog-hosts.ts'
 
 describe('catalogs of real nodes', () => {
   it("learn of a shared file and of its removal, and drop all of a provider's entries when it leaves", async () => {
     await using ana = await startCatalogNode('ana')
     await using bob = await startCatalogNode('bob')
     await connect(ana, bob)
-    await eventually(() => hearEachOther(ana, bob))
+    await eventually(() => areMutuallySubscribed(ana, bob))
 
     ana.pages.change([entry('docs/red apple.txt'), entry('docs/pear.txt')], [])
     await eventually(() => assert.deepEqual(bob.find('apple'), [`${ana.id}/docs/red apple.txt`]))

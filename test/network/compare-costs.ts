@@ -14,7 +14,7 @@ import { drawQueries, QUERY_CLASSES } from '../../src/sim/workload.ts'
 import { nicknameOf, World } from '../../src/sim/world.ts'
 import { encodeSearchMessage, type SearchMessage } from '../../src/wire/search-message.ts'
 import type { Edge } from '../unit/search/flood/virtual-network.ts'
-import { type Searched, TimedNet } from './timed-hosts.ts'
+import { type SearchOutcome, TimedNet } from './timed-hosts.ts'
 
 /** Returns a simulated network whose neighbour order can be reproduced by connecting real nodes. */
 export function worldOf(options: { nodes: number; seed: number; filesPerNode: number }): World {
@@ -52,7 +52,7 @@ export async function startNetOf(world: World): Promise<TimedNet> {
         seq: 1,
         files: library.sizeOf(provider),
         listing: 'whole',
-        isReleased: false,
+        isLegacy: false,
         hops,
         via: net.node(via).id,
         cacheStamp: isCached ? 1 : undefined
@@ -85,8 +85,8 @@ export async function compareCosts(
   const all: SearchMessage[] = []
   for (const query of QUERY_CLASSES.flatMap(kind => drawQueries(world, kind, queriesPerClass))) {
     const simulated = new QueryRun(world, query, { name, session }).run()
-    const real = await net.search(query.asker, { text: queryText(query.words), ...session })
-    compare(`${name}: node ${query.asker} asks for ${queryText(query.words)}`, real, simulated)
+    const real = await net.search(query.requester, { text: queryText(query.words), ...session })
+    compare(`${name}: node ${query.requester} asks for ${queryText(query.words)}`, real, simulated)
     all.push(...real.sent)
   }
   return countByKind(all)
@@ -94,7 +94,7 @@ export async function compareCosts(
 
 function compare(
   what: string,
-  { events, sent: all, confirmations, finds }: Searched,
+  { events, sent: all, confirmations, finds }: SearchOutcome,
   simulated: ReturnType<QueryRun['run']>
 ): void {
   // Real nodes check their deadlines periodically, so a report may arrive just before a ping that the simulator sends.

@@ -24,10 +24,10 @@ import {
   dial,
   type Encrypter,
   echo,
+  keyWithSigner,
   MIB,
   PROTOCOL,
   plainCertificate,
-  signing,
   start,
   UNKNOWN,
   withClockAt
@@ -84,7 +84,7 @@ describe('TLS directly on the socket handle', () => {
     await using bob = await start('stock')
     const traffic = new Traffic()
     const connection = await dial(ann, bob)
-    for (const socket of ann.taken) traffic.follow(socket)
+    for (const socket of ann.taken) traffic.trackSocket(socket)
     await echo(connection, garbage(3 * MIB))
     await connection.close()
     await eventually(() => {
@@ -116,7 +116,7 @@ describe('TLS directly on the socket handle', () => {
   for (const other of ['direct', 'stock'] as const) {
     it(`runs over a stream when bytes are already buffered, and interoperates with a ${other} peer`, async () => {
       for (const isDialled of [false, true]) {
-        await using ann = await start('direct', { hasBytesInHand: true })
+        await using ann = await start('direct', { hasBufferedBytes: true })
         await using bob = await start(other)
         const [from, to] = isDialled ? [bob, ann] : [ann, bob]
         const connection = await dial(from, to)
@@ -238,8 +238,8 @@ describe('TLS directly on the socket handle', () => {
   describe('refuses a certificate', () => {
     const certificates: Array<[name: string, make: NonNullable<DirectTlsOptions['certificate']>]> = [
       ['that has expired', key => at(Date.now() - 101 * 365 * DAY_MS, () => generateCertificate(key))],
-      ['that is signed with another peer\'s key', forged],
-      ['whose signature is garbage', key => generateCertificate(signing(key, async () => garbage(64)))],
+      ["that is signed with another peer's key", forged],
+      ['whose signature is garbage', key => generateCertificate(keyWithSigner(key, async () => garbage(64)))],
       ['that does not identify a libp2p peer', plainCertificate],
       // libp2p TLS spec, Peer Authentication: exactly one certificate, and no unknown critical extension.
       ['that comes with another one', withAnother],
@@ -269,7 +269,7 @@ describe('TLS directly on the socket handle', () => {
 
     async function forged(key: PrivateKey): Promise<{ cert: string; key: string }> {
       const other = await generateKeyPair('Ed25519')
-      return await generateCertificate(signing(key, data => other.sign(data)))
+      return await generateCertificate(keyWithSigner(key, data => other.sign(data)))
     }
   })
 

@@ -7,9 +7,9 @@ import {
   change,
   type Files,
   finished,
-  offeredPaths,
   queuePaused,
   SLOW,
+  sharedPaths,
   startOwner,
   tracks
 } from './saving-nodes.ts'
@@ -50,7 +50,7 @@ describe('A folder download that overlaps an earlier download', () => {
       await Promise.all([ana.kill(), cleo.kill()])
       const dan = await net.start('dan')
       const paths = Object.keys(MERGED).map(path => (parents ? path : path.replace('Larks/', '')))
-      await eventually(async () => assert.deepEqual(await offeredPaths(ben, dan), paths.sort()), WITHIN)
+      await eventually(async () => assert.deepEqual(await sharedPaths(ben, dan), paths.sort()), WITHIN)
       await dan.get({ target: link })
       assert.deepEqual(await net.read('dan/downloads'), CLEO)
     })

@@ -7,7 +7,7 @@ import { eventually } from '../../src/testnet/index.ts'
 import { BLOCK_BYTES } from '../../src/wire/limits.ts'
 import { SkippingClock } from '../support/manual-clock.ts'
 import { type BackupNode, BackupNodes, WITHIN } from './backup-nodes.ts'
-import { SmallDisk, whyNoDisks } from './torture-disk.ts'
+import { SmallDisk, smallDiskSkipReason } from './torture-disk.ts'
 
 const { signal } = new AbortController()
 const uploading = (upload: number) => ({ rates: { upload, peerUpload: null, download: null } })
@@ -193,7 +193,7 @@ describe('The download scheduler, with real nodes', function () {
   })
 
   it('starts only the films that fit on the disk together, and the rest when space is freed', async function () {
-    const why = await whyNoDisks()
+    const why = await smallDiskSkipReason()
     if (why !== undefined) {
       ;(this.test as Mocha.Test).title += ` [skipped: ${why}]`
       this.skip()

@@ -7,9 +7,9 @@ import {
   change,
   type Files,
   finished,
-  offeredPaths,
   queuePaused,
   SLOW,
+  sharedPaths,
   startOwner,
   tracks
 } from './saving-nodes.ts'
@@ -40,7 +40,7 @@ describe('A download of named files of a folder', () => {
       assert.partialDeepStrictEqual(download, { filtered: true, unmatched, error: null })
       assert.deepEqual((await readdir(download.path)).sort(), present)
       const paths = present.map(name => (parents ? `Larks/Barn/${name}` : name))
-      await eventually(async () => assert.deepEqual(await offeredPaths(ben, cleo), paths), WITHIN)
+      await eventually(async () => assert.deepEqual(await sharedPaths(ben, cleo), paths), WITHIN)
       await assert.rejects(ben.get(selection(['Live', 'typo'])), /none of the selected files/)
     })
 

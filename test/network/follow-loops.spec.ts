@@ -78,9 +78,9 @@ describe('Follows that form a loop', function () {
   for (const into of ['Docs', 'Docs/in'])
     it(`pause when files return to ${into} and peers do not support loop traces, as in version 0.3.0`, async () => {
       using undo = new DisposableStack()
-      const { answer } = Loops.prototype
-      undo.defer(() => void Object.assign(Loops.prototype, { answer }))
-      Loops.prototype.answer = async () => ({ type: 'no-newer', reason: 'current' })
+      const { respond } = Loops.prototype
+      undo.defer(() => void Object.assign(Loops.prototype, { answer: respond }))
+      Loops.prototype.respond = async () => ({ type: 'no-newer', reason: 'current' })
       if (into === 'Docs')
         for (const name of all.keys()) await writeTree(at(`${name}/Docs`), { notes: `by ${name}` })
       await follow('ana/Docs', `ben/${into}`)

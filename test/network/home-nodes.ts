@@ -66,7 +66,7 @@ export async function findsAndFetches(to: ProcessNode, from: ProcessNode, bytes:
 }
 
 /** Waits until other peers can reach the node, at its own address or through a relay. */
-export async function isReachable(node: ProcessNode): Promise<void> {
+export async function waitUntilReachable(node: ProcessNode): Promise<void> {
   const isBeyondLan = async (): Promise<boolean> => (await node.status()).reach.by !== 'lan'
   await eventually(isBeyondLan, { within: 60_000, what: `node ${node.index} can be reached` })
 }

@@ -181,9 +181,19 @@ describe('the libp2p host', () => {
 
   const starts: Array<{ who: string; bootstrap: string[]; met: string[]; role: string }> = [
     { who: 'has no bootstrap peer', bootstrap: [], met: [], role: 'server' },
-    { who: 'has a bootstrap peer on its LAN', bootstrap: ['/ip4/10.1.1.7/tcp/4801'], met: [], role: 'server' },
+    {
+      who: 'has a bootstrap peer on its LAN',
+      bootstrap: ['/ip4/10.1.1.7/tcp/4801'],
+      met: [],
+      role: 'server'
+    },
     { who: 'has a public bootstrap peer', bootstrap: ['/ip4/8.8.4.4/tcp/4801'], met: [], role: 'client' },
-    { who: 'has a public peer in its peer store', bootstrap: [], met: ['/ip4/8.8.4.4/tcp/4801'], role: 'client' }
+    {
+      who: 'has a public peer in its peer store',
+      bootstrap: [],
+      met: ['/ip4/8.8.4.4/tcp/4801'],
+      role: 'client'
+    }
   ]
   for (const { who, bootstrap, met, role } of starts) {
     it(`starts as a DHT ${role} when it has no public address and ${who} (SPEC, section 7)`, async () => {
@@ -228,7 +238,7 @@ describe('the libp2p host', () => {
       const policy = new DialPolicy({ dial: false })
       const ann = await startHost(resources, [TCP], { policy })
       const bob = await startHost(resources, [TCP], { policy })
-      for (const address of bob.getMultiaddrs()) policy.name(address)
+      for (const address of bob.getMultiaddrs()) policy.allowExplicit(address)
       const connection = await ann.dial(bob.getMultiaddrs())
       connection.remoteAddr = multiaddr(responder)
       const peer = peerIdFromPrivateKey(await generateKeyPair('Ed25519'))
@@ -290,10 +300,10 @@ describe('the libp2p host', () => {
       dial: true,
       isInUse: () => false
     })
-    assert.equal(await exchange.recall(peer), false)
+    assert.equal(await exchange.loadAddresses(peer), false)
     await bob.peerStore.merge(ann.peerId, { multiaddrs: ann.getMultiaddrs() })
     assert.equal(exchange.canReach(peer), false)
-    assert.equal(await exchange.recall(peer), true)
+    assert.equal(await exchange.loadAddresses(peer), true)
     await exchange.reach(peer, AbortSignal.timeout(30_000))
     assert.equal(exchange.isConnected(peer), true)
   })

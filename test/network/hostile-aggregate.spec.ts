@@ -89,7 +89,7 @@ describe('an aggregate query among hostile peers', () => {
     const isAlone = async (): Promise<boolean> => (await siege.node.status()).neighbours === 1
     await eventually(isAlone, { what: 'only the honest neighbour is left' })
   })
-  afterEach(async () => await siege.lift())
+  afterEach(async () => await siege.endAttack())
 
   /** Queries a sum under a new name. The node holds the value 1, and its honest neighbour holds 2. */
   async function querySum(timeoutMs = AMPLE_MS): Promise<AggregateAnswer> {
@@ -137,7 +137,7 @@ describe('an aggregate query among hostile peers', () => {
       }
     },
     {
-      name: 'an answer without the sender\'s own contribution',
+      name: "an answer without the sender's own contribution",
       strike: 'strike-bad-answer',
       lie: async (host, { id }, stream) =>
         stream.sendFrame(
@@ -192,7 +192,7 @@ describe('an aggregate query among hostile peers', () => {
     it(`excludes ${name}, immediately lists the sender as missing, and gives it a strike`, async () => {
       const { host } = await siege.neighbour()
       await serveAggregates(host, async (question, stream) => void (await lie(host, question, stream)))
-      await siege.counted('links', { [strike]: 1 }, async () => {
+      await siege.expectCounts('links', { [strike]: 1 }, async () => {
         const { value, nodes, complete, missing } = await querySum()
         assert.deepEqual([value, nodes, complete, missing], ['3', 2, false, [host.peerId]])
       })
@@ -206,7 +206,7 @@ describe('an aggregate query among hostile peers', () => {
       stream.sendFrame(answer)
       stream.sendFrame(answer)
     })
-    await siege.counted('aggregate', { 'late-answer': 1 }, async () => {
+    await siege.expectCounts('aggregate', { 'late-answer': 1 }, async () => {
       const { value, nodes, trusted, complete } = await querySum()
       assert.deepEqual([value, nodes, trusted, complete], ['103', 3, 0, true])
     })
@@ -257,12 +257,12 @@ describe('an aggregate query among hostile peers', () => {
       assert.deepEqual([value, failedLinks[0]?.reason], ['3', 'silent'])
       assert.ok(elapsedMs >= 1_500, `${elapsedMs}`)
     })
-    await siege.counted('aggregate', { 'late-answer': questions }, async () => late.resolve())
+    await siege.expectCounts('aggregate', { 'late-answer': questions }, async () => late.resolve())
   })
 
   it('is refused from a peer that is not a neighbour', async () => {
     const host = await siege.attacker()
-    await siege.counted('aggregate-streams', { 'not-neighbour': 1 }, async () => {
+    await siege.expectCounts('aggregate-streams', { 'not-neighbour': 1 }, async () => {
       const stream = await host.open(AGGREGATE_PROTOCOL)
       stream.sendFrame(aQuestion())
       assert.equal(await stream.ended, 'reset')

@@ -3,12 +3,12 @@ import { peerIdFromPrivateKey, peerIdFromString } from '@libp2p/peer-id'
 import { encodeCatalogMessage } from '../../src/wire/catalog-message.ts'
 import * as pb from '../../src/wire/generated/catalog.js'
 import {
-  type Answer,
   type Bytes,
+  type CatalogResponder,
   type HostileProvider,
   pageOf,
   rawEntry,
-  type Spoiled,
+  type StatementOverrides,
   sha256,
   utf8
 } from '../support/hostile-catalogue.ts'
@@ -49,19 +49,19 @@ export const REFUSED: Array<{
     name: 'a head signed by another key',
     counts: { 'announcement-not-the-provider': 1 },
     say: async provider =>
-      provider.announce(await provider.state([PAGE], { key: await generateKeyPair('Ed25519') }))
+      provider.announce(await provider.signStatement([PAGE], { key: await generateKeyPair('Ed25519') }))
   },
   {
     name: 'a head in the name of the honest neighbour',
     counts: { 'announcement-not-the-provider': 1 },
     say: async (provider, { honest }) =>
-      provider.announce(await provider.state([], { provider: multihash(honest.peerId) }))
+      provider.announce(await provider.signStatement([], { provider: multihash(honest.peerId) }))
   },
   {
     name: 'an invalid signature',
     counts: { 'announcement-bad-signature': 1 },
     async say(provider) {
-      const statement = await provider.state([PAGE])
+      const statement = await provider.signStatement([PAGE])
       statement.envelope[statement.envelope.length - 1]! ^= 1
       await provider.announce(statement)
     }
@@ -69,19 +69,20 @@ export const REFUSED: Array<{
   {
     name: 'a signature for another purpose',
     counts: { 'announcement-bad-signature': 1 },
-    say: async provider => provider.announce(await provider.state([PAGE], { domain: 'libp2p-peer-record' }))
+    say: async provider =>
+      provider.announce(await provider.signStatement([PAGE], { domain: 'libp2p-peer-record' }))
   },
   {
     name: 'a seq 11 minutes ahead',
     counts: { 'head-future-seq': 1 },
     say: async provider =>
-      provider.announce(await provider.state([PAGE], { seq: Date.now() + 11 * MINUTE_MS }))
+      provider.announce(await provider.signStatement([PAGE], { seq: Date.now() + 11 * MINUTE_MS }))
   },
   {
     name: 'a seq of 2^53',
     counts: { 'announcement-bad-head': 1 },
     async say(provider) {
-      const { head } = await provider.state([PAGE])
+      const { head } = await provider.signStatement([PAGE])
       const tooMuch = Uint8Array.from([0x18, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x10])
       const payload = Buffer.concat([pb.Head.encode({ ...head, seq: 0 }), tooMuch])
       const envelope = Uint8Array.from(
@@ -93,23 +94,23 @@ export const REFUSED: Array<{
   {
     name: 'a ttl of 0',
     counts: { 'head-bad-ttl': 1 },
-    say: async provider => provider.announce(await provider.state([PAGE], { ttlS: 0 }))
+    say: async provider => provider.announce(await provider.signStatement([PAGE], { ttlS: 0 }))
   },
   {
     name: 'a ttl of more than 24 hours',
     counts: { 'announcement-bad-head': 1 },
-    say: async provider => provider.announce(await provider.state([PAGE], { ttlS: 86_401 }))
+    say: async provider => provider.announce(await provider.signStatement([PAGE], { ttlS: 86_401 }))
   },
   {
     name: '8,001 pages',
     counts: { 'announcement-bad-head': 1 },
-    say: async provider => provider.announce(await provider.state([PAGE], { pageCount: 8_001 }))
+    say: async provider => provider.announce(await provider.signStatement([PAGE], { pageCount: 8_001 }))
   },
   {
     name: 'an envelope of 3 KiB',
     counts: { 'announcement-malformed': 1 },
     async say(provider) {
-      const statement = await provider.state([PAGE])
+      const statement = await provider.signStatement([PAGE])
       await provider.announce({ ...statement, envelope: Uint8Array.from(garbage(3_000)) })
     }
   },
@@ -117,7 +118,7 @@ export const REFUSED: Array<{
     name: 'changes but no base seq',
     counts: { 'announcement-malformed': 1 },
     say: async provider =>
-      provider.announce(await provider.state([PAGE]), { added: [rawEntry('bait/one.txt')] })
+      provider.announce(await provider.signStatement([PAGE]), { added: [rawEntry('bait/one.txt')] })
   },
   {
     name: '1,601 changes',
@@ -125,14 +126,14 @@ export const REFUSED: Array<{
     async say(provider) {
       const cid = Uint8Array.from([0x01, 0x55, 0x00, 0x01, 0x07])
       const added = Array.from({ length: 1_601 }, (_, i) => rawEntry(`b/${i}`, { cid, size: 0, modified: 0 }))
-      await provider.announce(await provider.state([PAGE]), { baseSeq: 1, added })
+      await provider.announce(await provider.signStatement([PAGE]), { baseSeq: 1, added })
     }
   },
   {
     name: 'a changed entry with the path ../x',
     counts: { 'announcement-malformed': 1 },
     say: async provider =>
-      provider.announce(await provider.state([PAGE]), { baseSeq: 1, added: [rawEntry('../x')] })
+      provider.announce(await provider.signStatement([PAGE]), { baseSeq: 1, added: [rawEntry('../x')] })
   }
 ]
 
@@ -142,9 +143,9 @@ export const BAD_PAGES: Array<{
   counts: Counts
   strikes?: number
   pages?: Bytes[]
-  spoiled?: Spoiled
-  onList?: Answer
-  onPages?: Answer
+  spoiled?: StatementOverrides
+  onList?: CatalogResponder
+  onPages?: CatalogResponder
 }> = [
   {
     name: 'a page list that does not hash to the signed root',
@@ -173,7 +174,7 @@ export const BAD_PAGES: Array<{
       )
   },
   {
-    name: 'a page list under another peer\'s head',
+    name: "a page list under another peer's head",
     counts: { 'pull-failed': 1 },
     async onList(stream, { hashes, head, pages }) {
       const other = {
@@ -318,7 +319,12 @@ export const BAD_REQUESTS: Array<{
     strikes: 1,
     end: 'reset'
   },
-  { name: 'an unterminated length prefix', bytes: () => new Uint8Array(50).fill(0xff), strikes: 1, end: 'reset' },
+  {
+    name: 'an unterminated length prefix',
+    bytes: () => new Uint8Array(50).fill(0xff),
+    strikes: 1,
+    end: 'reset'
+  },
   {
     name: 'an unknown message type',
     bytes: () => frameOf(Uint8Array.from([0xfa, 0x01, 0x00])),

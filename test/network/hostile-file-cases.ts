@@ -130,15 +130,19 @@ export const BAD_REQUESTS: Array<{
   }
 ]
 
-export interface Offer {
+export interface ServedFile {
   bytes: Uint8Array
   manifest: Manifest
 }
 
 /** A hostile server's handler for a request. Returns false to fall back to the correct response. */
-export type Lie = (message: FileMessage, stream: RawStream, file: Offer) => boolean | Promise<boolean>
+export type HostileHandler = (
+  message: FileMessage,
+  stream: RawStream,
+  file: ServedFile
+) => boolean | Promise<boolean>
 
-export const BAD_SERVERS: Array<{ name: string; state: RegExp; strikes?: number; lie: Lie }> = [
+export const BAD_SERVERS: Array<{ name: string; state: RegExp; strikes?: number; lie: HostileHandler }> = [
   {
     name: 'sends bytes that do not match the cid',
     state: /^banned: bad-block$/,
@@ -295,8 +299,8 @@ type RequestOf<Type> = Extract<FileMessage, { type: Type }>
 /** Returns a handler that misbehaves for one type of request, and responds correctly to all other types. */
 export function on<Type extends FileMessage['type']>(
   type: Type,
-  lie: (stream: RawStream, message: RequestOf<Type>, file: Offer) => unknown
-): Lie {
+  lie: (stream: RawStream, message: RequestOf<Type>, file: ServedFile) => unknown
+): HostileHandler {
   return async (message, stream, file) => {
     if (message.type !== type) return false
     await lie(stream, message as RequestOf<Type>, file)
@@ -304,12 +308,14 @@ export function on<Type extends FileMessage['type']>(
   }
 }
 
-function onBlocks(lie: (stream: RawStream, message: RequestOf<'get-blocks'>, file: Offer) => unknown): Lie {
+function onBlocks(
+  lie: (stream: RawStream, message: RequestOf<'get-blocks'>, file: ServedFile) => unknown
+): HostileHandler {
   return on('get-blocks', lie)
 }
 
 /** Returns a file of pseudo-random bytes that no other node has, with its manifest. */
-export function offered(size: number, seed: number): Offer {
+export function randomServedFile(size: number, seed: number): ServedFile {
   const bytes = garbage(size, seed)
   const digests: Uint8Array[] = []
   for (let at = 0; at === 0 || at < size; at += MIB) digests.push(sha256(bytes.subarray(at, at + MIB)))
@@ -317,7 +323,7 @@ export function offered(size: number, seed: number): Offer {
 }
 
 /** Returns a 16 TiB file of identical blocks, whose manifest has 870 MB of nodes that cost the sender nothing to produce. */
-export function endless(): { root: string; nodes: () => Iterable<Uint8Array> } {
+export function hugeFile(): { root: string; nodes: () => Iterable<Uint8Array> } {
   const nodeOf = (links: number, link: NodeLink): Uint8Array =>
     encodeInnerNode(Array.from({ length: links }, () => link))
   const above = (node: Uint8Array, { size, dagSize }: NodeLink, links: number): NodeLink => ({
@@ -346,7 +352,11 @@ function lengthOf(block: number): number {
   return block === 2 ? MIB - 5 : MIB
 }
 
-export function answerHonestly(message: FileMessage, stream: RawStream, { bytes, manifest }: Offer): void {
+export function respondHonestly(
+  message: FileMessage,
+  stream: RawStream,
+  { bytes, manifest }: ServedFile
+): void {
   const { id } = message
   if (message.type === 'get-manifest') {
     for (const node of manifest.innerNodes) {

@@ -76,12 +76,12 @@ describe('the word index with a hostile peer', () => {
     siege = await Siege.start({ smallNetwork: 0 })
   })
   after(async () => await siege[Symbol.asyncDispose]())
-  afterEach(async () => await siege.lift())
+  afterEach(async () => await siege.endAttack())
 
   /** Connects a hostile index server, and waits until the node has registered it. */
   async function server(behave: (stream: RawStream) => Promise<void>): Promise<HostileHost> {
     const { servers = 0 } = await siege.counts('index')
-    const host = await siege.stranger()
+    const host = await siege.unconnectedAttacker()
     await host.serve(INDEX, behave)
     await host.connect(siege.node.address)
     const isKnown = async () => ((await siege.counts('index')).servers ?? 0) > servers
@@ -101,7 +101,7 @@ describe('the word index with a hostile peer', () => {
     it(`resets a stream that carries ${name}, and gives a strike`, async () => {
       const host = await siege.attacker()
       const stream = await host.open(INDEX)
-      await siege.counted('links', { 'strike-malformed': 1 }, async () => stream.send(bytes()))
+      await siege.expectCounts('links', { 'strike-malformed': 1 }, async () => stream.send(bytes()))
       assert.equal(await stream.ended, 'reset')
     })
   }

@@ -67,7 +67,7 @@ describe('a transfer code among hostile peers', function () {
       )
       const ask = decodeSendMessage((await stream.frame()) as Uint8Array)
       assert.ok(ask.type === 'ask')
-      const share = guard.onAsk(bob.peerId, ask, 0) as Uint8Array
+      const share = guard.onRequest(bob.peerId, ask, 0) as Uint8Array
       stream.sendFrame(encodeSendMessage({ type: 'share', share }))
       const proof = decodeSendMessage((await stream.frame()) as Uint8Array)
       assert.ok(proof.type === 'tag')
@@ -98,8 +98,12 @@ describe('a transfer code among hostile peers', function () {
     )
     for (const { host, connection } of initiators) {
       const stream = await host.open(SEND, connection)
-      const { ask } = new ExchangeInitiator('fox-fox', { asker: host.peerId, sender: ann.peerId }, random)
-      stream.sendFrame(encodeSendMessage({ type: 'ask', address: addressCid(readCode(code)), ...ask }))
+      const { request } = new ExchangeInitiator(
+        'fox-fox',
+        { initiator: host.peerId, sender: ann.peerId },
+        random
+      )
+      stream.sendFrame(encodeSendMessage({ type: 'ask', address: addressCid(readCode(code)), ...request }))
       await stream.frame()
     }
     await eventually(() => assert.rejects(getSent(bob, code, 1_000), { reason: 'code-busy' }))

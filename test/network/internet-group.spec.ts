@@ -96,7 +96,7 @@ describe(`a group with the Internet option${ifDht}`, () => {
       const key = await eventually(
         async () => (await Array.fromAsync(rendezvous.dht.lookup(topic, signal)))[0] ?? assert.fail()
       )
-      await (await rendezvous.dial(key, { maxPauseMs: 0 })).newStream('/ipfs/ping/1.0.0')
+      await (await rendezvous.dial(key, { maxBackoffMs: 0 })).newStream('/ipfs/ping/1.0.0')
     }
     await ping(valid)
     await assert.rejects(ping(undefined), /Protocol selection failed|could not negotiate/)

@@ -23,7 +23,7 @@ import type { CrowdCost } from './lan-crowd.ts'
 /** The time allowed for two nodes to become neighbours once the network is up, in ms. */
 const DISCOVERY_TIMEOUT_MS = 30_000
 /** The time allowed for both nodes to detect a lost connection, in ms. It covers the idle ping interval plus the ping timeout. */
-export const NOTICE_MS = 60_000
+export const LOSS_DETECTION_MS = 60_000
 
 /** The reason why this machine cannot create network namespaces. Undefined if it can. */
 const whyNoLan = await whyNoNamespaces()
@@ -99,19 +99,19 @@ export function joinedAt(node: ProcessNode, { peerId }: ProcessNode): number | u
   return last?.type === 'neighbour:joined' ? last.at : undefined
 }
 
-export async function findOneAnother(a: ProcessNode, b: ProcessNode): Promise<void> {
+export async function untilNeighbours(a: ProcessNode, b: ProcessNode): Promise<void> {
   const areNeighbours = (): boolean => joinedAt(a, b) !== undefined && joinedAt(b, a) !== undefined
   await eventually(areNeighbours, { within: DISCOVERY_TIMEOUT_MS, what: 'neighbours' })
 }
 
 /** Waits until both nodes have detected that the other is unreachable. */
-export async function loseOneAnother(a: ProcessNode, b: ProcessNode): Promise<void> {
+export async function untilDisconnected(a: ProcessNode, b: ProcessNode): Promise<void> {
   const areDisconnected = (): boolean => joinedAt(a, b) === undefined && joinedAt(b, a) === undefined
-  await eventually(areDisconnected, { within: NOTICE_MS, what: 'the loss' })
+  await eventually(areDisconnected, { within: LOSS_DETECTION_MS, what: 'the loss' })
 }
 
 /** Asserts that `requester` finds and downloads the file of `owner`. */
-export async function finds(requester: ProcessNode, owner: ProcessNode): Promise<void> {
+export async function assertFindsFile(requester: ProcessNode, owner: ProcessNode): Promise<void> {
   const isFound = async () => {
     const [hit] = (await requester.search(`letter ${owner.index}`)).hits
     assert.equal(hit?.providers[0]?.peerId, owner.peerId)
@@ -126,12 +126,12 @@ export async function finds(requester: ProcessNode, owner: ProcessNode): Promise
  * Starts two nodes on `net`, and asserts that they discover each other and download each other's files. The second node must see
  * the first at an address that matches `expectedAddress`.
  */
-export async function meet(net: LanNodes, expectedAddress: RegExp): Promise<void> {
+export async function assertDiscovery(net: LanNodes, expectedAddress: RegExp): Promise<void> {
   const first = await net.start(0)
   const second = await net.start(1)
-  await findOneAnother(first, second)
+  await untilNeighbours(first, second)
   const { address, path } = (await second.peers())[0] ?? {}
   assert.match(address ?? '', expectedAddress)
   assert.equal(path, 'lan')
-  await Promise.all([finds(first, second), finds(second, first)])
+  await Promise.all([assertFindsFile(first, second), assertFindsFile(second, first)])
 }

@@ -53,7 +53,7 @@ describe('a node among lying peers', () => {
     siege = await Siege.start({ smallNetwork: 0 })
   })
   after(async () => await siege[Symbol.asyncDispose]())
-  afterEach(async () => await siege.lift())
+  afterEach(async () => await siege.endAttack())
 
   async function neighbour(respond: Responder): Promise<string[]> {
     const { host, link } = await siege.neighbour()
@@ -66,7 +66,7 @@ describe('a node among lying peers', () => {
 
   async function holder(respond: Responder): Promise<string[]> {
     const { servers = 0 } = await siege.counts('index')
-    const host = await siege.stranger()
+    const host = await siege.unconnectedAttacker()
     const queries: string[] = []
     await host.serve(INDEX, async stream => {
       const request = decodeIndexMessage((await stream.frame()) ?? new Uint8Array())

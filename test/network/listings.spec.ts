@@ -26,7 +26,7 @@ describe('Folders of a peer', function () {
   let ben: Daemon
   let outputs = 0
   const list = (query: Partial<ListingRequest>) =>
-    ben.client.ask('GET /listing', { query: { place: 'ana', ...query } })
+    ben.client.request('GET /listing', { query: { place: 'ana', ...query } })
   const names = async (query: Partial<ListingRequest>) => (await list(query)).items.map(({ name }) => name)
   const rowOf = (out: string, text: string) =>
     out
@@ -82,7 +82,7 @@ describe('Folders of a peer', function () {
 
   it('are browsed one level at a time when there are many files', async () => {
     const browse = async (peer: string) => {
-      const { entries, collapsed } = await ben.client.ask('GET /browse/:peer', {
+      const { entries, collapsed } = await ben.client.request('GET /browse/:peer', {
         params: { peer },
         query: { collapseAbove: 4 }
       })
@@ -129,7 +129,7 @@ describe('Folders of a peer', function () {
 
   it('are downloaded as a ZIP without a token, and without adding a download', async () => {
     const before = ben.node.downloads().length
-    const { path } = await ben.client.ask('POST /archives', {
+    const { path } = await ben.client.request('POST /archives', {
       body: { place: ana.peerId, path: 'Music', names: ['Ana [live]'] }
     })
     await writeFile(join(folder, 'a.zip'), await (await fetch(ben.ready.api + path)).bytes())
@@ -152,9 +152,9 @@ describe('Folders of a peer', function () {
     nodes.defer(() => dan.stop())
     const body = { place: cy.peerId, path: 'Films' }
     await eventually(async () =>
-      assert.equal((await dan.client.ask('GET /listing', { query: body })).total, 1)
+      assert.equal((await dan.client.request('GET /listing', { query: body })).total, 1)
     )
-    const { path } = await dan.client.ask('POST /archives', { body })
+    const { path } = await dan.client.request('POST /archives', { body })
     const header = await fetch(dan.ready.api + path, { headers: { range: 'bytes=0-29' } })
     const hasDescriptor = (Buffer.from(await header.arrayBuffer()).readUInt16LE(6) & 8) !== 0
     assert.ok(hasDescriptor, 'the first header must not wait for the checksum')
@@ -251,7 +251,7 @@ describe('Folders of a peer', function () {
         })
         for (const name of ['Docs', 'Notes']) ids.push((await ana.node.share(join(folder, side, name))).id)
       }
-      await ana.client.ask('POST /shares/scan', { body: {} })
+      await ana.client.request('POST /shares/scan', { body: {} })
     })
     after(async () => {
       for (const id of ids) await ana.node.unshare(id)
@@ -292,7 +292,7 @@ describe('Folders of a peer', function () {
       ])
       assert.deepEqual((await readdir(join(folder, `got-${outputs}`))).sort(), [x, y].sort())
       await eventually(async () => {
-        const { hits } = await ben.client.ask('GET /search', { query: { text: 'notes' } })
+        const { hits } = await ben.client.request('GET /search', { query: { text: 'notes' } })
         await get(hits.flatMap(({ path, row }) => (path === 'Notes' ? row : [])).join())
         assert.deepEqual((await readdir(join(folder, `got-${outputs}`))).sort(), [x, y].sort())
       })
@@ -313,8 +313,8 @@ describe('Folders of a peer', function () {
     await get(`${ana.peerId}/Tax`)
     const place = `download:${ben.node.downloads().at(-1)!.id}`
     const credentials = { password: 'correct horse battery' }
-    await ben.client.ask('POST /users', { body: { name: 'carla', role: 'user', ...credentials } })
-    const { token } = await ben.client.ask('POST /login', { body: { user: 'carla', ...credentials } })
+    await ben.client.request('POST /users', { body: { name: 'carla', role: 'user', ...credentials } })
+    const { token } = await ben.client.request('POST /login', { body: { user: 'carla', ...credentials } })
     const status = async (method: string, path: string, body?: object) =>
       (await ben.request(method, path, body, token)).status
     assert.deepEqual(

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { daemonOptions } from '../../src/cli/input/start-options.ts'
 import { runDaemon } from '../../src/daemon.ts'
 import { EXAMPLE_CODE } from '../../src/send/index.ts'
-import { aWorld } from '../support/cli-world.ts'
+import { aProcessContext } from '../support/cli-context.ts'
 import { SendNodes } from './send-nodes.ts'
 
 describe('The log of a node', () => {
@@ -11,7 +11,7 @@ describe('The log of a node', () => {
     await using nodes = await SendNodes.create()
     const share = [EXAMPLE_CODE, `p2pe:cid+key=${'k'.repeat(43)}+size=1`, '2024-summer-holiday-photos']
     const flags = { share, lan: false, listen: ['/ip4/127.0.0.1/tcp/0'], api: '127.0.0.1:0' }
-    const options = daemonOptions(flags, join(nodes.folder, 'data'), aWorld({ home: nodes.folder }))
+    const options = daemonOptions(flags, join(nodes.folder, 'data'), aProcessContext({ home: nodes.folder }))
     const messages: string[] = []
     const daemon = await runDaemon({
       ...options,

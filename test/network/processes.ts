@@ -133,7 +133,7 @@ async function pairWorks(node: ProcessNode, { index, peerId }: ProcessNode): Pro
 }
 
 /** Asserts that nodes started in any order find and download each other's files, also after `victims` are killed. */
-export async function startsAndDeaths(
+export async function survivesStartsAndKills(
   test: PerTest,
   { count, seed, victims }: { count: number; seed: number; victims: readonly number[] }
 ): Promise<void> {

@@ -24,7 +24,7 @@ class Pair implements AsyncDisposable {
   readonly reservations = new RelayReservations({
     clock: completeClock({ now: () => this.now }),
     isKnown: () => true,
-    onPlace: () => {},
+    onReservation: () => {},
     onDebug: error => this.errors.push(error),
     onError: error => this.errors.push(error)
   })
@@ -55,13 +55,13 @@ class Pair implements AsyncDisposable {
 
   async until(isDone: () => boolean): Promise<void> {
     await eventually(async () => {
-      await this.reservations.follow(false)
+      await this.reservations.update(false)
       return isDone()
     })
   }
 
   hasReservation(granted: number): Promise<void> {
-    return this.until(() => this.granted === granted && this.reservations.places().length === 1)
+    return this.until(() => this.granted === granted && this.reservations.reservedRelays().length === 1)
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -100,7 +100,7 @@ describe('a reservation', () => {
     await pair.hasReservation(1)
     await relay.unhandle(HOP_PROTOCOL)
     pair.now += HOUR_MS / 2
-    await pair.until(() => pair.reservations.places().length === 0)
+    await pair.until(() => pair.reservations.reservedRelays().length === 0)
     await pair.serve(relay, 0)
     pair.now += HOUR_MS / 2
     await pair.hasReservation(2)

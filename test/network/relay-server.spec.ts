@@ -56,14 +56,14 @@ it('a relay limits the circuits of one peer, even if they are requested concurre
   await using resources = new AsyncDisposableStack()
   let now = 0
   const clock = { now: () => now }
-  const server = new RelayServer({ quota: new RelayQuota(2 ** 30, 0), clock, isOurs: () => true })
+  const server = new RelayServer({ quota: new RelayQuota(2 ** 30, 0), clock, mayRelay: () => true })
   const relay = await startHost(resources, {
     ...CLIENT,
     service: server.service,
     gater: () => server.gater()
   })
-  await server.turn('on')
-  resources.defer(() => server.turn('off'))
+  await server.setState('on')
+  resources.defer(() => server.setState('off'))
   const relayAddress = `${relay.getMultiaddrs()[0]}/p2p-circuit`
   const target = await startHost(resources, CLIENT, relayAddress)
   const dialler = await startHost(resources, CLIENT)
@@ -93,11 +93,11 @@ it('a relay applies separate limits to two peers that dial the same peer concurr
   const quota = new RelayQuota(2 ** 30, 0)
   // Peers from this address have used up their daily quota.
   quota.spend(['127.0.0.1'], 2 ** 26, 0)
-  const server = new RelayServer({ quota, clock, isOurs: () => true })
+  const server = new RelayServer({ quota, clock, mayRelay: () => true })
   const parts = { ...CLIENT, service: server.service, gater: () => server.gater() }
   const relay = await startHost(resources, parts, '/ip6/::1/tcp/0')
-  await server.turn('on')
-  resources.defer(() => server.turn('off'))
+  await server.setState('on')
+  resources.defer(() => server.setState('off'))
   const relayAddress = (ip: string): Multiaddr =>
     relay.getMultiaddrs().find(address => address.toString().startsWith(ip)) as Multiaddr
   const target = await startHost(resources, CLIENT, `${relayAddress('/ip6')}/p2p-circuit`)
@@ -116,15 +116,15 @@ it('a relay cannot read the data that it forwards, and a relayed peer does not c
   const server = new RelayServer({
     quota: new RelayQuota(2 ** 30, 0),
     clock: { now: () => 0 },
-    isOurs: () => true
+    mayRelay: () => true
   })
   const relay = await startHost(resources, {
     ...CLIENT,
     service: server.service,
     gater: () => server.gater()
   })
-  await server.turn('on')
-  resources.defer(() => server.turn('off'))
+  await server.setState('on')
+  resources.defer(() => server.setState('off'))
   const relayAddress = `${relay.getMultiaddrs()[0]}/p2p-circuit`
   const [target, dialler] = [
     await startHost(resources, CLIENT, relayAddress),

@@ -3,7 +3,7 @@ import { readdir } from 'node:fs/promises'
 import { basename } from 'node:path'
 import { run } from '../../src/cli/main.ts'
 import { eventually } from '../../src/testnet/index.ts'
-import { aWorld } from '../support/cli-world.ts'
+import { aProcessContext } from '../support/cli-context.ts'
 import { type BackupNode, BackupNodes, WITHIN } from './backup-nodes.ts'
 
 const tracks = (folder: string, name: string, count: number, ending = 'mp3') =>
@@ -47,7 +47,7 @@ describe('Results from overlapping libraries', function () {
 
   /** Returns the lines that a search prints in a terminal of 80 columns. */
   async function terminal(...words: string[]): Promise<string[]> {
-    const world = aWorld()
+    const world = aProcessContext()
     Object.assign(world.stdout, { isTTY: true, columns: 80 })
     assert.equal(await run(['--data', ben.data, 'search', ...words], world), 0, world.printed.err)
     const lines = world.printed.out.split('\n').filter(Boolean)

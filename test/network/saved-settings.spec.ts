@@ -56,7 +56,7 @@ describe('Saved settings', function () {
     assert.match((await ana.command('config', 'set', 'name', 'anita')).err, /p2pnode restart/)
     await ana.node.settings.set('downloads', join(folder, 'new'))
 
-    const [, status] = await Promise.all([ana.node.restart(), ana.client.ask('GET /status')])
+    const [, status] = await Promise.all([ana.node.restart(), ana.client.request('GET /status')])
     assert.deepEqual(
       [status.nickname, status.downloads, status.addresses[0]],
       ['anita', join(folder, 'new'), ana.address]
@@ -64,7 +64,7 @@ describe('Saved settings', function () {
     assert.deepEqual(ana.node.shares(), [])
     assert.ok(ana.node.settings.list().every(({ needsRestart }) => !needsRestart))
     await eventually(async () => assert.equal(ben.node.peers()[0]?.nickname, 'anita'), { within: 30_000 })
-    await ana.client.ask('POST /blocks', { body: { target: ben.peerId } })
+    await ana.client.request('POST /blocks', { body: { target: ben.peerId } })
     await eventually(async () => assert.deepEqual(ben.node.peers(), []))
   })
 

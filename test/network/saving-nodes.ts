@@ -15,9 +15,7 @@ export const SLOW = { rates: { upload: 200_000, peerUpload: null, download: null
 /** File contents by path. */
 export type Files = Record<string, string>
 
-/**
- * Returns two tracks for each album. Their content depends only on `rip` and the album's folder name, without any " (…)" suffix.
- */
+/** Returns two tracks for each album. Their content depends only on `rip` and the album's folder name, without any " (…)" suffix. */
 export function tracks(rip: string, ...albums: string[]): Files {
   return Object.fromEntries(
     albums.flatMap(album =>
@@ -81,7 +79,7 @@ export async function finished(node: BackupNode, id: string): Promise<Download> 
 }
 
 /** Returns the paths of the files that `node` shares with `to`, without the share names. */
-export async function offeredPaths(node: BackupNode, to: BackupNode): Promise<string[]> {
+export async function sharedPaths(node: BackupNode, to: BackupNode): Promise<string[]> {
   const files = (await to.browse(node.peerId)).filter(({ mime }) => mime !== 'inode/directory')
   return files.map(({ path }) => path.slice(path.indexOf('/') + 1)).sort()
 }

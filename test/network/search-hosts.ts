@@ -75,7 +75,7 @@ export async function startSearchNode(
     seal: receiptSeal(privateKey),
     links: {
       neighbours: () => links.neighbours(),
-      factsOf: peer => links.factsOf(peer),
+      infoOf: peer => links.infoOf(peer),
       send: (peer, message) => {
         sent.push(message)
         return links.send(peer, message)

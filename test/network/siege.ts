@@ -62,13 +62,13 @@ export class Siege implements AsyncDisposable {
 
   /** Starts a hostile host with a new identity, and connects it to the node. `endAttack` stops it. */
   async attacker(options: HostileOptions = {}): Promise<HostileHost> {
-    const host = await this.stranger(options)
+    const host = await this.unconnectedAttacker(options)
     await host.connect(this.node.address)
     return host
   }
 
   /** Starts a hostile host without connecting it. */
-  async stranger(options: HostileOptions = {}): Promise<HostileHost> {
+  async unconnectedAttacker(options: HostileOptions = {}): Promise<HostileHost> {
     const host = await HostileHost.start(options)
     this.#attackers.push(host)
     return host
@@ -96,7 +96,7 @@ export class Siege implements AsyncDisposable {
   }
 
   /** Runs `attack`, and waits until the counters of `part` have grown by exactly the amounts in `expected`. */
-  async counted(part: string, expected: Counts, attack: () => Promise<unknown>): Promise<void> {
+  async expectCounts(part: string, expected: Counts, attack: () => Promise<unknown>): Promise<void> {
     const before = await this.counts(part)
     await attack()
     const grown = async (): Promise<Counts> => {
@@ -113,8 +113,8 @@ export class Siege implements AsyncDisposable {
   }
 
   /** Asserts that both nodes still work, and stops the attackers. Transfers are slow, so only every fourth call tests them. */
-  async lift(): Promise<void> {
-    if (this.#endedAttacks++ % 4 === 0) await this.unharmed()
+  async endAttack(): Promise<void> {
+    if (this.#endedAttacks++ % 4 === 0) await this.assertUnharmed()
     else
       await Promise.all([
         this.#findAtNeighbour(this.honest, BESIEGED),
@@ -125,7 +125,7 @@ export class Siege implements AsyncDisposable {
   }
 
   /** Asserts that both nodes can search and download from each other, and that no error went unhandled. */
-  async unharmed(): Promise<void> {
+  async assertUnharmed(): Promise<void> {
     await Promise.all([
       this.#fetchFromNeighbour(this.honest, BESIEGED),
       this.#fetchFromNeighbour(this.node, HONEST)

@@ -63,7 +63,7 @@ export interface TimedNetOptions {
 }
 
 /** The events and traffic of one query, across all nodes. */
-export interface Searched {
+export interface SearchOutcome {
   events: SearchEvent[]
   sent: SearchMessage[]
   /** The number of requests to a provider to confirm that it has a cid. */
@@ -112,7 +112,7 @@ export class TimedNet implements AsyncDisposable {
   }
 
   /** Runs a search, and all simulated events that result from it. */
-  async search(requester: number, request: SearchRequest): Promise<Searched> {
+  async search(requester: number, request: SearchRequest): Promise<SearchOutcome> {
     this.#now += BETWEEN_QUERIES_MS
     this.#requester = requester
     this.#randoms.clear()
@@ -164,7 +164,7 @@ export class TimedNet implements AsyncDisposable {
     const links = new Libp2pSearchLinks({ nickname })
     const store = new MemoryEntryStore()
     const { latencyMs, has, censusOf } = this.#options
-    const factsOf = (peer: string) => ({
+    const infoOf = (peer: string) => ({
       rttMs: 2 * latencyMs(index, this.#numberOf(peer)),
       hasLibrary: true
     })
@@ -187,8 +187,8 @@ export class TimedNet implements AsyncDisposable {
       seal: receiptSeal(privateKey),
       knownNodes: () => 0,
       links: {
-        neighbours: () => links.neighbours().map(({ peer }) => ({ peer, ...factsOf(peer) })),
-        factsOf,
+        neighbours: () => links.neighbours().map(({ peer }) => ({ peer, ...infoOf(peer) })),
+        infoOf,
         send: (peer, message) => {
           this.#deliver(index, this.#numberOf(peer), message)
           return true

@@ -51,7 +51,7 @@ interface HostOptions {
   inactivityMs?: number
   inMemory?: boolean
   /** Whether connections appear to have buffered bytes when the handshake starts. */
-  hasBytesInHand?: boolean
+  hasBufferedBytes?: boolean
   certificate?: DirectTlsOptions['certificate']
   /** Whether to deny an inbound connection from `peer`, once it is authenticated. */
   isUnwanted?: (peer: PeerId) => boolean
@@ -62,10 +62,10 @@ export async function start(kind: 'direct' | 'stock', options: HostOptions = {})
   const taken: Socket[] = []
   const { certificate, inactivityMs = 120_000, inMemory = false } = options
   const direct = directTls({
-    onTaken: socket => taken.push(socket),
+    onSocketDetached: socket => taken.push(socket),
     ...(certificate === undefined ? {} : { certificate })
   })
-  const given = options.hasBytesInHand === true ? withBufferedBytes(direct) : direct
+  const given = options.hasBufferedBytes === true ? withBufferedBytes(direct) : direct
   const encrypters = options.encrypters ?? [kind === 'direct' ? given : tls()]
   const host = await createLibp2p({
     privateKey: options.privateKey ?? (await generateKeyPair('Ed25519')),
@@ -169,7 +169,7 @@ export async function withClockAt<T>(ms: number, work: () => Promise<T>): Promis
 }
 
 /** Returns a key that has the identity of `key` but signs with `sign`. */
-export function signing(
+export function keyWithSigner(
   key: PrivateKey,
   sign: (data: Uint8Array) => Uint8Array | Promise<Uint8Array>
 ): PrivateKey {

@@ -11,7 +11,7 @@ const MIB = 1024 * 1024
 /** A download keeps 16 MiB free, and does not start without that margin. */
 const MARGIN_MIB = 16
 
-export async function whyNoDisks(): Promise<string | undefined> {
+export async function smallDiskSkipReason(): Promise<string | undefined> {
   if (process.platform !== 'linux') return 'small disks need Linux'
   if (process.getuid?.() !== 0) return 'small disks need root'
   const folder = `/tmp/p2pnode-disk-probe-${process.pid}`

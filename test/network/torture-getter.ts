@@ -26,7 +26,7 @@ export interface TortureJob {
 }
 
 /** Downloads in this process until the file is complete, the download fails or the time limit is reached. */
-export async function fetchHere(
+export async function fetchInProcess(
   job: TortureJob,
   onProgress: (download: Download) => void = () => undefined
 ): Promise<{ outcome: Outcome; getter: Getter }> {
@@ -87,7 +87,7 @@ async function getterOf({ data, addresses }: TortureJob): Promise<Getter> {
       }
     }
   }
-  own.getter = await startGetter([], { data, finder, answerTimeoutMs: 2_000 })
+  own.getter = await startGetter([], { data, finder, responseTimeoutMs: 2_000 })
   return own.getter
 }
 
@@ -95,6 +95,6 @@ const [, script, json] = process.argv
 if (script === fileURLToPath(import.meta.url) && json !== undefined) {
   const job = JSON.parse(json) as TortureJob
   const printProgress = ({ bytesDone }: Download): void => void process.stdout.write(`${bytesDone}\n`)
-  const { getter } = await fetchHere(job, printProgress)
+  const { getter } = await fetchInProcess(job, printProgress)
   await getter[Symbol.asyncDispose]()
 }

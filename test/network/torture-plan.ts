@@ -20,14 +20,14 @@ export type SourceKind =
   | 'changed'
   | 'truncated'
   | 'killed'
-export type DiskTrouble = 'none' | 'full-before' | 'full' | 'read-only'
+export type DiskFault = 'none' | 'full-before' | 'full' | 'read-only'
 
 export interface TorturePlan {
   seed: number
   /** The file size, in bytes. */
   size: number
   sources: SourceKind[]
-  disk: DiskTrouble
+  disk: DiskFault
   /** The fractions of the file after which the downloader is killed with SIGKILL. */
   kills: number[]
   /** A period without connections: its start, in ms after the transfer starts, and its duration in ms. */
@@ -50,7 +50,7 @@ const KINDS: readonly SourceKind[] = [
   'changed',
   'truncated'
 ]
-const DISK_FAULTS: DiskTrouble[] = ['full-before', 'full', 'read-only']
+const DISK_FAULTS: DiskFault[] = ['full-before', 'full', 'read-only']
 
 export const KINDS_WITH_PROCESSES: readonly SourceKind[] = [...KINDS, 'killed', 'killed']
 

@@ -28,7 +28,7 @@ const never = new Promise<never>(() => undefined)
 export interface Source extends AsyncDisposable {
   address: string
   /** Aborts the source's connections. Does nothing if the source runs in another process. */
-  cut(): void
+  abortConnections(): void
 }
 
 /** @param seed - the seed that `file` was generated from */
@@ -41,7 +41,7 @@ export async function startSource(
   const source = await startInProcess(kind, file, folder)
   return {
     address: `${source.host.getMultiaddrs()[0]}`,
-    cut: () => {
+    abortConnections: () => {
       for (const connection of source.host.getConnections()) connection.abort(new Error('cut'))
     },
     [Symbol.asyncDispose]: () => source[Symbol.asyncDispose]()
@@ -100,7 +100,7 @@ async function startKilled(size: number, seed: number): Promise<Source> {
   const [address] = await Promise.race([once(child.stdout.setEncoding('utf8'), 'data'), ended])
   return {
     address: `${address}`.trim(),
-    cut: () => undefined,
+    abortConnections: () => undefined,
     [Symbol.asyncDispose]: async () => {
       child.kill('SIGKILL')
       await ended
@@ -116,7 +116,7 @@ async function fromDisk(how: 'changed' | 'truncated', file: Content, folder: str
   const path = join(await mkdtemp(join(folder, `${how}-`)), 'file.bin')
   await writeFile(path, file.bytes)
   const files = new DiskReader(() => file.manifest.digests)
-  const metadata = await new Scanner().facts(path)
+  const metadata = await new Scanner().metadata(path)
   const seed = await serving({
     find: async cid => (cid === file.manifest.root ? await files.open({ cid, file: metadata! }) : undefined)
   })

@@ -7,7 +7,7 @@ import { mkdir, mkdtemp, readdir, readFile, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { SmallDisk } from './torture-disk.ts'
-import { fetchAndKill, fetchHere, fetchOn, type Outcome, type TortureJob } from './torture-getter.ts'
+import { fetchAndKill, fetchInProcess, fetchOn, type Outcome, type TortureJob } from './torture-getter.ts'
 import { planOf, type SourceKind, type TorturePlan } from './torture-plan.ts'
 import { type Source, startSource } from './torture-sources.ts'
 import { type Content, content, type Getter, served, startSeed } from './transfer-hosts.ts'
@@ -62,7 +62,7 @@ async function run(plan: TorturePlan, folder: string): Promise<void> {
     await fetchAndKill(job, part * plan.size)
     await assertInvariants(data, file)
   }
-  const first = await fetchHere(job)
+  const first = await fetchInProcess(job)
   const getter = stack.use(first.getter)
   if (first.outcome.type === 'failed')
     assert.ok(CLEAR_FAILURES.has(first.outcome.code), `it failed with ${first.outcome.code}`)
@@ -121,7 +121,7 @@ function scheduleFaults(
     timers.push(setTimeout(() => void running.push(Promise.resolve(act()).catch(() => undefined)), ms))
   }
   const disconnect = (): void => {
-    for (const source of sources) source.cut()
+    for (const source of sources) source.abortConnections()
   }
   const { partition } = plan
   if (partition !== undefined) for (let ms = 0; ms < partition.ms; ms += 20) at(partition.at + ms, disconnect)

@@ -10,7 +10,7 @@ import type { Download, DownloadSource } from '../../src/node/api/api.ts'
 import { eventually, type ProcessNode, startProcessNode } from '../../src/testnet/index.ts'
 import { sha256Of, writeNoise } from '../support/noise-file.ts'
 import type { PerTest } from '../support/per-test.ts'
-import { SlowLine } from '../support/slow-line.ts'
+import { SlowLink } from '../support/slow-link.ts'
 
 const MIB = 1024 * 1024
 const NAME = 'cargo.bin'
@@ -148,7 +148,7 @@ export async function sourceDies(test: PerTest, size: number): Promise<void> {
 }
 
 /** Tests a download from two sources, one of which serves a file that was changed without its node noticing. */
-export async function sourceLies(test: PerTest, size: number): Promise<void> {
+export async function sourceSendsCorruptBlocks(test: PerTest, size: number): Promise<void> {
   const fixture = test.use(await CrashFixture.open(size))
   const [first, honest] = await Promise.all([
     fixture.source('liar', 'copied'),
@@ -199,7 +199,7 @@ export async function getterDies(
 ): Promise<number[]> {
   const fixture = test.use(await CrashFixture.open(size))
   const sources = await Promise.all([fixture.source('first', 'linked'), fixture.source('second', 'linked')])
-  const open = sources.map(async ({ address }) => test.use(await SlowLine.open(address, bytesPerSecond / 2)))
+  const open = sources.map(async ({ address }) => test.use(await SlowLink.open(address, bytesPerSecond / 2)))
   const proxies = await Promise.all(open)
   const bootstrap = proxies.map(({ address }) => address)
   const sent = async (): Promise<number> => sum(await Promise.all(sources.map(uploaded)))

@@ -7,7 +7,15 @@ import type { Download } from '../../src/node/api/api.ts'
 import type { DownloadRecord } from '../../src/node/download/download-record.ts'
 import type { ServedFile } from '../../src/swarm/index.ts'
 import { eventually } from '../../src/testnet/index.ts'
-import { assertSame, begun, fetched, folderOf, MIB, numbered, servedFolder } from './transfer-folders.ts'
+import {
+  assertSame,
+  fetched,
+  folderOf,
+  MIB,
+  numbered,
+  servedFolder,
+  waitForFirstBytes
+} from './transfer-folders.ts'
 import { BlockGate, type Content, content, served, startGetter, startSeed } from './transfer-hosts.ts'
 import { failsWith } from './transfer-outcomes.ts'
 
@@ -171,7 +179,7 @@ describe('a folder download', () => {
     ])
     await using getter = await startGetter([seed])
     const downloading = fetched(getter, large.manifest.root)
-    await begun(getter)
+    await waitForFirstBytes(getter)
     const getting = fetched(getter, folder.cid)
     await eventually(() => getter.downloads.list()[1]?.sources.length === 1)
     gate.open()
@@ -275,7 +283,7 @@ describe('a folder download', () => {
     ])
     await using getter = await startGetter([seed])
     const getting = fetched(getter, folder.cid)
-    await begun(getter)
+    await waitForFirstBytes(getter)
     const store = new DiskDownloadStore(join(getter.folder, 'downloads'))
     const record = (await store.load())[0]?.record as DownloadRecord
     assert.deepEqual(
@@ -330,7 +338,7 @@ describe('a folder download', () => {
     await using getter = await startGetter([seed])
     const signal = AbortSignal.timeout(30_000)
     const getting = fetched(getter, folder.cid)
-    await begun(getter)
+    await waitForFirstBytes(getter)
     const opening = getter.downloads.read(readPasted(last.manifest.root), { signal })
     untilRead.open()
     const reading = await opening

@@ -46,7 +46,7 @@ export function numbered(count: number, size: number): Record<string, Content> {
   return Object.fromEntries(Array.from({ length: count }, (_, n) => [`${n + 1}.bin`, content(size, n)]))
 }
 
-export async function begun({ downloads }: Getter): Promise<void> {
+export async function waitForFirstBytes({ downloads }: Getter): Promise<void> {
   const hasBytes = () => downloads.list().some(({ bytesDone }) => bytesDone > 0)
   await eventually(hasBytes, { what: 'bytes have come' })
 }

@@ -25,7 +25,7 @@ function packed(id: number, responses: Uint8Array, unpacked = responses.length):
 const HOSTILE_SERVERS: Array<{
   name: string
   state: RegExp
-  answerTimeoutMs?: number
+  responseTimeoutMs?: number
   answer: (message: FileMessage, frames: FrameStream, file: ReturnType<typeof content>) => Promise<boolean>
 }> = [
   {
@@ -68,7 +68,8 @@ const HOSTILE_SERVERS: Array<{
   },
   ...Object.entries({
     'a decompression bomb': (id: number) => packed(id, new Uint8Array(50 * BLOCK_BYTES), 100_000),
-    'fewer bytes than it announces in a packed response': (id: number) => packed(id, new Uint8Array(1_000), 100_000),
+    'fewer bytes than it announces in a packed response': (id: number) =>
+      packed(id, new Uint8Array(1_000), 100_000),
     'nested packed responses': (id: number) =>
       packed(id, Buffer.concat([packed(id, new Uint8Array(1_000)), new Uint8Array(1_000)]))
   }).map(([what, bytesFor]) => ({
@@ -116,13 +117,13 @@ const HOSTILE_SERVERS: Array<{
   {
     name: 'never responds to block requests',
     state: /^left: timeout$/,
-    answerTimeoutMs: 500,
+    responseTimeoutMs: 500,
     answer: async ({ type }) => type === 'get-blocks'
   }
 ]
 
 describe('transfer from a hostile server', () => {
-  for (const { name, state, answer, answerTimeoutMs = 10_000 } of HOSTILE_SERVERS) {
+  for (const { name, state, answer, responseTimeoutMs = 10_000 } of HOSTILE_SERVERS) {
     it(`survives a server that ${name}`, async () => {
       const file = content(4 * MIB)
       await using hostile = await startHostile(async frames => {
@@ -133,7 +134,7 @@ describe('transfer from a hostile server', () => {
         }
       })
       const sources: Array<{ host: (typeof hostile)['host']; peer: string }> = [hostile]
-      await using getter = await startGetter(sources, { answerTimeoutMs })
+      await using getter = await startGetter(sources, { responseTimeoutMs })
       const done = get(getter, { target: file.manifest.root })
       const shown = () =>
         getter.downloads.list()[0]?.sources.find(({ peerId }) => peerId === hostile.peer)?.state ?? ''
@@ -147,18 +148,18 @@ describe('transfer from a hostile server', () => {
 
 describe('a download whose own process stalls', () => {
   it('does not time out its source or repeat a request', async () => {
-    const answerTimeoutMs = 2_000
+    const responseTimeoutMs = 2_000
     const file = content(MIB / 2)
     let requests = 0
     const honest = served(file)
     const read: typeof honest.read = async (...block) => {
       if (requests++ === 0)
-        Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, answerTimeoutMs + 100)
+        Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, responseTimeoutMs + 100)
       await setImmediate()
       return await honest.read(...block)
     }
     await using source = await startSeed([{ ...honest, read }])
-    await using getter = await startGetter([source], { answerTimeoutMs })
+    await using getter = await startGetter([source], { responseTimeoutMs })
     await get(getter, { target: file.manifest.root })
     assert.equal(requests, 1)
   })

@@ -183,11 +183,11 @@ export interface Getter extends AsyncDisposable {
 /** Starts a downloader. Each lookup finds the peers that are in `sources` at that time. */
 export async function startGetter(
   sources: Array<{ host: Libp2p; peer: string }>,
-  options: Partial<DownloadsOptions> & { data?: string; answerTimeoutMs?: number } = {}
+  options: Partial<DownloadsOptions> & { data?: string; responseTimeoutMs?: number } = {}
 ): Promise<Getter> {
   const host = await startHost()
   const data = options.data ?? (await mkdtemp(join(tmpdir(), 'p2pnode-transfer-')))
-  const client = new FileClient({ host, answerTimeoutMs: options.answerTimeoutMs ?? 15_000 })
+  const client = new FileClient({ host, responseTimeoutMs: options.responseTimeoutMs ?? 15_000 })
   const finished: Getter['finished'] = []
   const finder = {
     async known() {

@@ -59,7 +59,7 @@ describe('a node that receives false claims about files', () => {
     siege = await Siege.start({ smallNetwork: 0 })
   })
   after(async () => await siege[Symbol.asyncDispose]())
-  afterEach(async () => await siege.lift())
+  afterEach(async () => await siege.endAttack())
 
   it('marks hits as denied if their provider denies having files that it announced', async () => {
     const { host } = await siege.neighbour()
@@ -67,7 +67,9 @@ describe('a node that receives false claims about files', () => {
     const provider = await HostileProvider.on(host)
     const before = (await siege.node.status()).catalogue.entries
     const names = ['phantom 1.iso', 'phantom 2.iso', 'phantom 3.iso']
-    await provider.push([(await provider.state([pageOf(names.map(name => rawEntry(name)))])).envelope])
+    await provider.push([
+      (await provider.signStatement([pageOf(names.map(name => rawEntry(name)))])).envelope
+    ])
     const isKnown = async () => (await siege.node.status()).catalogue.entries === before + names.length
     await eventually(isKnown, { ...WITHIN, what: 'what was announced' })
 

@@ -29,7 +29,12 @@ describe('the proof that another node has the same identity', () => {
     await using own = await hostWith(privateKey)
     await using peer = await hostWith(otherKey)
     let found = 0
-    const watch = new TwinWatch({ ...own, privateKey, onFound: () => found++, onGone: () => undefined })
+    const watch = new TwinWatch({
+      ...own,
+      privateKey,
+      onTwinDetected: () => found++,
+      onTwinLost: () => undefined
+    })
     await watch.start()
     const connection = await peer.host.dial(own.host.getMultiaddrs())
     const send = (message: Parameters<typeof TWIN.encode>[0]) =>

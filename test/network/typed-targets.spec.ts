@@ -11,7 +11,7 @@ import { formatEncryptedLink } from '../../src/encryption/index.ts'
 import { inAddress, readTyped } from '../../src/page/ui/typed.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { parseTarget } from '../../src/typed/parse-target.ts'
-import { aWorld } from '../support/cli-world.ts'
+import { aProcessContext } from '../support/cli-context.ts'
 import { type Daemon, startDaemon } from '../support/running-daemon.ts'
 import { type Meaning, typedInputs } from '../support/typed-inputs.ts'
 
@@ -67,7 +67,7 @@ describe('typed and pasted targets', () => {
 
   /** Runs a command with `--json`, and returns the last object that it prints. */
   async function command(words: string[], input = ''): Promise<Record<string, string>> {
-    const world = aWorld({ stdin: Readable.from([input]) })
+    const world = aProcessContext({ stdin: Readable.from([input]) })
     await run(['--data', ben.data, '--json', ...words], world)
     return JSON.parse((world.printed.out || world.printed.err).trim().split('\n').at(-1) as string)
   }
@@ -126,7 +126,7 @@ describe('typed and pasted targets', () => {
     for (const text of [...textsOf('folder'), 'Photos', 'photos']) {
       assert.equal((await command(['follow', '--', text])).name, 'Photos', text)
       assert.equal(
-        (await ben.client.ask('POST /follows', { body: { target: text } })).author.peerId,
+        (await ben.client.request('POST /follows', { body: { target: text } })).author.peerId,
         ana.peerId
       )
       assert.match(JSON.stringify(await command(['browse', '--', text])), /Photos\/cover\.txt/, text)
@@ -204,7 +204,7 @@ describe('typed and pasted targets', () => {
   it('are recognised as an invitation', async () => {
     for (const text of textsOf('invitation')) {
       assert.equal(
-        (await ben.client.ask('POST /group/preview', { body: { link: text } })).name,
+        (await ben.client.request('POST /group/preview', { body: { link: text } })).name,
         'family',
         text
       )
@@ -224,10 +224,10 @@ describe('typed and pasted targets', () => {
         assert.equal((await command([...words, '--', text])).code, 'bad-input', `${words} ${text}`)
       }
       assert.equal((await ben.request('GET', `/search?text=${encodeURIComponent(text)}`)).status, 400, text)
-      assert.deepEqual((await ben.client.ask('GET /lookup', { query: { name: text } })).files, [])
+      assert.deepEqual((await ben.client.request('GET /lookup', { query: { name: text } })).files, [])
     }
     for (const text of textsOf('doubtful')) {
-      const { done } = await ben.client.ask('GET /search', { query: { text } })
+      const { done } = await ben.client.request('GET /search', { query: { text } })
       assert.deepEqual(
         [done.gaps.at(-1)?.reason, done.stages.map(({ stage }) => stage)],
         ['withheld', ['catalogue']],

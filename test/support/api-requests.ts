@@ -63,9 +63,7 @@ export function operationsOf({ paths, components = {} }: OpenApi, fixed: Fixed):
       return fc.oneof(...validValues, fc.constantFrom(min, max, min - 1, max + 1, 0.5))
     return fc.oneof(...validValues, word)
   }
-  /**
-   * Generates objects that have every required field. Optional fields may be missing, and a field sometimes has the wrong type.
-   */
+  /** Generates objects that have every required field. Optional fields may be missing, and a field sometimes has the wrong type. */
   const objectOf = ({ properties = {}, required = [] }: Schema): fc.Arbitrary<unknown> => {
     const fields = Object.entries(properties).map(([name, schema]) => {
       const wrongType = name in fixed ? [] : [{ weight: 1, arbitrary: fc.jsonValue({ maxDepth: 1 }) }]

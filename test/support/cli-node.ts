@@ -9,10 +9,10 @@ import { type ApiServer, newToken, startApi, writeApiFile } from '../../src/adap
 import { packageVersion } from '../../src/adapters/system/version.ts'
 import { run } from '../../src/cli/main.ts'
 import type { ProcessContext, Screen } from '../../src/cli/process-context.ts'
-import { aWorld } from './cli-world.ts'
+import { aProcessContext } from './cli-context.ts'
 import { FakeNode } from './fake-node.ts'
 
-export interface Answered {
+export interface CommandResult {
   code: number
   out: string
   err: string
@@ -30,7 +30,7 @@ export interface CliNode extends AsyncDisposable {
     line: string | string[],
     given?: Partial<ProcessContext>,
     screen?: Partial<Screen>
-  ): Promise<Answered>
+  ): Promise<CommandResult>
 }
 
 export async function startCliNode(node = new FakeNode()): Promise<CliNode> {
@@ -43,7 +43,7 @@ export async function startCliNode(node = new FakeNode()): Promise<CliNode> {
     server,
     data,
     async command(line, given, screen = {}) {
-      const context = aWorld(given)
+      const context = aProcessContext(given)
       Object.assign(context.stdout, screen)
       const code = await run(
         ['--data', data, ...(typeof line === 'string' ? line.split(' ') : line)],

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { eventually } from '../../src/testnet/index.ts'
 
-export interface Ran {
+export interface RunResult {
   code: number
   out: string
   err: string
@@ -33,7 +33,7 @@ export async function aDesktop(path = process.env.PATH, variables: Record<string
     env,
     data: join(home, '.local/share/p2pnode'),
     run: (program: string, ...args: string[]) =>
-      new Promise<Ran>(done => {
+      new Promise<RunResult>(done => {
         execFile(program, args, { env, cwd: home }, (error, out, err) =>
           done({ code: error === null ? 0 : Number(error.code ?? -1), out, err })
         )
@@ -55,4 +55,4 @@ export async function aDesktop(path = process.env.PATH, variables: Record<string
 }
 
 /** Environment variables for a node that discovers no peers. */
-export const ALONE = { P2PNODE_LAN: 'off', P2PNODE_DHT: 'off', P2PNODE_LISTEN: '127.0.0.1:0' }
+export const ISOLATED_ENV = { P2PNODE_LAN: 'off', P2PNODE_DHT: 'off', P2PNODE_LISTEN: '127.0.0.1:0' }

@@ -70,18 +70,18 @@ export class FakeNode implements NodeApi {
   uploaded: string[] = []
   hits: Hit[] = [aHit()]
   /** Overrides for fields of a search's `done` event. */
-  said: Partial<Extract<SearchEvent, { type: 'done' }>> = {}
+  doneOverrides: Partial<Extract<SearchEvent, { type: 'done' }>> = {}
   /** The search stages that are reported after the catalog stage. */
-  asking: StageReport[] = []
+  networkStages: StageReport[] = []
   own: Entry[] = [anEntry()]
   contacts: Peer[] = [aPeer()]
   running: Download[] = []
-  offered: Share[] = []
+  shareList: Share[] = []
   wanted: Want[] = []
-  held: NamedValue[] = []
-  happened: NodeEvent[] = []
+  namedValues: NamedValue[] = []
+  eventLog: NodeEvent[] = []
   /** The recorded calls in order, as method name and argument. */
-  readonly asked: [string, unknown][] = []
+  readonly calls: [string, unknown][] = []
   /** The number of streams that ended because their signal aborted. */
   aborted = 0
   endless = false
@@ -153,7 +153,7 @@ export class FakeNode implements NodeApi {
       startedAt: 1_000,
       peers: this.contacts.length,
       neighbours: 1,
-      shares: { count: this.offered.length, files: 0, bytes: 0, pending: 0 },
+      shares: { count: this.shareList.length, files: 0, bytes: 0, pending: 0 },
       catalogue: { providers: 1, entries: 1, complete: true, partial: 0 },
       dht: 'off' as const,
       reachability: 'lan' as const,
@@ -174,14 +174,14 @@ export class FakeNode implements NodeApi {
   }
 
   shares() {
-    return this.offered
+    return this.shareList
   }
 
   async share(path: string, options?: object) {
-    this.asked.push(['share', options ?? path])
+    this.calls.push(['share', options ?? path])
     if (path.includes('missing')) throw missingPathError(path)
     const share: Share = {
-      id: `s${this.offered.length + 1}`,
+      id: `s${this.shareList.length + 1}`,
       path,
       name: path.split('/').at(-1) ?? '',
       to: 'all',
@@ -197,43 +197,43 @@ export class FakeNode implements NodeApi {
       state: 'scanning',
       progress: null
     }
-    this.offered.push(share)
+    this.shareList.push(share)
     return share
   }
 
   async unshare(target: string) {
-    this.asked.push(['unshare', target])
-    const share = this.offered.find(share => share.id === target || share.path === target)
+    this.calls.push(['unshare', target])
+    const share = this.shareList.find(share => share.id === target || share.path === target)
     if (share == null) throw new NodeError({ code: 'not-found', message: `no share ${target}` })
-    this.offered = this.offered.filter(other => other !== share)
+    this.shareList = this.shareList.filter(other => other !== share)
     return share
   }
 
   async setAudience(target: string, to: Audience) {
     const share = { ...(await this.unshare(target)), to }
-    this.offered.push(share)
+    this.shareList.push(share)
     return share
   }
 
   async moveShare(target: string, path: string) {
     const share = { ...(await this.unshare(target)), path }
-    this.offered.push(share)
+    this.shareList.push(share)
     return share
   }
 
   async recoverShare(target: string) {
-    this.asked.push(['recoverShare', target])
-    return this.offered[0] ?? (await this.share(target))
+    this.calls.push(['recoverShare', target])
+    return this.shareList[0] ?? (await this.share(target))
   }
 
   async forgetDisk(path: string) {
-    this.asked.push(['forgetDisk', path])
-    return this.offered[0] ?? (await this.share(path))
+    this.calls.push(['forgetDisk', path])
+    return this.shareList[0] ?? (await this.share(path))
   }
 
   async confirmShares() {
-    this.asked.push(['confirmShares', undefined])
-    return this.offered
+    this.calls.push(['confirmShares', undefined])
+    return this.shareList
   }
 
   async served() {
@@ -241,12 +241,12 @@ export class FakeNode implements NodeApi {
   }
 
   async scan(id: string | undefined) {
-    this.asked.push(['scan', id])
-    return this.offered
+    this.calls.push(['scan', id])
+    return this.shareList
   }
 
   async *previewShare(path: string): AsyncGenerator<SharePreview> {
-    this.asked.push(['previewShare', path])
+    this.calls.push(['previewShare', path])
     if (path.includes('missing')) throw missingPathError(path)
     yield { type: 'file', path: 'a.txt', size: 12 }
     yield { type: 'ignored', path: '.git', reason: 'hidden' }
@@ -256,13 +256,13 @@ export class FakeNode implements NodeApi {
   }
 
   pauseHashing() {
-    this.asked.push(['pauseHashing', undefined])
-    return this.offered
+    this.calls.push(['pauseHashing', undefined])
+    return this.shareList
   }
 
   resumeHashing() {
-    this.asked.push(['resumeHashing', undefined])
-    return this.offered
+    this.calls.push(['resumeHashing', undefined])
+    return this.shareList
   }
 
   entriesOf() {
@@ -270,7 +270,7 @@ export class FakeNode implements NodeApi {
   }
 
   async link(target: string) {
-    this.asked.push(['link', target])
+    this.calls.push(['link', target])
     const { cid, name, size } = anEntry()
     const { addresses } = this.status()
     const link = `p2p:${cid}?name=${name}&size=${size}&p=${addresses[0]}`
@@ -293,7 +293,7 @@ export class FakeNode implements NodeApi {
   }
 
   async addWant(text: string, options: { get?: boolean | undefined } = {}) {
-    this.asked.push(['addWant', { text, ...options }])
+    this.calls.push(['addWant', { text, ...options }])
     const id = `w${this.wanted.length + 1}`
     const want: Want = {
       id,
@@ -316,14 +316,14 @@ export class FakeNode implements NodeApi {
   }
 
   async *search(request: SearchQuery, { signal }: { signal: AbortSignal }): AsyncGenerator<SearchEvent> {
-    this.asked.push(['search', request])
+    this.calls.push(['search', request])
     if (request.text === 'refused')
       throw new NodeError({ code: 'bad-input', field: 'text', message: 'refused' })
     for (const hit of this.hits) yield { type: 'hit', ...hit }
     if (this.endless) return await this.#untilAborted(signal)
     const stages = [
       { stage: 'catalogue' as const, messages: 0, bytes: 0, hits: this.hits.length, elapsedMs: 1 },
-      ...this.asking
+      ...this.networkStages
     ]
     const coverage = { providers: 23, covered: 23, files: 1_204_511, filesCovered: 1_204_511 }
     yield {
@@ -334,7 +334,7 @@ export class FakeNode implements NodeApi {
       elapsedMs: 4,
       coverage,
       gaps: [],
-      ...this.said
+      ...this.doneOverrides
     }
   }
 
@@ -346,7 +346,7 @@ export class FakeNode implements NodeApi {
   }
 
   async *get(request: GetRequest, { signal }: { signal: AbortSignal }): AsyncGenerator<GetEvent> {
-    this.asked.push(['get', request])
+    this.calls.push(['get', request])
     if (request.target.endsWith('nobody'))
       throw new NodeError({ code: 'no-source', message: 'nobody has it' })
     const download = aDownload({ path: request.output ?? '/downloads/a.txt' })
@@ -358,7 +358,7 @@ export class FakeNode implements NodeApi {
   }
 
   async getBatch(items: readonly BatchItem[]) {
-    this.asked.push(['getBatch', items])
+    this.calls.push(['getBatch', items])
     const downloads = items.map(({ target }) => aDownload({ id: `d${target}` }))
     return { results: downloads.map(({ id }) => ({ id })), downloads }
   }
@@ -368,7 +368,7 @@ export class FakeNode implements NodeApi {
     request: WatchRequest,
     options: { signal: AbortSignal }
   ): AsyncGenerator<GetEvent> {
-    this.asked.push(['watchDownload', { id, ...request }])
+    this.calls.push(['watchDownload', { id, ...request }])
     yield { type: 'progress', ...aDownload({ id }) }
     if (this.endless) return await this.#untilAborted(options.signal)
     yield { type: 'done', ...aDownload({ id, bytesDone: 12, state: 'done' }) }
@@ -397,7 +397,7 @@ export class FakeNode implements NodeApi {
     { paths, keep = false }: SendRequest,
     { signal }: { signal: AbortSignal }
   ): AsyncGenerator<SendEvent> {
-    this.asked.push(['send', { paths, keep }])
+    this.calls.push(['send', { paths, keep }])
     const code = '4821-apricot-fox-violin'
     yield { type: 'code', code, command: `p2pnode get ${code}` }
     const name = basename(paths[0] as string)
@@ -440,7 +440,7 @@ export class FakeNode implements NodeApi {
   }
 
   async openContent({ target }: ContentRequest, { signal }: { signal: AbortSignal }): Promise<Content> {
-    this.asked.push(['openContent', target])
+    this.calls.push(['openContent', target])
     if (target.endsWith('nobody')) throw new NodeError({ code: 'no-source', message: 'nobody has it' })
     const { bytes, ...metadata } = this.readable
     const read = async function* (this: FakeNode, { start = 0, end = bytes.length } = {}) {
@@ -454,30 +454,30 @@ export class FakeNode implements NodeApi {
   }
 
   values(name?: string) {
-    return this.held.filter(held => name === undefined || held.name === name)
+    return this.namedValues.filter(held => name === undefined || held.name === name)
   }
 
   async addValues(name: string | undefined, values: readonly string[]) {
-    this.asked.push(['addValues', values])
+    this.calls.push(['addValues', values])
     if (values.includes('abc')) {
       throw new NodeError({ code: 'bad-input', field: 'values', message: '"abc" is not a number' })
     }
     const added = values.map(value => ({ name: name ?? 'value', value }))
-    this.held.push(...added)
+    this.namedValues.push(...added)
     return added
   }
 
   async removeValues(name: string | undefined, values: readonly string[] | 'all') {
-    this.asked.push(['removeValues', values])
+    this.calls.push(['removeValues', values])
     const shouldRemove = (held: NamedValue) =>
       held.name === (name ?? 'value') && (values === 'all' || values.includes(held.value))
-    const removed = this.held.filter(shouldRemove)
-    this.held = this.held.filter(held => !shouldRemove(held))
+    const removed = this.namedValues.filter(shouldRemove)
+    this.namedValues = this.namedValues.filter(held => !shouldRemove(held))
     return removed
   }
 
   async aggregate(request: AggregateRequest) {
-    this.asked.push(['aggregate', request])
+    this.calls.push(['aggregate', request])
     const answer = anAnswer({ op: request.op, name: request.name ?? 'value' })
     if (request.audit === true) answer.contributions = [{ peerId: PEER, values: 2, value: '8.5' }]
     if (request.name === 'broken') {
@@ -493,18 +493,18 @@ export class FakeNode implements NodeApi {
   }
 
   async connect(address: string) {
-    this.asked.push(['connect', address])
+    this.calls.push(['connect', address])
     return { peerId: PEER, address }
   }
 
   async disconnect(peer: string) {
-    this.asked.push(['disconnect', peer])
+    this.calls.push(['disconnect', peer])
     return { peerId: PEER, address: aPeer().address }
   }
 
   async addFile({ path, bytes }: FileToAdd) {
     const parts = await Array.fromAsync(bytes, chunk => Buffer.from(chunk))
-    this.asked.push(['addFile', path])
+    this.calls.push(['addFile', path])
     return { path: `/downloads/shared/${path}`, size: Buffer.concat(parts).length }
   }
 
@@ -515,14 +515,14 @@ export class FakeNode implements NodeApi {
     signal: AbortSignal
     sinceId?: number
   }): AsyncGenerator<NumberedEvent> {
-    for (const [i, event] of this.happened.entries()) {
+    for (const [i, event] of this.eventLog.entries()) {
       if (i + 1 > sinceId) yield { id: i + 1, at: 1_000, event }
     }
     if (this.endless) await this.#untilAborted(signal)
   }
 
   async leave() {
-    this.asked.push(['leave', undefined])
+    this.calls.push(['leave', undefined])
   }
 
   #setState(id: string, state: Download['state']): Download {

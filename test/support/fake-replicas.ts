@@ -34,27 +34,29 @@ export function aReplica(given: Partial<Replica> = {}): Replica {
 }
 
 export class FakeReplicas implements ReplicasApi {
-  kept: Replica[] = []
+  stored: Replica[] = []
   /** The number of replicas that other nodes have capacity for. */
-  room = 3
+  capacity = 3
 
   async *put({ path, replicas: wanted = 3 }: PutRequest): AsyncGenerator<PutEvent> {
     const replica = aReplica({ name: basename(path), wanted, copies: 0, state: 'copying' })
     yield { type: 'progress', ...replica }
-    const copies = Math.min(wanted, this.room)
+    const copies = Math.min(wanted, this.capacity)
     const done = { ...replica, copies, state: copies === wanted ? 'safe' : 'short' } as const
-    this.kept.push(done)
+    this.stored.push(done)
     yield { type: 'done', ...done, link: `p2p:${done.cid}` }
   }
 
   async list(cid?: string): Promise<Replicas> {
-    return { replicas: this.kept.filter(each => cid === undefined || each.cid === cid), pledge: null }
+    return { replicas: this.stored.filter(each => cid === undefined || each.cid === cid), pledge: null }
   }
 
   async drop(target: string): Promise<Replica[]> {
-    const dropped = this.kept.filter(({ cid, author }) => [cid, author].includes(target) || target === 'all')
+    const dropped = this.stored.filter(
+      ({ cid, author }) => [cid, author].includes(target) || target === 'all'
+    )
     if (dropped.length === 0) throw new NodeError({ code: 'not-found', message: `nothing under ${target}` })
-    this.kept = this.kept.filter(each => !dropped.includes(each))
+    this.stored = this.stored.filter(each => !dropped.includes(each))
     return dropped
   }
 
@@ -63,8 +65,8 @@ export class FakeReplicas implements ReplicasApi {
   }
 
   async *handOver(_: HandOverRequest): AsyncGenerator<HandOverEvent> {
-    const missing = this.kept.filter(({ state }) => state !== 'safe').map(({ name }) => name)
-    const files = this.kept.length
+    const missing = this.stored.filter(({ state }) => state !== 'safe').map(({ name }) => name)
+    const files = this.stored.length
     const view = {
       files,
       filesDone: files - missing.length,

@@ -21,7 +21,7 @@ export interface Statement {
   hashes: Bytes
 }
 
-export interface Spoiled extends Partial<pb.Head> {
+export interface StatementOverrides extends Partial<pb.Head> {
   /** The key to sign with instead of the host's own. */
   key?: PrivateKey
   domain?: string
@@ -30,7 +30,7 @@ export interface Spoiled extends Partial<pb.Head> {
 }
 
 /** Responds to a catalog request. If it throws, the stream is reset. */
-export type Answer = (stream: RawStream, statement: Statement) => Promise<void> | void
+export type CatalogResponder = (stream: RawStream, statement: Statement) => Promise<void> | void
 
 export const utf8 = (value: string): Bytes => new TextEncoder().encode(value)
 export const sha256 = (bytes: Uint8Array): Bytes =>
@@ -57,14 +57,14 @@ export class HostileProvider {
   readonly host: HostileHost
   /** The most recently signed statement, from which requests are served. */
   statement: Statement | undefined
-  onList: Answer = (stream, { envelope, hashes }) =>
+  onList: CatalogResponder = (stream, { envelope, hashes }) =>
     void stream.sendFrame(pb.CatalogMessage.encode({ pageList: { envelope, hashes } }))
-  onPages: Answer = (stream, { pages }) => {
+  onPages: CatalogResponder = (stream, { pages }) => {
     for (const encoded of pages) stream.sendFrame(pb.CatalogMessage.encode({ page: { encoded } }))
     stream.sendFrame(encodeCatalogMessage({ type: 'end' }))
   }
   /** The number of requests received, not counting pushed heads. */
-  asked = 0
+  requestCount = 0
   #seq = 0
 
   private constructor(host: HostileHost) {
@@ -78,7 +78,7 @@ export class HostileProvider {
   }
 
   /** Signs a head for `pages` with a higher sequence number, and makes it the current statement. */
-  async state(pages: Bytes[], spoiled: Spoiled = {}): Promise<Statement> {
+  async signStatement(pages: Bytes[], spoiled: StatementOverrides = {}): Promise<Statement> {
     const {
       key,
       domain = 'p2pnode-head',
@@ -128,7 +128,7 @@ export class HostileProvider {
 
   /** Withdraws all entries by pushing and announcing an empty catalog. */
   async withdraw(): Promise<void> {
-    const goodbye = await this.state([])
+    const goodbye = await this.signStatement([])
     await this.push([goodbye.envelope])
     await this.announce(goodbye)
   }
@@ -142,14 +142,19 @@ export class HostileProvider {
     if (frame === undefined) return
     const { type } = decodeCatalogMessage(frame)
     const { statement } = this
-    if (type !== 'heads') this.asked++
+    if (type !== 'heads') this.requestCount++
     if (statement !== undefined && type === 'get-page-list') await this.onList(stream, statement)
     if (statement !== undefined && type === 'get-pages') await this.onPages(stream, statement)
     await stream.close()
   }
 }
 
-function fieldsOf({ key: _key, domain: _domain, hashes: _hashes, ...fields }: Spoiled): Partial<pb.Head> {
+function fieldsOf({
+  key: _key,
+  domain: _domain,
+  hashes: _hashes,
+  ...fields
+}: StatementOverrides): Partial<pb.Head> {
   return fields
 }
 

@@ -72,13 +72,13 @@ export interface IndependentHit {
   providers: string[]
 }
 
-export interface IndependentFigure {
+export interface IndependentValueSummary {
   values: number
   /** The sum of the values, as a decimal string. */
   sum: string
 }
 
-export interface IndependentAnswer {
+export interface IndependentSearchResult {
   hits: IndependentHit[]
   /** The number of nodes that responded, according to the report. */
   nodes: number
@@ -129,7 +129,7 @@ export class IndependentClient implements AsyncDisposable {
   }
 
   /** Becomes a neighbour, sends a query, and closes the link when the report arrives (SPEC.md, section 4). */
-  async search(address: string, words: string): Promise<IndependentAnswer> {
+  async search(address: string, words: string): Promise<IndependentSearchResult> {
     const { stream, bytes } = await this.#link(address)
     const nonce = randomBytes(16)
     const id = sha256(Buffer.concat([nonce, Buffer.from(words)])).subarray(0, 16)
@@ -152,7 +152,7 @@ export class IndependentClient implements AsyncDisposable {
   }
 
   /** Returns each node's value summary for `name`, by PeerId, after verifying its signature (SPEC.md, section 6). */
-  async figures(address: string, name: string): Promise<Map<string, IndependentFigure>> {
+  async valueSummaries(address: string, name: string): Promise<Map<string, IndependentValueSummary>> {
     // Only neighbours may send aggregate requests.
     const { stream: link } = await this.#link(address)
     const stream = await this.files.host.dialProtocol(multiaddr(address), AGGREGATE)
@@ -163,7 +163,7 @@ export class IndependentClient implements AsyncDisposable {
     await sendFrame(bytes, message(QUESTION, [raw(1, nonce), raw(2, Buffer.from(name)), uint(4, 10_000)]))
     const { member, fields } = parse((await readFrame(bytes)) ?? new Uint8Array())
     if (member !== ANSWER || !id.equals(bytesOf(fields, 1))) throw new Error(`answered by member ${member}`)
-    const summaries = new Map<string, IndependentFigure>()
+    const summaries = new Map<string, IndependentValueSummary>()
     for (const contribution of listOf(fields, 2).map(fieldsOf)) {
       const peer = peerIdFromMultihash(Digest.decode(bytesOf(contribution, 1)))
       const statement = bytesOf(contribution, 2)
@@ -200,9 +200,9 @@ export class IndependentClient implements AsyncDisposable {
    * Shares files under the given paths and signs a head for them (SPEC.md, section 3). Send the head with `pushHead` or
    * `publish`.
    */
-  async offer(files: Readonly<Record<string, Dag>>, modified: number): Promise<void> {
+  async share(files: Readonly<Record<string, Dag>>, modified: number): Promise<void> {
     const entries = Object.entries(files).map(([path, file]) => {
-      this.files.offer(file)
+      this.files.share(file)
       const size = file.leaves.reduce((sum, leaf) => sum + leaf.length, 0)
       return { cid: file.cid, path, size, mime: 'text/plain', modified }
     })
@@ -231,7 +231,7 @@ export class IndependentClient implements AsyncDisposable {
   }
 
   /** Sends the head directly to a peer. */
-  async tell(address: string): Promise<void> {
+  async pushHead(address: string): Promise<void> {
     const notice = raw(1, raw(1, this.#envelope ?? new Uint8Array()))
     await this.#requestCatalog(address, message(HEADS, [notice]))
   }

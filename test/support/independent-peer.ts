@@ -11,7 +11,6 @@ import { yamux } from '@libp2p/yamux'
 import { multiaddr } from '@multiformats/multiaddr'
 import { createLibp2p, type ServiceFactoryMap } from 'libp2p'
 import {
-  always,
   binary,
   cidOf,
   type Fields,
@@ -23,7 +22,8 @@ import {
   readFrame,
   sendFrame,
   text,
-  uint
+  uint,
+  uintAlways
 } from './independent-wire.ts'
 
 const PROTOCOL = '/p2pnode/file/1.0.0'
@@ -96,7 +96,7 @@ export class IndependentPeer implements AsyncDisposable {
     return String(this.host.getMultiaddrs()[0])
   }
 
-  offer(file: Dag): void {
+  share(file: Dag): void {
     this.#files.set(file.cid, file)
   }
 
@@ -126,7 +126,7 @@ export class IndependentPeer implements AsyncDisposable {
     for (let next = 0; blocks.length < wanted.length; ) {
       while (inFlight.length < WINDOW && next < wanted.length) {
         const block = wanted[next++] as number
-        await sendFrame(bytes, message(GET_BLOCKS, [uint(1, id), raw(2, binary(cid)), always(3, block)]))
+        await sendFrame(bytes, message(GET_BLOCKS, [uint(1, id), raw(2, binary(cid)), uintAlways(3, block)]))
         inFlight.push(block)
         id++
       }
@@ -228,7 +228,7 @@ export class IndependentPeer implements AsyncDisposable {
     for (const [index, root] of roots.entries()) {
       const [leaf, ...others] = this.#files.get(text(root))?.leaves ?? []
       if (leaf === undefined || others.length > 0) {
-        await sendFrame(bytes, message(REFUSED, [uint(1, id), uint(2, NOT_FOUND), always(3, index)]))
+        await sendFrame(bytes, message(REFUSED, [uint(1, id), uint(2, NOT_FOUND), uintAlways(3, index)]))
       } else {
         await sendFrame(bytes, message(BLOCK, [uint(1, id), uint(2, index), uint(3, leaf.length)]))
         await bytes.write(leaf)
@@ -308,9 +308,9 @@ export function dagOfLeaves(leaves: Uint8Array[]): Dag {
 export function folderOf(files: Readonly<Record<string, Dag>>): Dag {
   const links = Object.entries(files).map(([name, { cid, leaves }]) => {
     const size = (leaves[0] as Uint8Array).length
-    return raw(2, Buffer.concat([raw(1, binary(cid)), raw(2, Buffer.from(name)), always(3, size)]))
+    return raw(2, Buffer.concat([raw(1, binary(cid)), raw(2, Buffer.from(name)), uintAlways(3, size)]))
   })
-  const node = Buffer.concat([...links, raw(1, always(1, 1))])
+  const node = Buffer.concat([...links, raw(1, uintAlways(1, 1))])
   return { cid: text(cidOf(0x70, node)), nodes: [node], leaves: [] }
 }
 
@@ -322,9 +322,9 @@ interface Link {
 
 function innerNode(links: readonly Link[]): Uint8Array {
   const size = links.reduce((sum, link) => sum + link.size, 0)
-  const unixFs = Buffer.concat([uint(1, 2), uint(3, size), ...links.map(link => always(4, link.size))])
+  const unixFs = Buffer.concat([uint(1, 2), uint(3, size), ...links.map(link => uintAlways(4, link.size))])
   const encoded = links.map(link =>
-    raw(2, Buffer.concat([raw(1, link.cid), raw(2, new Uint8Array()), always(3, link.tree)]))
+    raw(2, Buffer.concat([raw(1, link.cid), raw(2, new Uint8Array()), uintAlways(3, link.tree)]))
   )
   return Buffer.concat([...encoded, raw(1, unixFs)])
 }

@@ -40,10 +40,10 @@ export function varint(value: number): Uint8Array {
 
 /** Encodes a varint field, omitting it if it is zero. Use `uintAlways` for repeated fields. */
 export function uint(field: number, value: number): Uint8Array {
-  return value === 0 ? new Uint8Array() : always(field, value)
+  return value === 0 ? new Uint8Array() : uintAlways(field, value)
 }
 
-export function always(field: number, value: number): Uint8Array {
+export function uintAlways(field: number, value: number): Uint8Array {
   return Buffer.concat([varint(field * 8), varint(value)])
 }
 

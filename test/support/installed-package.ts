@@ -32,7 +32,7 @@ export class InstalledPackage implements AsyncDisposable {
   }
 
   /** Starts two nodes from the package, and asserts that one finds and downloads a file that the other shares. */
-  async works(): Promise<void> {
+  async assertWorks(): Promise<void> {
     await mkdir(join(this.folder, 'shared'))
     await writeFile(join(this.folder, 'shared/poem.txt'), 'roses are red')
     await writeFile(join(this.folder, 'shared/cover.png'), picture(1))

@@ -38,7 +38,7 @@ export async function laptops(chromium: string, resources: AsyncDisposableStack)
     await page.route(/v1\/folders\??$/, route =>
       route.continue({ url: new URL(`?${new URLSearchParams({ path: root })}`, route.request().url()).href })
     )
-    await page.goto(`${ready.api}/#${(await client.ask('POST /login/codes')).code}`)
+    await page.goto(`${ready.api}/#${(await client.request('POST /login/codes')).code}`)
     return page
   }
   /** Starts two nodes: Ben creates a group with an album, and Ana joins both. */
@@ -67,6 +67,6 @@ export function shows(page: Page, ...names: string[]): Promise<void> {
 }
 
 /** Runs `inspect` only if screenshots are requested, because it is slow. */
-export async function look(page: Page, view: string): Promise<void> {
+export async function inspectIfRequested(page: Page, view: string): Promise<void> {
   if (process.env.P2PNODE_SCREENSHOTS) await inspect(page, `${view}-${locale}`)
 }

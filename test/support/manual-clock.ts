@@ -36,9 +36,7 @@ export class ManualClock implements Clock {
     return Math.floor(performance.timeOrigin + this.#uptime)
   }
 
-  /**
-   * Advances time by `ms` and fires due timers in order. Promises settle before and after each timer, but I/O may not complete.
-   */
+  /** Advances time by `ms` and fires due timers in order. Promises settle before and after each timer, but I/O may not complete. */
   async advance(ms: number): Promise<void> {
     const end = this.#uptime + ms
     for (;;) {

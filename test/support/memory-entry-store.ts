@@ -12,7 +12,7 @@ import { nameTermsOf } from '../../src/catalog/name-terms.ts'
 import type {
   EntryStore,
   FoundEntries,
-  PageFacts,
+  PageSummary,
   ProviderEntry,
   SearchRange
 } from '../../src/catalog/ports.ts'
@@ -89,7 +89,7 @@ export class MemoryEntryStore implements EntryStore {
     return this.#providers.get(provider)?.pages.has(hash) === true
   }
 
-  facts(provider: PeerKey): PageFacts[] {
+  pageSummaries(provider: PeerKey): PageSummary[] {
     return Array.from(this.#providers.get(provider)?.pages ?? [], ([hash, entries]) => ({
       hash,
       count: entries.length,
@@ -107,7 +107,7 @@ export class MemoryEntryStore implements EntryStore {
   }
 
   search(query: ParsedQuery, { limit, provider, cursor }: SearchRange): FoundEntries {
-    if (provider != null && !this.#providers.has(provider)) return { offers: [] }
+    if (provider != null && !this.#providers.has(provider)) return { matches: [] }
     const offers: ProviderEntry[] = []
     const next = stepSearch({ run: this.#run, nextId: this.#nextId }, cursor, ({ floor, below }) => {
       let examined = 0
@@ -122,7 +122,7 @@ export class MemoryEntryStore implements EntryStore {
       }
       return undefined
     })
-    return next === undefined ? { offers } : { offers, cursor: next }
+    return next === undefined ? { matches: offers } : { matches: offers, cursor: next }
   }
 
   byCid(cid: string): ProviderEntry[] {

@@ -20,7 +20,7 @@ export interface Offered {
  *
  * @param program - the executable of another release
  */
-export function startAlone(data: string, downloads: string, program?: string): ProgramRun {
+export function startIsolated(data: string, downloads: string, program?: string): ProgramRun {
   const own = ['--data', data, '--downloads', downloads, '--listen', '/ip4/127.0.0.1/tcp/0']
   const isolated = ['--api', '127.0.0.1:0', '--no-lan', '--no-dht', '--no-dial']
   return new ProgramRun(['start', '--json', ...own, ...isolated], { program })

@@ -7,12 +7,12 @@ import { daemonOptions, type StartFlags } from '../../src/cli/input/start-option
 import { run } from '../../src/cli/main.ts'
 import { openClient } from '../../src/client/client.ts'
 import { runDaemon } from '../../src/daemon.ts'
-import { aWorld } from './cli-world.ts'
+import { aProcessContext } from './cli-context.ts'
 
 export type Daemon = Awaited<ReturnType<typeof startDaemon>>
 
 export async function commandFor(data: string, ...words: string[]) {
-  const context = aWorld()
+  const context = aProcessContext()
   const code = await run(['--data', data, ...words], context)
   return { code, ...context.printed }
 }
@@ -21,7 +21,9 @@ export async function commandFor(data: string, ...words: string[]) {
 export async function startDaemon(folder: string, flags: StartFlags = {}) {
   const data = join(folder, 'data')
   const defaults = { listen: ['127.0.0.1:0'], api: '127.0.0.1:0', lan: false, dht: false, logLevel: 'silent' }
-  const daemon = await runDaemon(daemonOptions({ ...defaults, ...flags }, data, aWorld({ home: folder })))
+  const daemon = await runDaemon(
+    daemonOptions({ ...defaults, ...flags }, data, aProcessContext({ home: folder }))
+  )
   const client = await openClient(data, new AbortController().signal)
   const { token } = (await readApiFile(data))!
   return {

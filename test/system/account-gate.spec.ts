@@ -12,7 +12,7 @@ import type { NodeError } from '../../src/index.ts'
 import { METHODS } from '../../src/node/api/methods.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { formatInvitation, parseInvitation } from '../../src/wire/group-message.ts'
-import { SmallDisk, whyNoDisks } from '../network/torture-disk.ts'
+import { SmallDisk, smallDiskSkipReason } from '../network/torture-disk.ts'
 import { type Daemon, startDaemon } from '../support/running-daemon.ts'
 
 const SWITCHING = { code: 'conflict', field: 'network', reason: 'switching-networks' }
@@ -152,7 +152,7 @@ describe("a node's API gate", () => {
     await daemon.node.share(album)
     const outsider = await start('stranger', { bootstrap: [daemon.address] })
     const found = async (): Promise<number> =>
-      (await outsider.client.ask('GET /search', { query: { text: 'old', timeoutMs: 300 } })).hits.length
+      (await outsider.client.request('GET /search', { query: { text: 'old', timeoutMs: 300 } })).hits.length
     await eventually(async () => (await found()) > 0)
     const unread = daemon.node.search({ text: 'diagnosis' }, { signal })
     const joining = await beginJoin()
@@ -215,7 +215,7 @@ describe("a node's API gate", () => {
     let disk: SmallDisk
 
     beforeEach(async function () {
-      if ((await whyNoDisks()) !== undefined) this.skip()
+      if ((await smallDiskSkipReason()) !== undefined) this.skip()
       disk = resources.use(await SmallDisk.mount(join(folder, 'small', 'data'), 0))
       daemon = resources.use(await startDaemon(join(folder, 'small')))
     })

@@ -70,13 +70,13 @@ async function scriptedPeer(
     protocols: openProtocols(host)
   })
   const noticed = Promise.withResolvers<void>()
-  const answer = async (_: string, request: ReplicaMessage): Promise<ReplicaMessage> => {
+  const respond = async (_: string, request: ReplicaMessage): Promise<ReplicaMessage> => {
     noticed.resolve()
     onRequest?.(request)
     if (!('items' in request)) return { type: 'accepted', leaseS: 60 }
     return { type: 'kept', items: request.items.map(() => ({ state: 'here', bytes: file?.size ?? 0 })) }
   }
-  if (onRequest !== undefined) await links.serve({ answer })
+  if (onRequest !== undefined) await links.serve({ respond })
   await host.dial(multiaddr(node.address))
   if (onRequest !== undefined) await noticed.promise
   return {

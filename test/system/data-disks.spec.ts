@@ -11,12 +11,12 @@ import { Key } from 'interface-datastore'
 import { openDataFolder } from '../../src/adapters/system/data-folder.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { temporaryFolder } from '../disk/files/temporary.ts'
-import { SmallDisk, whyNoDisks } from '../network/torture-disk.ts'
+import { SmallDisk, smallDiskSkipReason } from '../network/torture-disk.ts'
 import { mountPool } from '../support/fuse-disks.ts'
 import { requires } from '../support/platform.ts'
 import { type Daemon, startDaemon } from '../support/running-daemon.ts'
 
-const whyNot = await whyNoDisks()
+const whyNot = await smallDiskSkipReason()
 const SOON = { within: 30_000 }
 const { signal } = new AbortController()
 

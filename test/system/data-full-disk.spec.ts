@@ -8,7 +8,7 @@ import { dirname, join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { eventually } from '../../src/testnet/index.ts'
 import { SendNodes } from '../network/send-nodes.ts'
-import { SmallDisk, whyNoDisks } from '../network/torture-disk.ts'
+import { SmallDisk, smallDiskSkipReason } from '../network/torture-disk.ts'
 
 const SOON = { within: 30_000 }
 const { signal } = new AbortController()
@@ -28,7 +28,7 @@ describe('When space is freed on a full data disk', function () {
   this.timeout(120_000)
 
   beforeEach(async function () {
-    const why = await whyNoDisks()
+    const why = await smallDiskSkipReason()
     if (why === undefined) return
     ;(this.currentTest as Mocha.Test).title += ` [skipped: ${why}]`
     this.skip()

@@ -7,8 +7,8 @@ import { cp, mkdir, readdir, readFile, rename, symlink, writeFile } from 'node:f
 import { join, resolve } from 'node:path'
 import { packageVersion } from '../../src/adapters/system/version.ts'
 import { unitText } from '../../src/cli/service/systemd.ts'
-import { aWorld } from '../support/cli-world.ts'
-import { ALONE, aDesktop } from '../support/desktop.ts'
+import { aProcessContext } from '../support/cli-context.ts'
+import { aDesktop, ISOLATED_ENV } from '../support/desktop.ts'
 import { requires } from '../support/platform.ts'
 
 const ROOT = resolve(import.meta.dirname, '../..')
@@ -19,7 +19,7 @@ describe('on a desktop', function () {
   let desktop: Awaited<ReturnType<typeof aDesktop>>
 
   beforeEach(async () => {
-    desktop = await aDesktop(undefined, { ...ALONE, P2PNODE_BUILT: '1' })
+    desktop = await aDesktop(undefined, { ...ISOLATED_ENV, P2PNODE_BUILT: '1' })
   })
 
   afterEach(() => desktop[Symbol.asyncDispose]())
@@ -45,7 +45,7 @@ describe('on a desktop', function () {
     const folder = join(desktop.home, '.config/systemd/user')
     await mkdir(folder, { recursive: true })
     await writeFile(join(desktop.home, 'bin/systemctl'), '#!/bin/sh\n', { mode: 0o755 })
-    await writeFile(join(folder, 'p2pnode.service'), unitText(aWorld(), [`--data=${desktop.data}`]))
+    await writeFile(join(folder, 'p2pnode.service'), unitText(aProcessContext(), [`--data=${desktop.data}`]))
     await writeFile(join(folder, 'p2pnode.env'), 'HTTPS_PROXY="http://127.0.0.1:9"\n')
     for (const command of ['open --desktop', 'restart --upgrade']) {
       assert.equal((await p2pnode(...command.split(' '))).code, 0)

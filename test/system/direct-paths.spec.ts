@@ -6,8 +6,8 @@ import {
   findsAndFetches,
   HomeNodes,
   ifRouters,
-  isReachable,
-  skipWithoutRouters
+  skipWithoutRouters,
+  waitUntilReachable
 } from '../network/home-nodes.ts'
 
 /** The relay's total traffic limit, which is less than one file. */
@@ -25,7 +25,7 @@ describe(`two homes behind routers${ifRouters}`, function () {
       net.start({ home: 0 }, 'ana', server),
       net.start({ home: 1 }, 'ben', server)
     ])
-    await Promise.all([ana, ben].map(isReachable))
+    await Promise.all([ana, ben].map(waitUntilReachable))
     await findsAndFetches(ben, ana, FILE_BYTES)
     const punched = (await ben.peers()).find(({ peerId }) => peerId === ana.peerId)
     assert.equal(punched?.path, 'direct')

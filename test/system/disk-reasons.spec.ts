@@ -3,10 +3,10 @@ import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import { eventually } from '../../src/testnet/index.ts'
 import { getSent, SendNodes, send } from '../network/send-nodes.ts'
-import { SmallDisk, whyNoDisks } from '../network/torture-disk.ts'
+import { SmallDisk, smallDiskSkipReason } from '../network/torture-disk.ts'
 
 const MIB = 1024 * 1024
-const whyNot = await whyNoDisks()
+const whyNot = await smallDiskSkipReason()
 
 /** Ben is in Ana's group, and saves his downloads on a small disk. */
 async function start(stack: AsyncDisposableStack) {

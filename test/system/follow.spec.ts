@@ -186,21 +186,24 @@ describe('A followed folder', function () {
     assert.deepEqual(await filesIn(localCopy), { 'a.txt': 'a' })
   })
 
-  itUnprivileged('keeps files that become unreadable to the author, and ignores unreadable files that it never received', async () => {
-    await writeTree(original, { 'locked/x': 'x' })
-    await chmod(join(original, 'locked'), 0)
-    localCopy = (await ben.node.follows.add({ target: await share({ 'a.txt': 'a', 'Why?/b.txt': 'b' }) }))
-      .path
-    const files = { 'a.txt': 'a', 'Why_/b.txt': 'b' }
-    await becomes(files)
-    await chmod(join(original, 'Why?'), 0)
-    await ana.node.scan(undefined, { signal })
-    await reaches(ben, { state: 'waiting', obstacle: 'unreadable' })
-    assert.deepEqual(await filesIn(localCopy), files)
-    for (const name of ['locked', 'Why?']) await chmod(join(original, name), 0o755)
-    await ana.node.scan(undefined, { signal })
-    await becomes({ ...files, 'locked/x': 'x' })
-  })
+  itUnprivileged(
+    'keeps files that become unreadable to the author, and ignores unreadable files that it never received',
+    async () => {
+      await writeTree(original, { 'locked/x': 'x' })
+      await chmod(join(original, 'locked'), 0)
+      localCopy = (await ben.node.follows.add({ target: await share({ 'a.txt': 'a', 'Why?/b.txt': 'b' }) }))
+        .path
+      const files = { 'a.txt': 'a', 'Why_/b.txt': 'b' }
+      await becomes(files)
+      await chmod(join(original, 'Why?'), 0)
+      await ana.node.scan(undefined, { signal })
+      await reaches(ben, { state: 'waiting', obstacle: 'unreadable' })
+      assert.deepEqual(await filesIn(localCopy), files)
+      for (const name of ['locked', 'Why?']) await chmod(join(original, name), 0o755)
+      await ana.node.scan(undefined, { signal })
+      await becomes({ ...files, 'locked/x': 'x' })
+    }
+  )
 
   it('restores a deleted file and reports an edited one without a new version', async () => {
     await follow({ 'a.txt': 'a', 'b.txt': 'b' })

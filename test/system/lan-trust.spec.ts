@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { HOLDER } from '../network/backup-nodes.ts'
-import { findOneAnother, ifLan, LanNodes, skipWithoutLan } from '../network/lan-nodes.ts'
+import { ifLan, LanNodes, skipWithoutLan, untilNeighbours } from '../network/lan-nodes.ts'
 import { perTest } from '../support/per-test.ts'
 import { rights, warnings } from './lan-rights.ts'
 
@@ -14,7 +14,7 @@ describe(`trusted networks${ifLan}`, function () {
     const net = test.use(await LanNodes.create({ hosts: 3 }))
     await net.lan.ip(0, 'route', 'add', 'default', 'via', '10.77.0.3')
     const [owner, guest] = await Promise.all([net.start(0, HOLDER), net.start(1, HOLDER)])
-    await findOneAnother(owner, guest)
+    await untilNeighbours(owner, guest)
     assert.match(owner.run.stderr, /10.77.0.0\/24 is now trusted/)
     assert.deepEqual(await rights(owner, guest), [true, true, true])
     await net.lan.ip(2, 'link', 'set', 'eth0', 'address', '02:00:00:00:ca:fe')

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict'
 import {
+  assertDiscovery,
+  assertFindsFile,
   crowdCost,
-  findOneAnother,
-  finds,
   ifLan,
   LanNodes,
-  meet,
-  skipWithoutLan
+  skipWithoutLan,
+  untilNeighbours
 } from '../network/lan-nodes.ts'
 import { perTest } from '../support/per-test.ts'
 
@@ -20,16 +20,16 @@ describe(`two nodes on a LAN without bootstrap peers${ifLan}`, function () {
     const net = test.use(await LanNodes.create())
     const first = await net.start(0)
     const second = await net.start(1)
-    await findOneAnother(first, second)
+    await untilNeighbours(first, second)
     const { address, path } = (await second.peers())[0] ?? {}
     assert.ok(address?.startsWith(`/ip4/${net.lan.hosts[0]?.address}/tcp/`), address)
     assert.equal(path, 'lan')
-    await Promise.all([finds(first, second), finds(second, first)])
+    await Promise.all([assertFindsFile(first, second), assertFindsFile(second, first)])
   })
 
   it('discover each other with only link-local addresses', async () => {
     const net = test.use(await LanNodes.create({ addresses: () => [] }))
-    await meet(net, /^\/ip6(zone\/eth0\/ip6)?\/fe80:/)
+    await assertDiscovery(net, /^\/ip6(zone\/eth0\/ip6)?\/fe80:/)
   })
 
   it('send an mDNS goodbye when they stop (RFC 6762, section 10.1)', async () => {
@@ -43,8 +43,8 @@ describe(`two nodes on a LAN without bootstrap peers${ifLan}`, function () {
     assert.deepEqual(await second.peers(), [])
     await net.lan.cable(1, 'up')
     const pluggedAt = Date.now()
-    await findOneAnother(first, second)
+    await untilNeighbours(first, second)
     console.log(`      neighbours ${Date.now() - pluggedAt} ms after the plug`)
-    await Promise.all([finds(first, second), finds(second, first)])
+    await Promise.all([assertFindsFile(first, second), assertFindsFile(second, first)])
   })
 })

@@ -33,12 +33,12 @@ describe(`eight nodes that start concurrently on one machine${ifLan}`, function 
 describe('a host that cannot listen', () => {
   it('reports the address that it could not bind, and the error', async () => {
     const failures: string[] = []
-    const onDeaf = (address: unknown, { message }: Error): void =>
+    const onListenError = (address: unknown, { message }: Error): void =>
       void failures.push(`${address}: ${message}`)
     const host = await createLibp2p({
       // An address reserved for documentation, so no machine has it.
       addresses: { listen: ['/ip4/192.0.2.1/tcp/4801'] },
-      transports: [lanTcp({ anyPort: true, onDeaf })],
+      transports: [lanTcp({ anyPort: true, onListenError })],
       transportManager: { faultTolerance: FaultTolerance.NO_FATAL }
     })
     await host.stop()

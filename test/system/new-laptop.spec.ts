@@ -8,7 +8,18 @@ import type { Page } from 'playwright-core'
 import { eventually } from '../../src/testnet/index.ts'
 import { findChromium } from '../support/chromium.ts'
 import { button, SOON } from '../support/group-pages.ts'
-import { DELETE, laptops, look, pick, press, see, shows, UNDO, visit, w } from '../support/laptops.ts'
+import {
+  DELETE,
+  inspectIfRequested,
+  laptops,
+  pick,
+  press,
+  see,
+  shows,
+  UNDO,
+  visit,
+  w
+} from '../support/laptops.ts'
 import { picture, writeFiles } from '../support/page-samples.ts'
 
 const chromium = await findChromium()
@@ -48,12 +59,12 @@ describe(`a new laptop${chromium === undefined ? ' [skipped: no chromium in PATH
     await pick(old, 'stick')
     await press(old, w.folders.placeHere('stick'))
     await see(old, '.key')
-    await look(old, '1-backup')
+    await inspectIfRequested(old, '1-backup')
     await visit(old, w.home.title)
     await visit(old, `${w.open}: Holiday`)
     for (const number of [1, 2]) await dropPhoto(old, number)
     await benHas('1.png', '2.png')
-    await look(old, '2-added')
+    await inspectIfRequested(old, '2-added')
     await old.close()
     await ana.stop()
     await rm(join(root, 'ana'), { recursive: true })
@@ -63,16 +74,16 @@ describe(`a new laptop${chromium === undefined ? ' [skipped: no chromium in PATH
     const choose = async (file: string): Promise<void> => {
       await press(page, w.restore.start)
       await pick(page, 'stick')
-      await look(page, '4-choose')
+      await inspectIfRequested(page, '4-choose')
       await pick(page, file)
       await page.getByRole('dialog').getByLabel(w.welcome.name).fill('Ana')
       await press(page, w.restore.now)
     }
     await see(page, w.welcome.title)
-    await look(page, '3-welcome')
+    await inspectIfRequested(page, '3-welcome')
     await choose('notes.txt')
     await see(page, w.causeOf('invalid-backup') ?? 'is not a group backup')
-    await look(page, '5-wrong-file')
+    await inspectIfRequested(page, '5-wrong-file')
     await page.reload()
     await choose('.key')
     await see(page, w.moved.missing)
@@ -86,11 +97,11 @@ describe(`a new laptop${chromium === undefined ? ' [skipped: no chromium in PATH
     await page.reload()
     await see(page, w.moved.missing)
     await page.locator('.notices p').waitFor({ state: 'detached' })
-    await look(page, '6-restored')
+    await inspectIfRequested(page, '6-restored')
 
     await press(page, `${w.moved.getBack}: Holiday`)
     await button(page, `${w.folders.addPhotos}: Holiday`).waitFor()
-    await look(page, '7-fetching')
+    await inspectIfRequested(page, '7-fetching')
     await visit(page, `${w.open}: Holiday`)
     await shows(page, '1.png', '2.png', 'ben.png')
     assert.deepEqual(await readFile(join(root, 'new/downloads/Holiday/Ana/2.png')), picture(2))
@@ -99,11 +110,11 @@ describe(`a new laptop${chromium === undefined ? ' [skipped: no chromium in PATH
     await benHas('1.png', '2.png', '3.png')
 
     await page.getByLabel(w.browse.select('1.png')).check()
-    await look(page, '8-back')
+    await inspectIfRequested(page, '8-back')
     await press(page, DELETE)
     await shows(page, '2.png', '3.png', 'ben.png')
     await benHas('2.png', '3.png')
-    await look(page, '9-deleted')
+    await inspectIfRequested(page, '9-deleted')
     await press(page, UNDO)
     await benHas('1.png', '2.png', '3.png')
     assert.deepEqual(faults, [])

@@ -55,7 +55,7 @@ describe('the package', function () {
       await symlink(source, join(modules, needed))
     }
 
-    await installed.works()
+    await installed.assertWorks()
     await writeFile(join(folder, 'library.js'), "await import('p2pnode'); await import('p2pnode/testnet')")
     await run(process.execPath, ['library.js'], { cwd: folder })
     // A real old Node.js also lacks some modules and exports, whose import must not fail before the version check.

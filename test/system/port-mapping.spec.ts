@@ -113,10 +113,8 @@ describe(`a hostile device that poses as a router${process.platform === 'linux' 
   })
 
   const cases: Record<string, (other: string) => RequestListener> = {
-    'gives a control URL on another host': other => (_, response) =>
-      response.end(descriptionXml(other)),
-    'redirects to another host': other => (_, response) =>
-      response.writeHead(302, { location: other }).end(),
+    'gives a control URL on another host': other => (_, response) => response.end(descriptionXml(other)),
+    'redirects to another host': other => (_, response) => response.writeHead(302, { location: other }).end(),
     'sends an endless response': () => (_, response) => {
       const talk = (): void => {
         while (response.write(Buffer.alloc(16_384, ' ')));

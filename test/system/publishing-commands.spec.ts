@@ -12,7 +12,7 @@ import type { RunningNode } from '../../src/daemon.ts'
 import type { Share } from '../../src/node/api/api.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { getSent, SendNodes, send } from '../network/send-nodes.ts'
-import { aWorld } from '../support/cli-world.ts'
+import { aProcessContext } from '../support/cli-context.ts'
 import { requires } from '../support/platform.ts'
 
 const LOOPBACK = '/ip4/127.0.0.1/tcp/0'
@@ -52,7 +52,7 @@ describe('Publishing from the command line', function () {
       P2PNODE_NO_LAN: '1',
       ...variables
     }
-    const context = aWorld({ env, home, signal: interrupt.signal })
+    const context = aProcessContext({ env, home, signal: interrupt.signal })
     const ended = run(args, context)
     const stop = async (): Promise<void> => {
       interrupt.abort()

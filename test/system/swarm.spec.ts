@@ -8,7 +8,7 @@ import { formatLink } from '../../src/content/index.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { type BackupNode, BackupNodes, WITHIN } from '../network/backup-nodes.ts'
 import { perTest } from '../support/per-test.ts'
-import { SlowLine } from '../support/slow-line.ts'
+import { SlowLink } from '../support/slow-link.ts'
 
 const MIB = 1024 * 1024
 const SUMMER = new Date(Date.UTC(2009, 7, 11))
@@ -90,7 +90,7 @@ describe('transfers between real nodes', () => {
       const ana = await net.start('ana')
       await net.write('film.bin', content)
       const { cid } = await publish(ana, 'film.bin')
-      const slowLink = test.use(await SlowLine.open(ana.address, bytesPerSecond))
+      const slowLink = test.use(await SlowLink.open(ana.address, bytesPerSecond))
       const ben = await net.start('ben', {}, [{ ...ana, address: `${slowLink.address}/p2p/${ana.peerId}` }])
       await eventually(async () => (await ben.search('film')).hits.length > 0, WITHIN)
       if (holdAfter !== undefined) slowLink.hold(holdAfter)

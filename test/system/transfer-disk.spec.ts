@@ -22,7 +22,7 @@ const FULL = new NodeError({ code: 'disk', message: 'the disk is full' })
 
 /** A disk that is full after `freeBlocks` block writes, and that counts opens and block reads. */
 class SickDisk {
-  room = 4
+  freeBlocks = 4
   opened = 0
   blocksRead = 0
   readonly #disk = diskPartFiles()
@@ -38,7 +38,7 @@ class SickDisk {
     this.opened++
     return {
       write: async (block, bytes, digest) => {
-        if (this.room-- <= 0) throw FULL
+        if (this.freeBlocks-- <= 0) throw FULL
         return await part.write(block, bytes, digest)
       },
       makePrivate: () => part.makePrivate(),
@@ -96,27 +96,27 @@ describe('a download whose disk is full', () => {
     const { state, error, bytesDone } = downloader.downloads.list()[0] as Download
     assert.ok(state !== 'failed' && (error === null || error === FULL.message), `${state}: ${error}`)
     assert.ok(bytesDone >= 3 * MIB, `${bytesDone}`)
-    disk.room = Number.POSITIVE_INFINITY
+    disk.freeBlocks = Number.POSITIVE_INFINITY
     await skipPauses(downloader)
     assert.ok((await readFile((await done)?.path as string)).equals(file.bytes))
   })
 
   it('reports the error immediately if the disk is full from the start, and resumes when space is freed', async () => {
-    disk.room = 0
+    disk.freeBlocks = 0
     await using seed = await startSeed([served(file)])
     await using downloader = await startGetter([seed], { files: disk.files })
     await assert.rejects(startDownload(downloader, target), { message: FULL.message })
     const isDone = () => downloader.downloads.list()[0]?.state === 'done'
     await skipPauses(downloader, () => disk.opened >= 3)
     assert.ok(!isDone())
-    disk.room = Number.POSITIVE_INFINITY
+    disk.freeBlocks = Number.POSITIVE_INFINITY
     await skipPauses(downloader, isDone)
   })
 
   it('starts when its disk is replaced by one with enough free space', async () => {
     await using seed = await startSeed([served(file)])
     let mounted = { id: 1, freeBytes: MIB }
-    disk.room = Number.POSITIVE_INFINITY
+    disk.freeBlocks = Number.POSITIVE_INFINITY
     await using downloader = await startGetter([seed], {
       files: { ...disk.files, diskOf: async () => mounted }
     })
@@ -137,7 +137,7 @@ describe('a download whose disk is full', () => {
     for (let block = 0; block < 13; block++) await handle.write('spoilt', block * MIB)
     await handle.close()
     assert.ok(isWaiting())
-    disk.room = Number.POSITIVE_INFINITY
+    disk.freeBlocks = Number.POSITIVE_INFINITY
     await skipPauses(downloader)
     assert.ok((await readFile((await done)?.path as string)).equals(file.bytes))
     assert.ok(disk.blocksRead >= 4, `${disk.blocksRead}`)
@@ -150,7 +150,7 @@ describe('a download whose disk is full', () => {
     const done = startDownload(downloader, target)
     const isWaiting = () => downloader.downloads.list()[0]?.state === 'paused'
     await eventually(isWaiting, { what: 'it waits for the disk' })
-    disk.room = Number.POSITIVE_INFINITY
+    disk.freeBlocks = Number.POSITIVE_INFINITY
     await startDownload(downloader, other.manifest.root)
     assert.ok((await readFile((await done)?.path as string)).equals(file.bytes))
   })

@@ -7,7 +7,14 @@ import { NodeError } from '../../src/node/api/errors.ts'
 import type { PlaceResult, SmallFile } from '../../src/node/download/download-ports.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { MAX_BLOCKS_PER_REQUEST } from '../../src/wire/limits.ts'
-import { assertSame, begun, fetched, folderOf, numbered, servedFolder } from '../network/transfer-folders.ts'
+import {
+  assertSame,
+  fetched,
+  folderOf,
+  numbered,
+  servedFolder,
+  waitForFirstBytes
+} from '../network/transfer-folders.ts'
 import { BlockGate, served, skipPauses, startGetter, startSeed } from '../network/transfer-hosts.ts'
 
 describe('a folder download on disk', () => {
@@ -76,7 +83,7 @@ describe('a folder download on disk', () => {
     ])
     await using downloader = await startGetter([seed])
     const getting = fetched(downloader, folder.cid).catch(() => undefined)
-    await begun(downloader)
+    await waitForFirstBytes(downloader)
     const [{ id }] = downloader.downloads.list() as [Download]
     await downloader.downloads.pause(id)
     const place = join(downloader.folder, 'files', folder.cid)
@@ -99,7 +106,7 @@ describe('a folder download on disk', () => {
     ])
     await using downloader = await startGetter([seed])
     const getting = fetched(downloader, folder.cid)
-    await begun(downloader)
+    await waitForFirstBytes(downloader)
     const [{ id }] = downloader.downloads.list() as [Download]
     await downloader.downloads.pause(id)
     const place = join(downloader.folder, 'files', folder.cid)

@@ -19,7 +19,7 @@ import type { LoginApi } from '../../node/api/setting-shapes.ts'
 import { inSubnets } from '../../node/peers/subnet.ts'
 import { type Account, Accounts } from './accounts/accounts.ts'
 import { guestView } from './accounts/guest-view.ts'
-import { checkRole, leastRole } from './accounts/rights.ts'
+import { checkRole, minimumRole } from './accounts/rights.ts'
 import { accountKey, userHandlers } from './accounts/user-routes.ts'
 import { limitBodies } from './body-timeout.ts'
 import { HEARTBEAT_MS } from './constants.ts'
@@ -143,7 +143,7 @@ export function buildApi(options: ApiOptions): Api {
     const path = request.routeOptions.url ?? ''
     if (OPEN_PATHS.has(path)) return done()
     const check = (role: Role): void => {
-      if (path !== '') checkRole(role, leastRole(request.method, path, API_PATH))
+      if (path !== '') checkRole(role, minimumRole(request.method, path, API_PATH))
     }
     if (path === METRICS_PATH)
       return void monitorRole(request)
@@ -225,7 +225,7 @@ export function buildApi(options: ApiOptions): Api {
     pageAddress: ({ socket }) => pageAddress(site, tls, socket.localPort as number),
     loginWithPassword: async (request, { user, password }) => {
       const account = await accounts.login(user, password, request.ip)
-      return await sessions.begin({
+      return await sessions.create({
         user,
         role: grantedRole(account, request),
         stamp: accounts.find(user)?.stamp
@@ -237,7 +237,7 @@ export function buildApi(options: ApiOptions): Api {
     async scope =>
       addOperations(
         scope as Api,
-        { answers: responses, nodeFor },
+        { responses, nodeFor },
         {
           ...nodeHandlers(responses, callers),
           ...fileHandlers(node, responses, callers, err => app.log.debug({ err }, 'an upload was paused')),

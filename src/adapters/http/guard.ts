@@ -39,8 +39,8 @@ export interface Site {
 }
 
 /**
- * Returns the URL at which a browser shows this server's page without a warning. @param port - the port on which the server
- * listens
+ * Returns the URL at which a browser shows this server's page without a warning.
+ * @param port - the port on which the server listens
  */
 export function pageAddress({ host, origin }: Site, tls: Certificate | undefined, port: number): string {
   if (origin !== undefined) return origin

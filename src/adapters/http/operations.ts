@@ -43,7 +43,7 @@ type Handled = Exclude<OperationName, OperationsWith<'call'>>
 type Handler = (request: FastifyRequest, reply: FastifyReply, node: NodeApi) => unknown
 
 interface RouteContext {
-  answers: Responses
+  responses: Responses
   nodeFor(request: FastifyRequest): NodeApi
 }
 
@@ -78,7 +78,7 @@ export function addOperations(app: Api, context: RouteContext, all: Handlers): v
 function addOperation(
   app: Api,
   name: OperationName,
-  { answers: responses, nodeFor }: RouteContext,
+  { responses, nodeFor }: RouteContext,
   all: Handlers
 ): void {
   const operation: Operation = OPERATIONS[name]

@@ -40,7 +40,7 @@ export class Responses {
    * Stops a response immediately. An event stream ends normally; any other response is aborted, so that it cannot be mistaken for
    * a complete one.
    */
-  cut(reply: FastifyReply): void {
+  interrupt(reply: FastifyReply): void {
     this.#controllers.get(reply)?.abort(new HttpError('not-authorised', 'this session has ended'))
     if (!String(reply.getHeader('content-type')).startsWith('text/event-stream')) reply.raw.destroy()
   }

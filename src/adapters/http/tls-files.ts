@@ -24,8 +24,8 @@ export interface Certificate {
 }
 
 /**
- * Reads a certificate and its key. @throws NodeError `bad-input` if a file is missing or not PEM, or the key does not match the
- * certificate
+ * Reads a certificate and its key.
+ * @throws NodeError `bad-input` if a file is missing or not PEM, or the key does not match the certificate
  */
 export async function readCertificate(files: TlsFiles): Promise<Certificate> {
   const [cert, key] = await Promise.all([read('api-cert', files.cert), read('api-key', files.key)])

@@ -10,9 +10,7 @@ import { Uint8ArrayList } from 'uint8arraylist'
 import { moveInto } from '../../base/read-buffers.ts'
 import { WireError } from '../../wire/errors.ts'
 
-/**
- * The number of unread bytes at which a stream is paused. Below yamux's read buffer size, and above one block plus its header.
- */
+/** The number of unread bytes at which a stream is paused. Below yamux's read buffer size, and above one block plus its header. */
 const READ_HIGH_BYTES = 1025 * 1024
 /**
  * Writing resumes when a stream has at most this many unsent bytes. Above zero, so that the connection does not go idle between
@@ -55,7 +53,7 @@ export interface StreamWaitOptions {
 
 export interface WriteOptions extends StreamWaitOptions {
   /** Called with the number of bytes sent as the write buffer drains. */
-  onMoved?: ((bytes: number) => void) | undefined
+  onBytesSent?: ((bytes: number) => void) | undefined
 }
 
 export interface RawReadOptions extends StreamWaitOptions {
@@ -308,7 +306,7 @@ export class FrameStream {
       if (!this.stream.writableNeedsDrain && left <= WRITE_LOW_BYTES) return
       if (left < queued) {
         start = performance.now()
-        options.onMoved?.(queued - left)
+        options.onBytesSent?.(queued - left)
       }
       queued = left
       await this.#sleep(options, start, wake => {

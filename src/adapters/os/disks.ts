@@ -9,9 +9,7 @@ import { DiskGate } from './disk-gate.ts'
 
 const MOUNT_TABLE = '/proc/self/mountinfo'
 const NETWORK_TYPES = /^(nfs4?|cifs|smb3|9p|afs|autofs|ceph|coda|drvfs|lustre|virtiofs|vboxsf|fuse(\..+)?)$/
-/**
- * File systems that assign inode numbers in order of access. FUSE drivers may do so, and SMB does without the `serverino` option.
- */
+/** File systems that assign inode numbers in order of access. FUSE drivers may do so, and SMB does without the `serverino` option. */
 const RENUMBERING_TYPES = /^(vfat|msdos|exfat|vboxsf|fuse(blk)?(\..+)?)$/
 const SMB_TYPES = /^(cifs|smb3)$/
 /** File systems that keep the ctime only in memory. */

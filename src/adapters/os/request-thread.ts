@@ -60,7 +60,7 @@ export class RequestThread<Request, Result, Notice = never> {
    * @param gate - the gate of the network disk that the request uses
    * @throws Error when the thread ends before it has responded, or the disk stops responding
    */
-  ask(request: Request, transfer: readonly ArrayBuffer[] = [], gate?: DiskGate): Promise<Result> {
+  request(request: Request, transfer: readonly ArrayBuffer[] = [], gate?: DiskGate): Promise<Result> {
     const send = (): Promise<Result> => this.#send(request, transfer, gate)
     return gate === undefined ? send() : gate.supervise(send)
   }

@@ -58,7 +58,7 @@ export interface DatabaseOptions {
   /** Receives the path to which a damaged file was moved. Nothing exists at that path if the file had been deleted. */
   onCorrupt?: ((path: string, error: unknown) => void) | undefined
   /** Receives the error that made the database fall back to memory. */
-  onTrouble?: ((error: unknown) => void) | undefined
+  onProblem?: ((error: unknown) => void) | undefined
 }
 
 export class DatabaseFile implements Disposable {
@@ -73,9 +73,7 @@ export class DatabaseFile implements Disposable {
   #problem: Error | undefined
   #retryAt = 0
   #stamp: FileStamp | undefined
-  /**
-   * The last seen `data_version` or `application_id`. It reveals overwritten shared memory, which the file's metadata does not.
-   */
+  /** The last seen `data_version` or `application_id`. It reveals overwritten shared memory, which the file's metadata does not. */
   #version: unknown
   #writers = 0
   #isVerified = false
@@ -116,7 +114,7 @@ export class DatabaseFile implements Disposable {
   }
 
   /** The error that made the database fall back to memory. Undefined while it is on disk. */
-  get trouble(): Error | undefined {
+  get problem(): Error | undefined {
     return this.#problem
   }
 
@@ -211,7 +209,7 @@ export class DatabaseFile implements Disposable {
   }
 
   #fallBackToMemory(error: unknown): void {
-    const { isRebuildable, onTrouble: onProblem } = this.#options
+    const { isRebuildable, onProblem } = this.#options
     // Opening writes only to a file without tables. After any other failure to open, the in-memory copy would lack the file's
     // records.
     const isCopyComplete = this.isOpen || isDiskFull(error) || !this.exists

@@ -76,7 +76,7 @@ export interface OpenOptions {
 export function entryDatabase(
   path: string,
   { onNetwork, busyMs, isKept }: OpenOptions,
-  { onOpen, ...listeners }: Pick<DatabaseOptions, 'onOpen' | 'onCorrupt' | 'onTrouble'> = {}
+  { onOpen, ...listeners }: Pick<DatabaseOptions, 'onOpen' | 'onCorrupt' | 'onProblem'> = {}
 ): DatabaseFile {
   return new DatabaseFile(path, {
     ...listeners,

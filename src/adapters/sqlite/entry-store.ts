@@ -18,7 +18,7 @@ import {
   hasWords,
   type KeptStore,
   matchesFilters,
-  type PageFacts,
+  type PageSummary,
   type ParsedQuery,
   type ProviderEntry,
   piecesOf,
@@ -55,7 +55,7 @@ export interface SqliteEntryStoreOptions {
   /** Receives the path to which a damaged database was moved. The store is then empty. */
   onCorrupt?: (path: string, error: unknown) => void
   /** Called on a disk error. The store then works in memory, and is written back when the disk recovers. */
-  onTrouble?: (error: unknown) => void
+  onProblem?: (error: unknown) => void
 }
 
 type Change =
@@ -91,9 +91,9 @@ export class SqliteEntryStore implements KeptStore {
         this.#file.open()
         options.onCorrupt?.(aside, error)
       },
-      onTrouble: error => {
+      onProblem: error => {
         void this.#schedule?.stop()
-        options.onTrouble?.(error)
+        options.onProblem?.(error)
       }
     })
     if (options.tidy !== false)
@@ -125,7 +125,7 @@ export class SqliteEntryStore implements KeptStore {
   }
 
   freeBytes(): number {
-    if (this.trouble !== undefined) return 0
+    if (this.problem !== undefined) return 0
     const { bavail, bsize } = statfsSync(dirname(this.#file.path))
     return bavail * bsize - RESERVE_BYTES
   }
@@ -152,7 +152,7 @@ export class SqliteEntryStore implements KeptStore {
     return this.#pages.get(provider, hash) !== undefined
   }
 
-  facts(provider: PeerKey): PageFacts[] {
+  pageSummaries(provider: PeerKey): PageSummary[] {
     return this.#pages
       .of(provider)
       .map(({ hash, count, bytes, firstKey }) => ({ hash, count, bytes, firstKey }))
@@ -174,7 +174,7 @@ export class SqliteEntryStore implements KeptStore {
 
   search(query: ParsedQuery, { limit, provider, among, cursor }: SearchRange): FoundEntries {
     const only = (provider === undefined ? among : [provider])?.filter(each => this.count(each) > 0)
-    if (only?.length === 0) return { offers: [] }
+    if (only?.length === 0) return { matches: [] }
     const numbers = only?.map(each => this.#writer.numbers.get(each) as number)
     const isInexact =
       query.phrases.length + query.excluded.length + query.cids.length > 0 || query.words.some(prefixOf)
@@ -183,7 +183,7 @@ export class SqliteEntryStore implements KeptStore {
     const isSelective =
       isInexact || query.minSize > 0 || Number.isFinite(query.maxSize) || Number.isFinite(query.newerThan)
     const wanted = isSelective ? undefined : limit + SPARE_CANDIDATES
-    const offers: ProviderEntry[] = []
+    const matches: ProviderEntry[] = []
     let isFailed = false
     const next = stepSearch({ run: this.#run, nextId: this.#writer.nextEntry }, cursor, range => {
       const examined = this.#read(sql => candidates(sql, query, numbers, range, wanted))
@@ -193,13 +193,13 @@ export class SqliteEntryStore implements KeptStore {
         if (page === undefined || only?.includes(page.provider) === false) continue
         const entry = entryOf(row)
         if (!matchesFilters(query, entry) || (needsWords && !hasWords(query, entry))) continue
-        if (offers.length === limit) return row[0] + 1
-        offers.push({ provider: page.provider, entry })
+        if (matches.length === limit) return row[0] + 1
+        matches.push({ provider: page.provider, entry })
       }
       return examined?.last
     })
-    if (isFailed) return { offers: [], isFailed }
-    return next === undefined ? { offers } : { offers, cursor: next }
+    if (isFailed) return { matches: [], isFailed }
+    return next === undefined ? { matches } : { matches, cursor: next }
   }
 
   /** Returns the totals and cids of a provider's folder, or undefined if the store has no file below it. */
@@ -270,7 +270,7 @@ export class SqliteEntryStore implements KeptStore {
   }
 
   #maintain(): void {
-    if (this.#file.trouble === undefined) this.#schedule?.wrote(this.#droppedEntries)
+    if (this.#file.problem === undefined) this.#schedule?.recordWrite(this.#droppedEntries)
     else this.#maintenance ??= new Maintenance(this.#database, page => this.#droppedCounts.delete(page))
     while (this.#maintenance?.sweep() || this.#maintenance?.merge());
   }
@@ -311,8 +311,8 @@ export class SqliteEntryStore implements KeptStore {
   }
 
   /** The error that made the store fall back to memory, if any. */
-  get trouble(): Error | undefined {
-    return this.#file.trouble
+  get problem(): Error | undefined {
+    return this.#file.problem
   }
 
   /** Replays the open batch, whose changes are missing from the database after a recovery. */

@@ -55,9 +55,7 @@ export class LedgerDatabase {
   /** The ledger's state, which is stored with the next commit. */
   state: LedgerState = { commits: 0, revision: '', hasRecords: false, hasPaths: false }
   readonly #file: DatabaseFile
-  /**
-   * Whether the file is locked only while in use. True in the outside node, whose ledger the main node reads, and after `close`.
-   */
+  /** Whether the file is locked only while in use. True in the outside node, whose ledger the main node reads, and after `close`. */
   #locksBriefly: boolean
   readonly #run = randomUUID()
   #changes = 0
@@ -73,7 +71,7 @@ export class LedgerDatabase {
       synchronous: 'full',
       // Only a commit writes to the disk, so only a commit can find it full.
       onOpen: connection => connection.exec('pragma cache_spill = off'),
-      onTrouble: error => debug('cannot write %s: %s', this.path, error),
+      onProblem: error => debug('cannot write %s: %s', this.path, error),
       onCorrupt: (path, error) => {
         this.change({ doubt: 'damaged' })
         onCorrupt(path, error)

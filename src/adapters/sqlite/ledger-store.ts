@@ -76,7 +76,7 @@ export class SqliteLedgerStore implements LedgerStore {
     return this.#database.state.revision
   }
 
-  get doubt(): LedgerGap | undefined {
+  get gap(): LedgerGap | undefined {
     return this.#database.state.doubt
   }
 
@@ -89,11 +89,11 @@ export class SqliteLedgerStore implements LedgerStore {
     const commits = await this.#evidence.expectedCommits()
     database.open()
     if (database.state.commits < commits) database.change({ commits, doubt: 'damaged' })
-    const json = this.#evidence.releasedIn(this.#data)
+    const json = this.#evidence.legacyLedgerIn(this.#data)
     if (json.stamp() !== '') {
       const { doubt, hasPaths, ...records } = json.read()
       this.adopt(records)
-      if (doubt !== undefined) this.setDoubt(doubt)
+      if (doubt !== undefined) this.setGap(doubt)
       database.change({ hasPaths: hasPaths || this.hasPaths })
       this.#imported = json
     }
@@ -132,18 +132,18 @@ export class SqliteLedgerStore implements LedgerStore {
   }
 
   /** Records why the ledger may lack records. `restored` never replaces `damaged`. */
-  setDoubt(doubt: LedgerGap): void {
-    if (this.doubt !== 'damaged') this.#database.change({ doubt })
+  setGap(doubt: LedgerGap): void {
+    if (this.gap !== 'damaged') this.#database.change({ doubt })
   }
 
   async confirm(): Promise<void> {
-    const { doubt } = this
+    const { gap } = this
     try {
-      if (doubt !== undefined) this.#database.change({ doubt: undefined })
+      if (gap !== undefined) this.#database.change({ doubt: undefined })
       await this.flush()
       this.#evidence.markOriginal()
     } catch (error) {
-      if (doubt !== undefined) this.setDoubt(doubt)
+      if (gap !== undefined) this.setGap(gap)
       throw error
     }
   }
@@ -192,7 +192,7 @@ export class SqliteLedgerStore implements LedgerStore {
     const [jsonStamp = '', revision = ''] = this.#database.state.outside ?? []
     const adopt = ({ paths, ...records }: LedgerRecords): void =>
       this.adopt({ ...records, paths: paths.filter(({ kind }) => kind === 'file') })
-    const json = this.#evidence.releasedIn(folder)
+    const json = this.#evidence.legacyLedgerIn(folder)
     const seen: [string, string] = [json.stamp(), '']
     if (seen[0] !== jsonStamp) adopt(json.read())
     const path = inData(folder, 'private.db')
@@ -212,7 +212,7 @@ export class SqliteLedgerStore implements LedgerStore {
       if (!isDamage(error)) throw error
       debug('cannot read %s: %s', path, error)
       seen[1] = 'damaged'
-      if (revision !== 'damaged') this.setDoubt('damaged')
+      if (revision !== 'damaged') this.setGap('damaged')
     }
     if (seen[0] !== jsonStamp || seen[1] !== revision) this.#database.change({ outside: seen })
   }
@@ -335,22 +335,22 @@ export class SqliteLedgerStore implements LedgerStore {
     return this.#database.read(sql, disk).length > 0
   }
 
-  placeAt(path: string): FileLocation | undefined {
+  locationAt(path: string): FileLocation | undefined {
     return this.#database.read<LocationRow>(`${LOCATIONS} where path = ?`, path).map(locationOf)[0]
   }
 
-  findPlaces(path: string, number: string, name: string): FileLocation[] {
+  findLocations(path: string, number: string, name: string): FileLocation[] {
     return this.#database
       .read<LocationRow>(`${LOCATIONS} where path = ? or number = ? or name = ?`, path, number, name)
       .map(locationOf)
   }
 
-  placesOn(disk: string, limit = -1): FileLocation[] {
+  locationsOn(disk: string, limit = -1): FileLocation[] {
     const sql = `${LOCATIONS} where disk = ? order by is_lost, cast(number as integer) desc limit ?`
     return this.#database.read<LocationRow>(sql, disk, limit).map(locationOf)
   }
 
-  putPlace(location: FileLocation): void {
+  putLocation(location: FileLocation): void {
     this.#writeLocation(location, true)
   }
 
@@ -363,7 +363,7 @@ export class SqliteLedgerStore implements LedgerStore {
     if (this.#database.write(sql, values, false)) this.#disks = undefined
   }
 
-  deletePlace(path: string): void {
+  deleteLocation(path: string): void {
     if (this.#database.write('delete from places where path = ?', [path], false)) this.#disks = undefined
   }
 }

@@ -105,7 +105,7 @@ export class MaintenanceSchedule {
    *
    * @param dropped - the number of entries of dropped pages that are still in the index
    */
-  wrote(dropped: number): void {
+  recordWrite(dropped: number): void {
     if (++this.#writes >= WRITES_PER_RUN || dropped >= MAX_DROPPED_ENTRIES) this.#requestRun()
     else this.#timer ??= setTimeout(() => this.#requestRun(), MAX_DELAY_MS).unref()
   }

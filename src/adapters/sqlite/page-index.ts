@@ -2,10 +2,10 @@
  * An in-memory index of the stored pages, about 300 bytes each, so that most lookups need no SQL statement.
  */
 import type { PeerKey } from '../../base/ports.ts'
-import type { PageFacts } from '../../catalog/index.ts'
+import type { PageSummary } from '../../catalog/index.ts'
 import type { PreparedStatements } from './statements.ts'
 
-export interface PageRecord extends PageFacts {
+export interface PageRecord extends PageSummary {
   id: number
   provider: PeerKey
   /** The number of the page's entries that have not moved to another page. */
@@ -41,7 +41,7 @@ export class PageIndex {
   }
 
   /** Records that one entry of a page has moved to another page. */
-  loseOne(id: number): void {
+  decrementLive(id: number): void {
     const page = this.#byId.get(id)
     const group = page && this.#byProvider.get(page.provider)
     if (page === undefined || group === undefined) return

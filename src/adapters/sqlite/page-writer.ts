@@ -11,9 +11,7 @@ import type { PageIndex, PageRecord } from './page-index.ts'
 import { providerWord, rowWords } from './row-words.ts'
 import type { PreparedStatements } from './statements.ts'
 
-/**
- * Providers without pages are deleted when the provider count reaches this number plus twice the count after the last cleanup.
- */
+/** Providers without pages are deleted when the provider count reaches this number plus twice the count after the last cleanup. */
 const PROVIDER_SLACK = 1_000
 /** The number of entries whose words are cached. After a shared download, every downloader announces the same paths. */
 const MAX_RECENT_WORDS = 1_024
@@ -72,7 +70,7 @@ export class PageWriter {
     const fresh = this.#nextPage++
     if (known.size === 0) return { id: fresh, moved: known }
     const rows = this.#sql.pagesOf.all(JSON.stringify([...known])) as unknown as Array<[number, number]>
-    for (const [, before] of rows) this.#pages.loseOne(before)
+    for (const [, before] of rows) this.#pages.decrementLive(before)
     // A page that only grew keeps its number. Otherwise one new file would rewrite up to 256 rows all over the table.
     const emptied = rows.map(([, before]) => this.#pages.byId(before)).find(page => page?.live === 0)
     const id = emptied?.id ?? fresh

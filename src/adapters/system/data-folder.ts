@@ -41,7 +41,7 @@ export interface DataFolder {
   path: string
   datastore: LevelDatastore
   /** The store behind `datastore`. */
-  peers: Pick<PeerStore, 'trouble' | 'clear'>
+  peers: Pick<PeerStore, 'problem' | 'clear'>
   /** Set if the peer store was damaged. It has been moved to `path`, and `datastore` was recreated empty. */
   damage?: { path: string; error: unknown }
   /** Returns an error once the folder has disappeared. Nothing is written to the folder after that. */

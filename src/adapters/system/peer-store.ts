@@ -18,7 +18,7 @@ type Change = { type: 'put' | 'del'; key: string; value?: Uint8Array }
 /** Implements the LevelDB methods that `LevelDatastore` calls. */
 export class PeerStore {
   /** The disk error because of which changes are kept in memory, if any. */
-  trouble: Error | undefined
+  problem: Error | undefined
   readonly #level: Level
   readonly #unsaved = new Map<string, Uint8Array | undefined>()
 
@@ -36,7 +36,7 @@ export class PeerStore {
     } catch (error) {
       await this.close()
       if (!isDiskError(error)) throw error
-      this.trouble = ((error as Error).cause ?? error) as Error
+      this.problem = ((error as Error).cause ?? error) as Error
     }
   }
 
@@ -46,7 +46,7 @@ export class PeerStore {
 
   /** Deletes all records, including those on disk when the store has fallen back to memory. */
   async clear(): Promise<void> {
-    if (this.trouble === undefined) return await this.#level.clear()
+    if (this.problem === undefined) return await this.#level.clear()
     this.#unsaved.clear()
     await this.close()
     const { location } = this.#level
@@ -69,10 +69,10 @@ export class PeerStore {
 
   async batch(changes: Change[]): Promise<void> {
     try {
-      if (this.trouble === undefined) return await this.#level.batch(changes as never)
+      if (this.problem === undefined) return await this.#level.batch(changes as never)
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== 'LEVEL_IO_ERROR') throw error
-      this.trouble = error as Error
+      this.problem = error as Error
     }
     for (const { key, value } of changes)
       if (value !== undefined || (this.#isReadable && this.#level.getSync(key))) this.#unsaved.set(key, value)
@@ -85,7 +85,7 @@ export class PeerStore {
   }
 
   get #isReadable(): boolean {
-    return this.trouble === undefined || this.#level.status === 'open'
+    return this.problem === undefined || this.#level.status === 'open'
   }
 
   /** Yields the entries in key order, which the DHT relies on to group its records. */
@@ -93,7 +93,7 @@ export class PeerStore {
     const stored = this.#isReadable
       ? this.#level.iterator({ ...range, keyEncoding: 'utf8', values: true })
       : []
-    if (this.trouble === undefined) return yield* stored
+    if (this.problem === undefined) return yield* stored
     const { gte = '', lt = '\uffff' } = range
     const all = new Map([...(await Array.fromAsync(stored)), ...this.#unsaved])
     yield* [...all]

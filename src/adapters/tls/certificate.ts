@@ -77,7 +77,7 @@ function proofIn(raw: Uint8Array): PeerProof {
   const certificateKey = parts[KEY_INDEX]
   if (peerKey === undefined || signature === undefined || certificateKey?.tag !== TAG.sequence)
     refuse('the peer certificate contains no peer identity')
-  return { certificateKey: certificateKey.whole, peerKey: peerKey.content, signature: signature.content }
+  return { certificateKey: certificateKey.encoded, peerKey: peerKey.content, signature: signature.content }
 }
 
 function readKey(protobuf: Uint8Array): PublicKey {

@@ -16,7 +16,7 @@ export interface DerValue {
   tag: number
   content: Uint8Array
   /** The complete encoding including tag and length, as it was signed. */
-  whole: Uint8Array
+  encoded: Uint8Array
 }
 
 /** Parses consecutive DER values. @throws InvalidCryptoExchangeError if a value extends past the end of `bytes` */
@@ -29,7 +29,7 @@ export function readDer(bytes: Uint8Array): DerValue[] {
     const start = at + 2 + lengthBytes.length
     const end = start + (short < 0x80 ? short : lengthBytes.reduce((sum, byte) => sum * 256 + byte, 0))
     if (end > bytes.length) throw new InvalidCryptoExchangeError('the peer certificate is malformed')
-    values.push({ tag, content: bytes.subarray(start, end), whole: bytes.subarray(at, end) })
+    values.push({ tag, content: bytes.subarray(start, end), encoded: bytes.subarray(at, end) })
     at = end
   }
   return values

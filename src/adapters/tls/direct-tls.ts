@@ -34,7 +34,7 @@ const NO_MUXER = 'libp2p'
 
 export interface DirectTlsOptions {
   /** Called for each socket that is detached from its connection, which then receives no more of its data. */
-  onTaken?: (socket: Socket) => void
+  onSocketDetached?: (socket: Socket) => void
   /** Creates the certificate that this node presents. By default it is generated from the host's key. */
   certificate?: (key: PrivateKey) => Promise<{ cert?: string; key?: string }>
 }
@@ -76,7 +76,7 @@ class DirectTls implements ConnectionEncrypter {
     options: SecureConnectionOptions = {}
   ): Promise<SecuredConnection> {
     const socket = takeSocket(connection)
-    if (socket !== undefined) this.#options.onTaken?.(socket)
+    if (socket !== undefined) this.#options.onSocketDetached?.(socket)
     let secured: TLSSocket | undefined
     try {
       const secureContext = await this.#contextOnce()

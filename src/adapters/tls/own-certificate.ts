@@ -20,11 +20,11 @@ export async function ownCertificate(peerKey: PrivateKey): Promise<{ cert: strin
   const { cert, key } = await generateCertificate(peerKey)
   const [certificate] = readDer(new X509Certificate(cert).raw) as [DerValue]
   const [body, algorithm] = readDer(certificate.content) as [DerValue, DerValue]
-  const fields = readDer(body.content).map(field => field.whole)
+  const fields = readDer(body.content).map(field => field.encoded)
   const signed = writeDer(TAG.sequence, ...fields.with(VALIDITY_INDEX, UNLIMITED_VALIDITY))
   const signature = writeDer(TAG.bits, Buffer.of(0), sign('sha256', signed, key))
   return {
-    cert: new X509Certificate(writeDer(TAG.sequence, signed, algorithm.whole, signature)).toString(),
+    cert: new X509Certificate(writeDer(TAG.sequence, signed, algorithm.encoded, signature)).toString(),
     key
   }
 }

@@ -30,7 +30,7 @@ export interface Notice {
  * @returns the index of the choice; undefined without an answer
  */
 export async function showNotice(
-  { world, signal }: Pick<Context, 'world' | 'signal'>,
+  { proc, signal }: Pick<Context, 'proc' | 'signal'>,
   { title, text, choices = [] }: Notice
 ): Promise<number | undefined> {
   const path = `/${crypto.randomUUID()}`
@@ -56,7 +56,7 @@ export async function showNotice(
   try {
     await once(server.listen(0, '127.0.0.1'), 'listening', { signal })
     const { port } = server.address() as AddressInfo
-    if (!(await showInBrowser(`http://127.0.0.1:${port}${path}`, world))) return undefined
+    if (!(await showInBrowser(`http://127.0.0.1:${port}${path}`, proc))) return undefined
     const timeout = AbortSignal.timeout(choices.length > 0 ? ANSWER_WITHIN_MS : SHOW_WITHIN_MS)
     return (await Promise.race([promise, aborted(signal), aborted(timeout)])) ?? undefined
   } finally {

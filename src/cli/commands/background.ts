@@ -14,7 +14,7 @@ import { explainLan } from './lan.ts'
 
 /** Starts a node in a process of its own, and waits until it is ready. */
 export async function startInBackground(context: Context, options: DaemonOptions): Promise<number> {
-  const { out, world, dataFolder } = context
+  const { out, proc, dataFolder } = context
   const startedAt = Date.now()
   const path = logPath(dataFolder)
   await spawnNode(context, startArguments(options), startVariables(options))
@@ -23,7 +23,7 @@ export async function startInBackground(context: Context, options: DaemonOptions
   const withSaved = { ...options, ...(await SavedSettings.open(options)).options() }
   const warnings = await startWarnings(context)
   out.result({ type: 'ready', ...ready, log: path, ...(warnings.length > 0 && { warnings }) }, () =>
-    readyText({ ready, shares, group, log: path }, withSaved, world)
+    readyText({ ready, shares, group, log: path }, withSaved, proc)
   )
   for (const warning of warnings) out.warn(safe(warning))
   await explainLan(context, startedAt)
@@ -34,15 +34,15 @@ export async function startInBackground(context: Context, options: DaemonOptions
 /** Fetches the information that a node in another process would print when it is ready. */
 export async function readyNode({ client, dataFolder }: Context): Promise<ReadyNode> {
   const node = await client()
-  const { peerId, nickname, addresses, group } = await node.ask('GET /status')
-  const { shares } = await node.ask('GET /shares')
+  const { peerId, nickname, addresses, group } = await node.request('GET /status')
+  const { shares } = await node.request('GET /shares')
   return { ready: { peerId, nickname, addresses, api: node.url, data: dataFolder }, shares, group }
 }
 
 /** Returns the warnings of a node that does not log to this terminal, except those that `explainLan` prints. */
 export async function startWarnings({ client }: Context): Promise<string[]> {
   const node = await client()
-  const { warnings } = await node.ask('GET /status')
-  const lan = await ifAvailable(node.ask('GET /lan'))
+  const { warnings } = await node.request('GET /status')
+  const lan = await ifAvailable(node.request('GET /lan'))
   return warnings.filter(warning => lan?.warnings.includes(warning) !== true)
 }

@@ -16,7 +16,7 @@ export function addBlockCommands(program: Command, run: Runner): void {
 }
 
 async function block({ client, out }: Context, target: string): Promise<void> {
-  const added = await (await client()).ask('POST /blocks', { body: { target } })
+  const added = await (await client()).request('POST /blocks', { body: { target } })
   out.result(added, () => `blocked ${describe(added)}\n`)
   out.note(
     added.kind === 'cid'
@@ -26,12 +26,12 @@ async function block({ client, out }: Context, target: string): Promise<void> {
 }
 
 async function unblock({ client, out }: Context, target: string): Promise<void> {
-  const removed = await (await client()).ask('DELETE /blocks/:target', { params: { target } })
+  const removed = await (await client()).request('DELETE /blocks/:target', { params: { target } })
   out.result(removed, () => `unblocked ${describe(removed)}\n`)
 }
 
 async function list({ client, out }: Context): Promise<void> {
-  const all = await (await client()).ask('GET /blocks')
+  const all = await (await client()).request('GET /blocks')
   out.table(all, all.blocks, [
     { title: 'KIND', of: ({ kind }) => kind },
     { title: 'TARGET', of: ({ target }) => target },

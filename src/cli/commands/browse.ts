@@ -31,15 +31,15 @@ export async function browse(
   typed: string,
   flags: { offline?: boolean } = {}
 ): Promise<typeof EXIT.done> {
-  const { client, out, world } = context
+  const { client, out, proc } = context
   const { parseText } = await import('../../typed/parse-target.ts')
   const { kind, text } = parseText(typed)
   const peer = kind === 'link' ? text : typed
   const query = {
-    ...(world.stdout.isTTY && !out.json && { collapseAbove: MAX_SHOWN_FILES }),
+    ...(proc.stdout.isTTY && !out.json && { collapseAbove: MAX_SHOWN_FILES }),
     ...((await usesKeptLists(context, 'GET /browse/:peer', flags.offline)) && { offline: true })
   }
-  const printer = (out.json ? jsonPrinter : rowPrinter)(world.stdout)
+  const printer = (out.json ? jsonPrinter : rowPrinter)(proc.stdout)
   for await (const event of (await client()).events('GET /browse/:peer', { params: { peer }, query })) {
     if (event.type === 'entry') {
       const { type: _, ...entry } = event
@@ -104,9 +104,7 @@ function rowPrinter(screen: Screen): Printer {
   }
 }
 
-/**
- * Formats an entry. On a terminal, the path is shortened to fit the line and the cid is omitted, because the row number suffices.
- */
+/** Formats an entry. On a terminal, the path is shortened to fit the line and the cid is omitted, because the row number suffices. */
 function entryRow([row, size, modified, cid, path]: EntryCells, { isTTY, columns = 0 }: Screen): string {
   const prefix = `${pad(row, 5, true)}  ${pad(size, 8, true)}  ${pad(modified, 10)}  `
   if (isTTY !== true) return `${prefix}${pad(safe(cid), CID_COLUMNS)}  ${safe(path)}\n`

@@ -21,16 +21,16 @@ export async function cat(
   { target, isSent }: { target: string; isSent: boolean },
   flags: OwnNodeFlags & { timeout?: string }
 ): Promise<number> {
-  const { client, out, world } = context
+  const { client, out, proc } = context
   const timeoutMs =
     flags.timeout === undefined ? undefined : parseDurationMs('--timeout', flags.timeout, MAX_GET_MS)
   if (!isSent) {
     for await (const bytes of bytesOf(await client(), target, { timeoutMs }, 0))
-      await printed(world.stdout, bytes)
+      await printed(proc.stdout, bytes)
     return EXIT.done
   }
   // After a broken pipe, the node still has to delete its buffer.
-  world.outlivesOutput = true
+  proc.outlivesOutput = true
   const noteSilence = (): NodeJS.Timeout =>
     setTimeout(() => out.note(t`waiting for the sender`), SENDER_SILENCE_MS)
   const dht = flags.isInternet ? rendezvousOf(context, flags) : {}
@@ -40,13 +40,13 @@ export async function cat(
     try {
       for await (const bytes of bytesOf(node, target, { timeoutMs, confirm: false, ...dht }, at)) {
         clearTimeout(silence)
-        await printed(world.stdout, bytes).catch((cause: Error) => {
+        await printed(proc.stdout, bytes).catch((cause: Error) => {
           throw new CliError('disk', `cannot write to standard output: ${cause.message}`, { cause })
         })
         at += bytes.length
         silence = noteSilence()
       }
-      await node.ask('POST /content/:cid/receipt', { params: { cid: target }, query: dht })
+      await node.request('POST /content/:cid/receipt', { params: { cid: target }, query: dht })
     } finally {
       clearTimeout(silence)
     }

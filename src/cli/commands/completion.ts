@@ -16,8 +16,8 @@ export function addCompletionCommand(program: Command, run: Runner): void {
       `\nShells: ${SHELLS.join(', ')}.\nThe first line of the script explains how to install it.`
     )
     .action(
-      run(async ({ world }: Context, shell: string) => {
-        world.stdout.write(completionScript(parseChoice('shell', shell, SHELLS), commandTreeOf(program)))
+      run(async ({ proc }: Context, shell: string) => {
+        proc.stdout.write(completionScript(parseChoice('shell', shell, SHELLS), commandTreeOf(program)))
       })
     )
 }

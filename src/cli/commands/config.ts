@@ -52,28 +52,28 @@ export function addConfigCommand(program: Command, run: Runner): void {
 }
 
 async function set(context: Context, name: string, words: string[] | null): Promise<void> {
-  const { out, world } = context
+  const { out, proc } = context
   const isPath = SETTING_ROWS.some(row => row.name === name && row.isPath)
   const text = words?.join(' ') ?? null
-  const value = isPath && text !== null ? typedPath(name, text, world) : text
+  const value = isPath && text !== null ? typedPath(name, text, proc) : text
   const node = await runningNode(context)
   // The API description does not list the names of settings.
-  const known = (await node?.ask('GET /settings'))?.settings
+  const known = (await node?.request('GET /settings'))?.settings
   const isSaved = SETTING_ROWS.some(row => row.name === name && row.savedAs !== undefined)
   if (isSaved && known?.every(each => each.name !== name)) throw tooOld(`the setting ${name}`)
   const setting =
-    (await node?.ask('PUT /settings/:name', { params: { name }, body: { value } })) ??
+    (await node?.request('PUT /settings/:name', { params: { name }, body: { value } })) ??
     (await setOffline(context, name, value))
   out.result(setting, () => `${setting.name}: ${safe([setting.value ?? 'none'].flat().join(', '))}\n`)
   if (setting.needsRestart) out.note(t`saved; to apply it now: p2pnode restart`)
 }
 
 async function setOffline(
-  { dataFolder, world }: Context,
+  { dataFolder, proc }: Context,
   typed: string,
   value: SettingValue
 ): Promise<SettingView> {
-  const settings = await openSaved(daemonOptions({}, dataFolder, world))
+  const settings = await openSaved(daemonOptions({}, dataFolder, proc))
   const name = await settings.set(typed, value)
   return settings.list().find(each => each.name === name) as SettingView
 }
@@ -85,19 +85,19 @@ async function openSaved(options: DaemonOptions): Promise<SavedSettings> {
 }
 
 async function show(
-  { world, out, dataFolder }: Context,
+  { proc, out, dataFolder }: Context,
   flags: StartFlags & { data?: string; origin?: boolean }
 ) {
-  const given = daemonOptions(flags, dataFolder, world)
+  const given = daemonOptions(flags, dataFolder, proc)
   const saved = await openSaved(given)
   const options = { ...given, ...saved.options() }
   for (const warning of saved.warnings()) out.warn(warning)
   const rows = [
-    { name: 'data', value: dataFolder, origin: originOfData({ world, dataFolder }) },
+    { name: 'data', value: dataFolder, origin: originOfData({ proc, dataFolder }) },
     ...SETTING_ROWS.map(row => ({
       name: row.name,
       value: shown(row, options) ?? null,
-      origin: givenSetting(row, flags, world)?.field ?? (saved.isInEffect(row) ? 'config set' : 'default')
+      origin: givenSetting(row, flags, proc)?.field ?? (saved.isInEffect(row) ? 'config set' : 'default')
     }))
   ]
   const isListed = ({ name, origin }: (typeof rows)[number]): boolean =>
@@ -120,9 +120,9 @@ function shown({ key, isSecret }: NamedSetting, options: DaemonOptions): unknown
   return effect === undefined ? settingsOf(options)[key] : effect(options)
 }
 
-function originOfData({ world, dataFolder }: Pick<Context, 'world' | 'dataFolder'>): string {
-  const found = settingOf('P2PNODE_DATA', world)
-  if (found !== undefined && typedPath(found.field, String(found.value), world) === dataFolder)
+function originOfData({ proc, dataFolder }: Pick<Context, 'proc' | 'dataFolder'>): string {
+  const found = settingOf('P2PNODE_DATA', proc)
+  if (found !== undefined && typedPath(found.field, String(found.value), proc) === dataFolder)
     return found.field
-  return dataFolder === defaultDataFolder(world) ? 'default' : '--data'
+  return dataFolder === defaultDataFolder(proc) ? 'default' : '--data'
 }

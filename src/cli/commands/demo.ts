@@ -16,13 +16,13 @@ export function addDemoCommand(program: Command, run: Runner): void {
     .action(run(demo, { stream: true }))
 }
 
-async function demo({ out, world, signal }: Context, given: string | undefined) {
+async function demo({ out, proc, signal }: Context, given: string | undefined) {
   const nodes = given === undefined ? DEFAULT_NODES : parseInteger('nodes', given, { min: 2, max: MAX_NODES })
   const { runDemo } = await import('../../testnet/demo.ts')
   await runDemo({
     nodes,
     json: out.json,
-    out: (line: string) => void world.stdout.write(`${line}\n`),
+    out: (line: string) => void proc.stdout.write(`${line}\n`),
     signal
   })
   signal.throwIfAborted()

@@ -25,7 +25,7 @@ export function addDhtCommands(program: Command, run: Runner): void {
     .description('look up the peers closest to a PeerId, a cid or any text')
     .action(
       run((context, key: string) =>
-        queryPeers(context, node => node.ask('GET /dht/closest', { query: { key } }))
+        queryPeers(context, node => node.request('GET /dht/closest', { query: { key } }))
       )
     )
   dht
@@ -33,7 +33,7 @@ export function addDhtCommands(program: Command, run: Runner): void {
     .description('look up the providers of a cid')
     .action(
       run((context, cid: string) =>
-        queryPeers(context, node => node.ask('GET /dht/providers', { query: { cid } }))
+        queryPeers(context, node => node.request('GET /dht/providers', { query: { cid } }))
       )
     )
   program
@@ -43,7 +43,7 @@ export function addDhtCommands(program: Command, run: Runner): void {
 }
 
 async function showTable(context: Context) {
-  const found = await (await context.client()).ask('GET /dht/table')
+  const found = await (await context.client()).request('GET /dht/table')
   context.out.note(`this node: ${found.id.slice(0, ID_DIGITS)}…, ${found.mode}`)
   return await show(context, found, found.peers)
 }
@@ -55,7 +55,7 @@ async function queryPeers(context: Context, request: (node: ApiClient) => Promis
 }
 
 async function ring(context: Context) {
-  const found = await (await context.client()).ask('GET /dht/ring')
+  const found = await (await context.client()).request('GET /dht/ring')
   const { predecessor, successor } = found
   return await show(context, found, found.peers, ({ peerId }) =>
     [peerId === successor?.peerId && 'successor', peerId === predecessor?.peerId && 'predecessor']

@@ -76,11 +76,11 @@ async function follow(
   words: string[],
   flags: { output?: string; only?: string[]; keepDeleted?: boolean }
 ): Promise<void> {
-  const { client, out, world } = context
+  const { client, out, proc } = context
   const { typedTarget } = await import('../input/pasted.ts')
-  const target = (await typedTarget(words, world, 'link: ')).target.text
-  const output = flags.output === undefined ? undefined : typedOutput('--output', flags.output, world)
-  const added = await (await client()).ask('POST /follows', {
+  const target = (await typedTarget(words, proc, 'link: ')).target.text
+  const output = flags.output === undefined ? undefined : typedOutput('--output', flags.output, proc)
+  const added = await (await client()).request('POST /follows', {
     body: { target, output, only: flags.only, keepDeleted: flags.keepDeleted }
   })
   out.result(
@@ -92,7 +92,7 @@ async function follow(
 }
 
 async function list(
-  { client, out, world }: Context,
+  { client, out, proc }: Context,
   flags: { confirm?: string; decline?: string; resolve?: string; keep?: 'mine' | 'theirs' }
 ): Promise<void> {
   const { resolve, keep } = flags
@@ -100,9 +100,11 @@ async function list(
     throw badInput('keep', 'use --resolve PATH together with --keep mine or --keep theirs')
   const node = await client()
   if (resolve !== undefined && keep !== undefined) {
-    const localPath = typedPath('--resolve', resolve, world)
-    const isFollowed = (await node.ask('GET /follows')).follows.some(({ path }) => localPath.startsWith(path))
-    await node.ask('POST /follows/resolve', {
+    const localPath = typedPath('--resolve', resolve, proc)
+    const isFollowed = (await node.request('GET /follows')).follows.some(({ path }) =>
+      localPath.startsWith(path)
+    )
+    await node.request('POST /follows/resolve', {
       body: { path: isFollowed && existsSync(localPath) ? localPath : resolve, keep }
     })
     out.note(
@@ -112,19 +114,19 @@ async function list(
       out.note("if the author's version has not been downloaded yet, the next update will download it")
   }
   if (flags.decline !== undefined)
-    await node.ask('POST /follows/:id/decline', { params: { id: flags.decline } })
+    await node.request('POST /follows/:id/decline', { params: { id: flags.decline } })
   else if (flags.confirm !== undefined)
-    await node.ask('POST /follows/:id/confirm', { params: { id: flags.confirm } })
-  const { follows } = await node.ask('GET /follows')
+    await node.request('POST /follows/:id/confirm', { params: { id: flags.confirm } })
+  const { follows } = await node.request('GET /follows')
   out.result({ follows }, () => follows.map(followText).join('\n'))
-  if (follows.length > 0 && !out.json && (await node.ask('GET /status')).group?.isRemoved)
+  if (follows.length > 0 && !out.json && (await node.request('GET /status')).group?.isRemoved)
     out.note('this node was removed from its group, so it no longer receives updates; see: p2pnode group')
   if (follows.length === 0) out.note('no folders are followed; follow one with: p2pnode follow LINK')
 }
 
-async function unfollow({ client, out, world }: Context, named: string): Promise<void> {
-  const id = /[/\\]/.test(named) ? typedPath('id', named, world).replace(/(?<=.)[/\\]$/, '') : named
-  const removed = await (await client()).ask('DELETE /follows/:id', { params: { id } })
+async function unfollow({ client, out, proc }: Context, named: string): Promise<void> {
+  const id = /[/\\]/.test(named) ? typedPath('id', named, proc).replace(/(?<=.)[/\\]$/, '') : named
+  const removed = await (await client()).request('DELETE /follows/:id', { params: { id } })
   out.result(
     removed,
     () => `no longer following ${safe(removed.name)}; its files stay in ${safe(removed.path)}\n`

@@ -52,8 +52,8 @@ export function addGroupFolderCommands(group: Command, run: Runner): void {
     .action(run(move))
 }
 
-function locationOf({ world }: Context, { output, yes }: GroupFolderLocation): GroupFolderLocation {
-  return { output: output === undefined ? undefined : typedOutput('--output', output, world), yes }
+function locationOf({ proc }: Context, { output, yes }: GroupFolderLocation): GroupFolderLocation {
+  return { output: output === undefined ? undefined : typedOutput('--output', output, proc), yes }
 }
 
 async function create(
@@ -62,7 +62,7 @@ async function create(
   flags: GroupFolderLocation & { inbox?: boolean }
 ): Promise<void> {
   const body = { name, inbox: flags.inbox, ...locationOf(context, flags) }
-  const folder = await (await context.client()).ask('POST /group/folders', { body })
+  const folder = await (await context.client()).request('POST /group/folders', { body })
   printJoined(context, 'created', folder)
   context.out.note(
     `other members can join in the web interface, or they can run: p2pnode group folder join ${shortFolderId(folder)}`
@@ -71,7 +71,11 @@ async function create(
 
 async function join(context: Context, id: string, flags: GroupFolderLocation): Promise<void> {
   const request = { params: { id }, body: locationOf(context, flags) }
-  printJoined(context, 'joined', await (await context.client()).ask('POST /group/folders/:id/join', request))
+  printJoined(
+    context,
+    'joined',
+    await (await context.client()).request('POST /group/folders/:id/join', request)
+  )
 }
 
 function printJoined({ out }: Context, verb: string, folder: GroupFolder): void {
@@ -83,7 +87,7 @@ function printJoined({ out }: Context, verb: string, folder: GroupFolder): void 
 
 async function leave({ client, out }: Context, id: string): Promise<void> {
   const node = await client()
-  const folder = await node.ask('POST /group/folders/:id/leave', { params: { id } })
+  const folder = await node.request('POST /group/folders/:id/leave', { params: { id } })
   const isLost = folder.own !== null && !existsSync(folder.own.path)
   const kept = isLost ? '' : `; its files stay in ${folder.path}`
   out.result(folder, () => `${safe(`left ${folder.name}${kept}`)}\n`)
@@ -93,14 +97,14 @@ async function leave({ client, out }: Context, id: string): Promise<void> {
     )
   if (isLost)
     out.warn('your subfolder is missing; to recover its files from the other members, join the folder again')
-  for (const { id, path } of (await node.ask('GET /shares')).shares)
+  for (const { id, path } of (await node.request('GET /shares')).shares)
     if (folder.members.some(member => member.path === path) && existsSync(path))
       out.warn(safe(`${path} is still reshared with the group; to stop sharing it: p2pnode unshare ${id}`))
 }
 
-async function move({ client, out, world }: Context, id: string, typed: string[]): Promise<void> {
-  const paths = typed.length === 0 ? undefined : typed.map(path => typedPath('path', path, world))
-  const { moved } = await (await client()).ask('POST /group/folders/:id/move', {
+async function move({ client, out, proc }: Context, id: string, typed: string[]): Promise<void> {
+  const paths = typed.length === 0 ? undefined : typed.map(path => typedPath('path', path, proc))
+  const { moved } = await (await client()).request('POST /group/folders/:id/move', {
     params: { id },
     body: { paths }
   })
@@ -108,17 +112,17 @@ async function move({ client, out, world }: Context, id: string, typed: string[]
   if (moved.length === 0) out.note('there is nothing to move')
 }
 
-async function list({ client, out, world }: Context): Promise<void> {
+async function list({ client, out, proc }: Context): Promise<void> {
   const node = await client()
-  const { folders } = await node.ask('GET /group/folders')
-  const members = folders.length > 0 ? (await node.ask('GET /group/members')).members : []
+  const { folders } = await node.request('GET /group/folders')
+  const members = folders.length > 0 ? (await node.request('GET /group/members')).members : []
   const hidden = new Set(
     members.flatMap(({ devices }) => devices.flatMap(({ peerId, isHidden }) => (isHidden ? peerId : [])))
   )
   const isListed = ({ peerId, follow }: GroupFolder['members'][number]): boolean =>
     !hidden.has(peerId) || follow?.state === 'needs-confirmation' || Boolean(follow?.conflicts.length)
   out.result({ folders }, () =>
-    folders.map(each => folderText({ ...each, members: each.members.filter(isListed) }, world)).join('\n')
+    folders.map(each => folderText({ ...each, members: each.members.filter(isListed) }, proc)).join('\n')
   )
   const handedIn = folders.filter(({ isInbox, own, problem }) => isInbox && own !== null && !problem)
   const online = members.flatMap(({ devices }) => devices.filter(({ isOnline }) => isOnline))
@@ -141,7 +145,7 @@ function purposeText({ own, isInbox, creator }: GroupFolder): string {
   return `add your files to ${own.path}; ${isInbox ? `only ${peerName(creator)} receives` : 'all members receive'} them`
 }
 
-function folderText(folder: GroupFolder, proc: Context['world']): string {
+function folderText(folder: GroupFolder, proc: Context['proc']): string {
   const { name, isInbox, creator, path, members, strays, problem } = folder
   const id = shortFolderId(folder)
   const title = `${id}  ${name}, ${isInbox ? 'an inbox of' : 'created by'} ${peerName(creator)}`
@@ -166,7 +170,7 @@ function folderText(folder: GroupFolder, proc: Context['world']): string {
   return [title, ...lines.map(line => `  ${line}`)].map(line => `${safe(line)}\n`).join('')
 }
 
-function handInLines({ handIns = [], creator, own }: GroupFolder, proc: Context['world']): string[] {
+function handInLines({ handIns = [], creator, own }: GroupFolder, proc: Context['proc']): string[] {
   if (own === null || handIns.length === 0) return []
   const text = ({ path, state, message = '' }: HandIn): string =>
     state === 'withheld'

@@ -113,7 +113,7 @@ export function addGroupCommands(program: Command, run: Runner): void {
 }
 
 async function show({ client, out }: Context): Promise<void> {
-  const { group = null, warningDetails = [] } = await (await client()).ask('GET /status')
+  const { group = null, warningDetails = [] } = await (await client()).request('GET /status')
   const isSwitching = warningDetails.some(({ reason }) => reason === 'switching-networks')
   const note = isSwitching ? t` (a change of network is in progress)` : ''
   out.result({ group, ...(isSwitching && { isSwitching }) }, () => `${networkName(group)}${note}\n`)
@@ -130,13 +130,13 @@ async function create(
     throw new CliError('usage', '--rendezvous requires --internet', { field: 'rendezvous' })
   const body = { name, force, ...(internet && { internet, ...rendezvousOf(context, flags) }) }
   const node = await context.client()
-  const group = await awaitNetworkChange(context, node.ask('POST /group', { body }))
+  const group = await awaitNetworkChange(context, node.request('POST /group', { body }))
   context.out.result(
     group,
     () => `${t`created the group ${safe(group.name)}; this node has left the open network`}\n`
   )
   if (group.internet !== undefined) context.out.note(internetText(group))
-  noteShares(context, (await node.ask('GET /shares')).shares)
+  noteShares(context, (await node.request('GET /shares')).shares)
   await notePaused(context)
   context.out.note(t`invite someone with: p2pnode group invite LABEL`)
   context.out.note(
@@ -147,7 +147,7 @@ async function create(
 async function internet(context: Context, typed: string, flags: DhtFlags): Promise<void> {
   const { client, out } = context
   const on = parseYesNo('internet', typed || '?') === true
-  const group = await (await client()).ask('PUT /group/internet', {
+  const group = await (await client()).request('PUT /group/internet', {
     body: { on, ...rendezvousOf(context, flags) }
   })
   out.result(group, () => `${internetText(group)}\n`)
@@ -174,12 +174,12 @@ function internetText({ internet }: Group): string {
     : t`the group uses ${dht}, but this node does not; to let this node use it: p2pnode group internet on`
 }
 
-async function invite({ client, out, world }: Context, label: string): Promise<void> {
-  const invitation = await (await client()).ask('POST /group/invitations', { body: { label } })
+async function invite({ client, out, proc }: Context, label: string): Promise<void> {
+  const invitation = await (await client()).request('POST /group/invitations', { body: { label } })
   out.result(invitation, () => `${invitation.link}\n`)
-  if (!out.json && !out.quiet && world.stdout.isTTY === true) {
-    const code = await qrCode([invitation.link], world.stdout)
-    if (code !== undefined) world.stdout.write(code)
+  if (!out.json && !out.quiet && proc.stdout.isTTY === true) {
+    const code = await qrCode([invitation.link], proc.stdout)
+    if (code !== undefined) proc.stdout.write(code)
     else out.note(t`the terminal is too small for a QR code of this link`)
   }
   out.note(
@@ -188,7 +188,7 @@ async function invite({ client, out, world }: Context, label: string): Promise<v
   out.note(t`ask them to run: p2pnode group join LINK`)
   if (invitation.rendezvous !== undefined)
     out.note(t`the link works from anywhere, through ${safe(dhtName(invitation.rendezvous))}`)
-  const word = safe(quoted(invitation.label, world))
+  const word = safe(quoted(invitation.label, proc))
   if (invitation.isLocalOnly)
     out.warn(
       t`this link works only on the local network; to replace it with one that works over the Internet, run: p2pnode group internet on; p2pnode group remove ${word}; p2pnode group invite ${word}`
@@ -199,7 +199,7 @@ async function join(context: Context, words: string[], { force }: SwitchFlags): 
   const { out } = context
   const node = await context.client()
   const link = words.join(' ') === '-' ? await readLink(context) : words.join(' ')
-  const { shares, values, rendezvous } = await node.ask('POST /group/preview', { body: { link } })
+  const { shares, values, rendezvous } = await node.request('POST /group/preview', { body: { link } })
   if (rendezvous !== undefined)
     out.note(
       t`members find each other from anywhere through ${safe(dhtName(rendezvous))}, which sees IP addresses but no names or files`
@@ -207,7 +207,7 @@ async function join(context: Context, words: string[], { force }: SwitchFlags): 
   noteShares(context, shares)
   if (values.length > 0)
     out.note(t`members can include your values in aggregates such as sums: ${safe(values.join(', '))}`)
-  const group = await awaitNetworkChange(context, node.ask('POST /group/join', { body: { link, force } }))
+  const group = await awaitNetworkChange(context, node.request('POST /group/join', { body: { link, force } }))
   out.result(group, () => `${t`joined the group ${safe(group.name)}`}\n`)
   if (group.replacedInvitation)
     out.warn(
@@ -236,10 +236,10 @@ async function awaitNetworkChange<T>({ out, signal }: Context, request: Promise<
 }
 
 /** Reads one line from a terminal, or all input from a pipe, where the link may be wrapped. */
-async function readLink({ world, out }: Context): Promise<string> {
+async function readLink({ proc, out }: Context): Promise<string> {
   const { readPaste } = await import('../input/pasted.ts')
-  if (world.stdin.isTTY) out.note(t`paste the invitation, then press Enter`)
-  return await readPaste(world)
+  if (proc.stdin.isTTY) out.note(t`paste the invitation, then press Enter`)
+  return await readPaste(proc)
 }
 
 function noteShares({ out }: Context, shares: readonly Pick<Share, 'path' | 'to'>[]): void {
@@ -253,7 +253,7 @@ function noteShares({ out }: Context, shares: readonly Pick<Share, 'path' | 'to'
 }
 
 async function notePaused({ client, out }: Context): Promise<void> {
-  const { downloads } = await (await client()).ask('GET /downloads')
+  const { downloads } = await (await client()).request('GET /downloads')
   const paused = downloads.filter(({ state }) => state === 'paused').length
   if (paused > 0)
     out.note(
@@ -262,7 +262,7 @@ async function notePaused({ client, out }: Context): Promise<void> {
 }
 
 async function members({ client, out }: Context): Promise<void> {
-  const list = await (await client()).ask('GET /group/members')
+  const list = await (await client()).request('GET /group/members')
   const devicesOf = ({ devices }: GroupMember): string => {
     const names = devices.flatMap(device =>
       device.isHidden ? [] : `${peerName(device)} (${presenceText(device, Date.now())})`
@@ -279,7 +279,7 @@ async function members({ client, out }: Context): Promise<void> {
 }
 
 async function hide({ client, out }: Context, device: string): Promise<void> {
-  const hidden = await (await client()).ask('POST /group/hide', { body: { device } })
+  const hidden = await (await client()).request('POST /group/hide', { body: { device } })
   out.result(
     hidden,
     () =>
@@ -298,7 +298,7 @@ function stateOf({ isRemoved, confirmations }: GroupMember): string {
 }
 
 async function remove({ client, out }: Context, label: string, { force }: SwitchFlags): Promise<void> {
-  const member = await (await client()).ask('DELETE /group/members/:label', {
+  const member = await (await client()).request('DELETE /group/members/:label', {
     params: { label },
     query: { force }
   })
@@ -341,7 +341,7 @@ function noteConfirmations(
 
 async function backup(context: Context, typed: string, { force = false }: SwitchFlags): Promise<void> {
   const { out, dataFolder } = context
-  const path = typedPath('file', typed, context.world)
+  const path = typedPath('file', typed, context.proc)
   const node = await runningNode(context)
   const saved =
     node === undefined
@@ -351,7 +351,7 @@ async function backup(context: Context, typed: string, { force = false }: Switch
           force,
           logTo(out)
         )
-      : await node.ask('POST /group/backup', { body: { path, force } })
+      : await node.request('POST /group/backup', { body: { path, force } })
   out.result(saved, () => `${t`saved the backup of ${safe(saved.name)} in ${safe(path)}`}\n`)
   out.note(t`keep the backup private: it is not encrypted, and anyone who has it can act as this node`)
   out.note(
@@ -360,15 +360,15 @@ async function backup(context: Context, typed: string, { force = false }: Switch
 }
 
 async function restore(context: Context, typed: string, flags: RestoreFlags): Promise<void> {
-  const { out, dataFolder, world } = context
-  const path = typedPath('file', typed, world)
+  const { out, dataFolder, proc } = context
+  const path = typedPath('file', typed, proc)
   const moved = flags.moved?.map(text => {
     const [, from, to] = /^([^=]+)=(.+)$/s.exec(text) ?? []
     if (from === undefined || to === undefined)
       throw new CliError('bad-input', t`--moved must be OLD=NEW, such as /home/ana=/Users/ana`, {
         field: 'moved'
       })
-    return { from, to: typedPath('--moved', to, world) }
+    return { from, to: typedPath('--moved', to, proc) }
   })
   const options = { force: flags.force, shares: flags.shares, moved }
   const node = await runningNode(context)
@@ -380,7 +380,7 @@ async function restore(context: Context, typed: string, flags: RestoreFlags): Pr
           options,
           logTo(out)
         )
-      : await awaitNetworkChange(context, node.ask('POST /group/restore', { body: { path, ...options } }))
+      : await awaitNetworkChange(context, node.request('POST /group/restore', { body: { path, ...options } }))
   out.result(
     restored,
     () => `${t`restored the group ${safe(restored.name)}; this node is ${restored.peerId}`}\n`
@@ -405,7 +405,7 @@ async function restore(context: Context, typed: string, flags: RestoreFlags): Pr
     t`followers keep files that are newer than the backup, but followers running version 0.3.0 or older move them to the trash`
   )
   out.note(t`stop the node on the old machine: two nodes must not use the same identity`)
-  if (node === undefined) out.note(t`start this node with: ${commandFor(world, dataFolder, 'start')}`)
+  if (node === undefined) out.note(t`start this node with: ${commandFor(proc, dataFolder, 'start')}`)
   else await notePaused(context)
 }
 
@@ -427,7 +427,7 @@ async function leave(context: Context, { force }: SwitchFlags): Promise<void> {
   const { out } = context
   if (force === true && (await runningNode(context)) === undefined) return await leaveStopped(context)
   const node = await context.client()
-  const group = await awaitNetworkChange(context, node.ask('POST /group/leave', { body: { force } }))
+  const group = await awaitNetworkChange(context, node.request('POST /group/leave', { body: { force } }))
   out.result(
     group,
     () =>

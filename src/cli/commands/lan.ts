@@ -13,7 +13,9 @@ export function addLanCommands(program: Command, run: Runner): void {
     .command('ls', { isDefault: true })
     .alias('list')
     .description('list connected and trusted networks')
-    .action(run(async (context: Context) => print(context, await (await context.client()).ask('GET /lan'))))
+    .action(
+      run(async (context: Context) => print(context, await (await context.client()).request('GET /lan')))
+    )
   lan
     .command('trust [subnet]')
     .description('trust a network (default: the private networks that this machine is on)')
@@ -26,7 +28,7 @@ export function addLanCommands(program: Command, run: Runner): void {
 
 /** Prints the networks trusted since `startedAt` and the node's LAN warnings, for commands that depend on the LAN. */
 export async function explainLan({ client, out }: Context, startedAt: number): Promise<void> {
-  const { networks = [], warnings = [] } = (await ifAvailable((await client()).ask('GET /lan'))) ?? {}
+  const { networks = [], warnings = [] } = (await ifAvailable((await client()).request('GET /lan'))) ?? {}
   for (const { subnet, since = 0 } of networks)
     if (since >= startedAt)
       out.note(`the network ${subnet} is now trusted; to undo this: p2pnode lan forget ${subnet}`)
@@ -44,7 +46,7 @@ async function change(
       'expected a subnet such as 192.168.1.0/24, got "any"; to trust every network, start the node with --trust-lan any',
       { field: 'subnet' }
     )
-  return print(context, await (await context.client()).ask(`POST /lan/${action}`, { body: { subnet } }))
+  return print(context, await (await context.client()).request(`POST /lan/${action}`, { body: { subnet } }))
 }
 
 function print({ out }: Context, lan: Lan): void {

@@ -12,7 +12,7 @@ import type { Context, Runner } from '../context.ts'
 import { parseDurationMs } from '../input/values.ts'
 import { waitForExit } from '../node-process.ts'
 import { leftOutLines } from '../render/left-out.ts'
-import { commandProgress, type Described } from '../render/progress.ts'
+import { commandProgress, type DescribedItem } from '../render/progress.ts'
 import { safe } from '../render/safe-text.ts'
 import { explainSlowStart } from '../render/slow-start.ts'
 import { count, formatDuration } from '../render/units.ts'
@@ -44,32 +44,32 @@ export function addLeaveCommand(program: Command, run: Runner): void {
 }
 
 async function leave(context: Context, flags: LeaveFlags) {
-  const { client, out, world, signal } = context
+  const { client, out, proc, signal } = context
   const withinMs =
     flags.within === undefined ? undefined : parseDurationMs('--within', flags.within, MAX_WITHIN_MS)
   const { missing, leftOut = [] }: Outcome =
     flags.now === true ? NOTHING : await handOver(context, { allShares: flags.allShares === true, withinMs })
   const names = formatPathList(missing.slice(0, MAX_NAMED), missing.length)
   const named = { ...(missing.length > 0 && { missing }), ...(leftOut.length > 0 && { leftOut }) }
-  if (!out.json) world.stderr.write(out.pasteable(leftOutLines('not handed over:', leftOut)))
+  if (!out.json) proc.stderr.write(out.pasteable(leftOutLines('not handed over:', leftOut)))
   if (missing.length > 0 && withinMs === undefined) {
     out.result({ left: false, ...named }, () => '')
     const message = `no other node has confirmed a copy of ${names}; to get space from other users, ask them to run: p2pnode start --pledge SIZE\nthe node keeps running; to stop it anyway: p2pnode leave --now`
     throw new CliError('no-room', message)
   }
   const node = await client()
-  await node.ask('POST /leave')
+  await node.request('POST /leave')
   await waitForExit(node, signal)
   if (missing.length > 0) out.note(`no other node has confirmed a copy of ${safe(names)}`)
   out.result({ left: true, ...named }, () => 'the node has left the network and stopped\n')
   return missing.length > 0 ? EXIT.partlyDone : EXIT.done
 }
 
-async function handOver({ client, out, world }: Context, body: HandOverRequest): Promise<Outcome> {
+async function handOver({ client, out, proc }: Context, body: HandOverRequest): Promise<Outcome> {
   const node = await client()
   // A node of version 0.1.0 has no puts to hand over.
   if (body.allShares !== true && !(await node.supports('POST /hand-over'))) return NOTHING
-  const progress = await commandProgress<Described>({ out, world }, ({ text }) => text)
+  const progress = await commandProgress<DescribedItem>({ out, proc }, ({ text }) => text)
   let last: HandOverEvent | undefined
   try {
     const events = node.events('POST /hand-over', { body })
@@ -91,7 +91,7 @@ async function handOver({ client, out, world }: Context, body: HandOverRequest):
   return last
 }
 
-function describeProgress(event: HandOverEvent): Described {
+function describeProgress(event: HandOverEvent): DescribedItem {
   const { files, filesDone, bytes, bytesDone, etaS, type } = event
   const reason = event.type === 'progress' && event.reason !== undefined ? `, ${safe(event.reason)}` : ''
   const left = etaS === null ? '' : `, ${formatDuration(etaS * 1_000)} left`

@@ -25,11 +25,11 @@ export function addLinkCommand(program: Command, run: Runner): void {
     .action(run(link))
 }
 
-async function link({ client, out, world }: Context, typed: string) {
-  const target = typed === '-' ? await pasted(world) : typed
+async function link({ client, out, proc }: Context, typed: string) {
+  const target = typed === '-' ? await pasted(proc) : typed
   const node = await client()
-  await refuseUnsharedSecret(node, target, world)
-  const cidOrPath = (await cidIn(target)) ?? (await pathOf(node, target, world))
+  await refuseUnsharedSecret(node, target, proc)
+  const cidOrPath = (await cidIn(target)) ?? (await pathOf(node, target, proc))
   const view = await linkTo(node, cidOrPath).catch(error => linkToNamed(node, target, error))
   // An older node that is still running after an update returns only the old link format.
   const { plainLink = view.link } = view
@@ -38,15 +38,15 @@ async function link({ client, out, world }: Context, typed: string) {
     out.warn(
       t`this link omits files that are currently unavailable, so downloading it with --update would delete them from an existing copy; followers keep them. See: p2pnode shares`
     )
-  const { blocks = [] } = (await ifAvailable(node.ask('GET /blocks'))) ?? {}
+  const { blocks = [] } = (await ifAvailable(node.request('GET /blocks'))) ?? {}
   if (blocks.some(block => block.target === view.cid))
     out.warn(
       `this content is blocked, so this node does not serve it; to unblock it: p2pnode unblock ${view.cid}`
     )
   if (!out.json && !out.quiet) await noteOnlyLan(node, out, view.addresses)
-  if (out.json || out.quiet || world.stdout.isTTY !== true) return
-  const code = await qrCode([plainLink, ...(await shorterLinks(plainLink))], world.stdout)
-  if (code !== undefined) world.stdout.write(code)
+  if (out.json || out.quiet || proc.stdout.isTTY !== true) return
+  const code = await qrCode([plainLink, ...(await shorterLinks(plainLink))], proc.stdout)
+  if (code !== undefined) proc.stdout.write(code)
   else out.note('the terminal is too small for a QR code of this link')
 }
 
@@ -55,9 +55,9 @@ async function refuseUnsharedSecret(node: ApiClient, target: string, proc: Proce
   const { parseText } = await import('../../typed/parse-target.ts')
   if (!['code', 'encrypted', 'invitation', 'fragment'].includes(parseText(target).kind)) return
   const localPath = await pathOf(node, target, proc)
-  const { shares } = await node.ask('GET /shares')
+  const { shares } = await node.request('GET /shares')
   if (shares.some(({ path }) => localPath === path || localPath.startsWith(path + sep))) return
-  const { entries } = await node.ask('GET /entries')
+  const { entries } = await node.request('GET /entries')
   if (entries.some(({ name, path }) => name === target || path === target)) return
   const { refuseSecrets } = await import('../../node/secrets.ts')
   refuseSecrets('target', target)
@@ -89,7 +89,7 @@ async function shorterLinks(text: string): Promise<string[]> {
 }
 
 async function linkTo(node: ApiClient, target: string): Promise<LinkView> {
-  return await node.ask('GET /link', { query: { target } })
+  return await node.request('GET /link', { query: { target } })
 }
 
 /**
@@ -99,7 +99,7 @@ async function linkTo(node: ApiClient, target: string): Promise<LinkView> {
  */
 async function linkToNamed(node: ApiClient, name: string, error: unknown): Promise<LinkView> {
   if (!(error instanceof CliError) || error.code !== 'not-found') throw error
-  const { entries } = await node.ask('GET /entries')
+  const { entries } = await node.request('GET /entries')
   const named = entries.filter(entry => entry.name === name || entry.path === name)
   const [cid, another] = new Set(named.map(entry => entry.cid))
   // The name may still be a search result number or PEER/PATH.

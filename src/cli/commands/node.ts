@@ -40,7 +40,7 @@ export function addNodeCommands(program: Command, run: Runner): void {
 }
 
 async function id({ client, out }: Context) {
-  const { peerId, nickname, addresses } = await (await client()).ask('GET /status')
+  const { peerId, nickname, addresses } = await (await client()).request('GET /status')
   const rows = addresses.map(address => ['address', address] as const)
   out.result({ peerId, nickname, addresses }, () =>
     pairs([['name', peerName({ peerId, nickname })], ['id', peerId], ...rows])
@@ -49,7 +49,7 @@ async function id({ client, out }: Context) {
 
 async function status(context: Context) {
   const { client, out } = context
-  const nodeStatus = await (await client()).ask('GET /status')
+  const nodeStatus = await (await client()).request('GET /status')
   out.result(nodeStatus, () => statusText(nodeStatus, Date.now()))
   await warnOfOlderNode(context)
 }
@@ -98,7 +98,7 @@ function statusText(nodeStatus: Status, now: number): string {
 }
 
 async function stats({ client, out }: Context) {
-  const all = await (await client()).ask('GET /stats')
+  const all = await (await client()).request('GET /stats')
   const rows = Object.entries(all).flatMap(([part, counts]) =>
     Object.entries(counts).map(([what, value]) => ({ part, what, value }))
   )
@@ -111,16 +111,16 @@ async function stats({ client, out }: Context) {
   )
 }
 
-async function events({ client, out, world }: Context) {
+async function events({ client, out, proc }: Context) {
   for await (const event of (await client()).events('GET /events')) {
     out.event(event)
-    if (!out.json) world.stdout.write(`${new Date(event.at).toISOString()}  ${eventLine(event)}\n`)
+    if (!out.json) proc.stdout.write(`${new Date(event.at).toISOString()}  ${eventLine(event)}\n`)
   }
   out.event({ type: 'done' })
 }
 
 async function doctor({ client, out }: Context) {
-  const { checks } = await (await client()).ask('GET /doctor')
+  const { checks } = await (await client()).request('GET /doctor')
   out.result({ checks }, () =>
     checks.map(({ name, ok, detail }) => `${ok ? 'ok  ' : 'BAD '}  ${safe(name)}: ${safe(detail)}\n`).join('')
   )
@@ -130,12 +130,12 @@ async function doctor({ client, out }: Context) {
 async function restart(context: Context, flags: { upgrade?: boolean; yes?: boolean }) {
   const { client, out } = context
   const node = await client()
-  const served = await ifAvailable(node.ask('GET /served'))
+  const served = await ifAvailable(node.request('GET /served'))
   const needsNewProcess =
     flags.upgrade === true ||
     !(await node.supports('POST /restart')) ||
     (await olderNode(context))?.isOrphan === true
-  await (needsNewProcess ? upgradeNode(context, flags.yes === true) : node.ask('POST /restart'))
+  await (needsNewProcess ? upgradeNode(context, flags.yes === true) : node.request('POST /restart'))
   out.result({ restarted: true }, () => 'the node has restarted\n')
   for (const { name } of served?.sends ?? [])
     out.warn(`the code for ${safe(name)} no longer works; send the files again to get a new code`)

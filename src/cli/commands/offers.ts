@@ -36,7 +36,7 @@ export function addOfferCommands(program: Command, run: Runner): void {
 }
 
 async function list({ client, out }: Context): Promise<void> {
-  const all = await (await client()).ask('GET /offers')
+  const all = await (await client()).request('GET /offers')
   const lines = [
     ...all.offers.flatMap(offerLines),
     ...all.alwaysAccepted.map(device => t`always accepted: ${peerName(device)}`)
@@ -59,23 +59,23 @@ function offerLines({ id, from, name, size, files, names, isOverLimit }: Offer):
 }
 
 async function accept(
-  { client, out, world, signal }: Context,
+  { client, out, proc, signal }: Context,
   id: string,
   { always }: { always?: boolean }
 ): Promise<void> {
   const node = await client()
-  using progress = await commandProgress<Download>({ out, world }, ({ state, bytesDone, size }) =>
+  using progress = await commandProgress<Download>({ out, proc }, ({ state, bytesDone, size }) =>
     size === null || state === 'finding'
       ? t`waiting for the sender`
       : t`${formatBytes(bytesDone)} of ${formatBytes(size)}`
   )
-  let download = await node.ask('POST /offers/:id/accept', { params: { id }, body: { always } })
+  let download = await node.request('POST /offers/:id/accept', { params: { id }, body: { always } })
   while (download.state !== 'done') {
     if (download.error !== null)
       throw new CliError(download.state === 'paused' ? 'disk' : 'incomplete', download.error)
     progress.show(download)
     await wait(POLL_MS, undefined, { signal })
-    const current = (await node.ask('GET /downloads')).downloads.find(each => each.id === download.id)
+    const current = (await node.request('GET /downloads')).downloads.find(each => each.id === download.id)
     if (current === undefined)
       throw new CliError('incomplete', 'the download was cancelled, or its files have changed')
     download = current
@@ -85,11 +85,11 @@ async function accept(
 }
 
 async function decline({ client, out }: Context, id: string): Promise<void> {
-  const offer = await (await client()).ask('DELETE /offers/:id', { params: { id } })
+  const offer = await (await client()).request('DELETE /offers/:id', { params: { id } })
   out.result(offer, () => `${t`declined ${safe(offer.name)}`}\n`)
 }
 
 async function stopAutoAccept({ client, out }: Context, id: string): Promise<void> {
-  const device = await (await client()).ask('DELETE /offers/senders/:id', { params: { id } })
+  const device = await (await client()).request('DELETE /offers/senders/:id', { params: { id } })
   out.result(device, () => `${t`offers from ${safe(peerName(device))} now wait for your answer`}\n`)
 }

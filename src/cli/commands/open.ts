@@ -52,17 +52,17 @@ export function addOpenCommand(program: Command, run: Runner): void {
 }
 
 async function open(context: Context, flags: OpenFlags): Promise<number> {
-  const { client, out, dataFolder, world, signal } = context
+  const { client, out, dataFolder, proc, signal } = context
   if (!flags.print && !out.json && (await runningNode(context)) === undefined) await startNode(context, flags)
   else await (flags.desktop ? offerUpgrade(context) : warnOfOlderNode(context))
   const node = await client()
   // An older node that is still running after an update returns only the code, without a URL.
-  const given = await node.ask('POST /login/codes')
+  const given = await node.request('POST /login/codes')
   const url = `${given.url ?? node.url}/#${given.code}`
   const opens = flags.print !== true
-  using redirect = opens && usesSnaps(world) ? await ownerRedirect(url, process.getuid?.() ?? -1) : undefined
+  using redirect = opens && usesSnaps(proc) ? await ownerRedirect(url, process.getuid?.() ?? -1) : undefined
   const isOpen =
-    opens && (await showInBrowser(redirect?.url ?? (await writeRedirectPage(url, dataFolder)), world))
+    opens && (await showInBrowser(redirect?.url ?? (await writeRedirectPage(url, dataFolder)), proc))
   out.result({ url, opened: isOpen }, () => `${safe(url)}\n`)
   out.note(
     isOpen
@@ -75,15 +75,15 @@ async function open(context: Context, flags: OpenFlags): Promise<number> {
 
 /** Starts a background node, with the flags and proxy settings of the login service if this data folder has one. */
 async function startNode(context: Context, flags: OpenFlags): Promise<void> {
-  const { out, dataFolder, world, signal } = context
+  const { out, dataFolder, proc, signal } = context
   out.note('starting a node in the background')
   const service = new LoginService(context)
   const entry = await service.ownEntry()
-  const options = daemonOptions({}, dataFolder, world)
+  const options = daemonOptions({}, dataFolder, proc)
   const args = entry?.args ?? startArguments(options)
   const variables = startVariables(options)
   // A launchd agent's file does not include setting variables. If the agent fails, the start below reports why.
-  if (flags.desktop && world.platform === 'darwin' && Object.keys(variables).length === 0)
+  if (flags.desktop && proc.platform === 'darwin' && Object.keys(variables).length === 0)
     await startSessionAgent(context, args, () => runningNode(context)).catch((error: Error) =>
       out.warn(`launchd did not start the node: ${safe(error.message)}`)
     )
@@ -95,7 +95,7 @@ async function startNode(context: Context, flags: OpenFlags): Promise<void> {
       return delay(RETRY_MS, undefined, { signal })
     })
   out.note(
-    `the node runs until you stop it in the web interface, or with: ${commandFor(world, dataFolder, 'stop')}`
+    `the node runs until you stop it in the web interface, or with: ${commandFor(proc, dataFolder, 'stop')}`
   )
 }
 

@@ -36,9 +36,9 @@ export function addPeerCommands(program: Command, run: Runner): void {
     .action(run(browse))
 }
 
-async function peers({ client, out, world }: Context) {
+async function peers({ client, out, proc }: Context) {
   const node = await client()
-  const list = await node.ask('GET /peers')
+  const list = await node.request('GET /peers')
   const members = await otherMembers(node, list.peers)
   const now = Date.now()
   const others = table(
@@ -48,7 +48,7 @@ async function peers({ client, out, world }: Context) {
       { title: 'PEER ID', of: member => member.peerId, spare: true },
       { title: 'STATE', of: member => presenceText(member, now) }
     ],
-    world.stdout
+    proc.stdout
   )
   out.result(
     { ...list, ...(members && { members }) },
@@ -64,7 +64,7 @@ async function peers({ client, out, world }: Context) {
           { title: 'AGE', of: ({ since }) => formatDuration(Math.max(0, now - since)), right: true },
           { title: 'ADDRESS', of: addressText, cut: 'middle' }
         ],
-        world.stdout
+        proc.stdout
       ) + (members?.length ? `${list.peers.length > 0 ? '\n' : ''}${others}` : '')
   )
   if (list.peers.length === 0)
@@ -80,10 +80,10 @@ async function otherMembers(
   node: ApiClient,
   connected: readonly Peer[]
 ): Promise<GroupMember['devices'] | undefined> {
-  const { group, peerId: self } = await node.ask('GET /status')
+  const { group, peerId: self } = await node.request('GET /status')
   if (!group) return undefined
   const listed = new Set([self, ...connected.map(({ peerId }) => peerId)])
-  const { members } = await node.ask('GET /group/members')
+  const { members } = await node.request('GET /group/members')
   return members.flatMap(({ isRemoved, devices }) =>
     isRemoved ? [] : devices.filter(({ peerId, isHidden }) => !isHidden && !listed.has(peerId))
   )
@@ -98,12 +98,12 @@ function addressText({ direction, address, peerId }: Peer): string {
 
 async function connect({ client, out, signal }: Context, address: string) {
   const body = { address: await hostAddress('address', address, signal) }
-  const contact = await (await client()).ask('POST /peers', { body })
+  const contact = await (await client()).request('POST /peers', { body })
   out.result(contact, () => `connected to ${safe(contact.peerId)}\n`)
 }
 
 async function disconnect({ client, out }: Context, peer: string) {
-  const contact = await (await client()).ask('DELETE /peers/:peer', { params: { peer } })
+  const contact = await (await client()).request('DELETE /peers/:peer', { params: { peer } })
   const id = safe(contact.peerId)
   out.result(contact, () => `disconnected from ${id}\n`)
   out.note('the peer stays disconnected until this node restarts, or until you connect again:')

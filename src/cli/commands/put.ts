@@ -11,12 +11,12 @@ import type { Replica } from '../../node/api/api.ts'
 import { peerName } from '../../typed/peer-name.ts'
 import { MAX_COPIES } from '../../wire/limits.ts'
 import type { Context, Runner } from '../context.ts'
-import { confirmHome } from '../home-question.ts'
+import { confirmHome } from '../home-confirmation.ts'
 import { typedPath } from '../input/paths.ts'
 import { parseInteger } from '../input/values.ts'
 import { quoted } from '../invocation.ts'
 import { leftOutLines } from '../render/left-out.ts'
-import { commandProgress, type Described } from '../render/progress.ts'
+import { commandProgress, type DescribedItem } from '../render/progress.ts'
 import { safe } from '../render/safe-text.ts'
 import { explainSlowStart } from '../render/slow-start.ts'
 import { count } from '../render/units.ts'
@@ -49,9 +49,9 @@ async function put(
   typed: string,
   flags: { replicas: string; encrypt?: boolean; yes?: boolean }
 ) {
-  const { client, out, world } = context
+  const { client, out, proc } = context
   const startedAt = Date.now()
-  const path = typedPath('path', typed, world)
+  const path = typedPath('path', typed, proc)
   const replicas = parseInteger('--replicas', flags.replicas, { min: 1, max: MAX_COPIES })
   const node = await client()
   const yes = flags.yes ?? (await confirmHome(context, 'put', [path]))
@@ -59,13 +59,13 @@ async function put(
   const secret = flags.encrypt === true ? undefined : await secretAt(path)
   if (secret !== undefined)
     out.warn(
-      `${safe(path)} looks like ${secret}, and its copies will be public; to delete the copies: p2pnode replicas --drop CID; then, to unshare the original: p2pnode unshare ${quoted(safe(path), world)}`
+      `${safe(path)} looks like ${secret}, and its copies will be public; to delete the copies: p2pnode replicas --drop CID; then, to unshare the original: p2pnode unshare ${quoted(safe(path), proc)}`
     )
   if (flags.encrypt !== true)
     out.warn(
       `anyone in this network will be able to find and read ${safe(path)}; use --encrypt to keep a file private`
     )
-  const progress = await commandProgress<Described>({ out, world }, ({ text }) => text)
+  const progress = await commandProgress<DescribedItem>({ out, proc }, ({ text }) => text)
   const events = node.events('POST /replicas', { body })
   const preparing = `${flags.encrypt === true ? 'encrypting' : 'hashing'} ${safe(path)}; see: p2pnode shares`
   const plainName = flags.encrypt === true ? { name: basename(path) } : {}
@@ -79,7 +79,7 @@ async function put(
       orderedCid = event.cid
       // The node keeps replicating after Ctrl-C, so an encrypted link, which contains the key, is printed before waiting.
       if (!hasPrintedLink && event.link !== undefined && (event.type === 'done' || flags.encrypt === true)) {
-        world.stdout.write(`${event.link}\n`)
+        proc.stdout.write(`${event.link}\n`)
         hasPrintedLink = true
       }
       if (event.type === 'progress') {
@@ -92,7 +92,7 @@ async function put(
           'the unencrypted file is still shared with everyone; move it out of its share, or use: p2pnode unshare PATH'
         )
       if (!out.json)
-        world.stderr.write(out.pasteable(leftOutLines('excluded from the copies:', event.leftOut)))
+        proc.stderr.write(out.pasteable(leftOutLines('excluded from the copies:', event.leftOut)))
       if (flags.encrypt === true)
         out.note(
           `back up this link: the copies cannot be decrypted without it\nto show the link again: p2pnode replicas ${event.cid}`
@@ -103,16 +103,16 @@ async function put(
     }
   } finally {
     progress.stop()
-    if (orderedCid !== undefined && world.signal.aborted)
+    if (orderedCid !== undefined && proc.signal.aborted)
       out.note(
         `copying continues in the background; see: p2pnode replicas\nto stop copying and delete the copies: p2pnode replicas --drop ${orderedCid}`
       )
-    if (world.signal.aborted) await warnStillShared(context, [path])
+    if (proc.signal.aborted) await warnStillShared(context, [path])
   }
   throw new CliError('not-running', 'the node stopped; it resumes copying when it starts again')
 }
 
-function describeProgress({ name, size, wanted, copies, holders, state, reason }: Replica): Described {
+function describeProgress({ name, size, wanted, copies, holders, state, reason }: Replica): DescribedItem {
   const bytesDone = holders.reduce((sum, { bytes }) => sum + bytes, 0)
   const text = `${copies} of ${wanted} copies, ${formatBytes(bytesDone)} of ${formatBytes(size * wanted)}${reason === undefined ? '' : `, ${safe(reason)}`}`
   return { name, size: size * wanted, bytesDone, state: reason ?? state, text }

@@ -52,7 +52,7 @@ async function receive(context: Context, dir: string | undefined, flags: OwnNode
         field: 'dir'
       }
     )
-  const body = dir === undefined ? {} : { folder: typedPath('dir', dir, context.world) }
+  const body = dir === undefined ? {} : { folder: typedPath('dir', dir, context.proc) }
   if (flags.outside === true || flags.rendezvous !== undefined)
     context.out.note(t`the receive command does not use a code, so --outside and --rendezvous have no effect`)
   const totals = { files: 0, bytes: 0, refused: 0 }
@@ -70,10 +70,10 @@ async function receiveUploads(
   body: { folder?: string },
   totals: { files: number; bytes: number; refused: number }
 ): Promise<void> {
-  const { out, world, signal } = context
-  using progress = await commandProgress({ out, world }, progressText)
+  const { out, proc, signal } = context
+  using progress = await commandProgress({ out, proc }, progressText)
   const unfinished = new Set<string>()
-  const { shares } = await client.ask('GET /shares')
+  const { shares } = await client.request('GET /shares')
   try {
     for await (const event of client.events('POST /receives', { body })) {
       out.event(event)
@@ -96,7 +96,7 @@ async function receiveUploads(
         }
         totals.files++
         totals.bytes += event.size
-        if (!out.json) world.stdout.write(`${safe(event.path)}\n`)
+        if (!out.json) proc.stdout.write(`${safe(event.path)}\n`)
       }
     }
   } catch (error) {

@@ -36,7 +36,7 @@ async function replicas(
   cid: string | undefined,
   flags: { drop?: string; restore?: string }
 ): Promise<number> {
-  const { client, out, world } = context
+  const { client, out, proc } = context
   if (flags.restore !== undefined) {
     if (cid !== undefined || flags.drop !== undefined)
       throw new CliError(
@@ -47,7 +47,7 @@ async function replicas(
   }
   const node = await client()
   if (flags.drop !== undefined) {
-    const dropped = await node.ask('DELETE /replicas/:target', { params: { target: flags.drop } })
+    const dropped = await node.request('DELETE /replicas/:target', { params: { target: flags.drop } })
     const size = dropped.replicas.reduce((sum, each) => sum + each.size, 0)
     out.result(dropped, () => `dropped ${count(dropped.replicas.length, 'file')}, ${formatBytes(size)}\n`)
     const offlineHolders = dropped.replicas.flatMap(({ isOwn, holders }) =>
@@ -59,9 +59,9 @@ async function replicas(
       out.note(`${safe(peerName(holder))} is offline; it deletes its copy when it reconnects`)
     return EXIT.done
   }
-  const all = await node.ask('GET /replicas', { query: { cid } })
+  const all = await node.request('GET /replicas', { query: { cid } })
   const isOne = cid !== undefined
-  out.result(all, () => (isOne ? holderLines(all.replicas, Date.now()) : fileLines(all, world.stdout)))
+  out.result(all, () => (isOne ? holderLines(all.replicas, Date.now()) : fileLines(all, proc.stdout)))
   if (all.replicas.length === 0)
     out.note(isOne ? 'no copies found for this cid' : 'no copies; create some with: p2pnode put PATH')
   if (!isOne) for (const hint of new Set(all.replicas.flatMap(hintsFor))) out.note(hint)

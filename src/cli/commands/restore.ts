@@ -16,11 +16,11 @@ import { count } from '../render/units.ts'
 type RestoreEventOf<Type> = Extract<RestoreEvent, { type: Type }>
 
 export async function restore(context: Context, typed: string): Promise<number> {
-  const { client, out, world } = context
+  const { client, out, proc } = context
   out.streaming = true
-  const body = { folder: typedPath('--restore', typed, world) }
+  const body = { folder: typedPath('--restore', typed, proc) }
   const events = (await client()).events('POST /replicas/restore', { body })
-  using progress = await commandProgress({ out, world }, progressText)
+  using progress = await commandProgress({ out, proc }, progressText)
   for await (const event of explainSlowStart(events, () =>
     out.note('requesting the list of copies from each node that stores your files')
   )) {
@@ -40,14 +40,14 @@ function progressText({ state, bytesDone, size }: RestoreEventOf<'progress'>): s
   return `${state}, ${formatBytes(bytesDone)} of ${formatBytes(size)}`
 }
 
-function report({ out, world }: Context, event: RestoreEventOf<'restored' | 'failed'>): void {
+function report({ out, proc }: Context, event: RestoreEventOf<'restored' | 'failed'>): void {
   if (event.type === 'failed') {
-    world.stderr.write(
+    proc.stderr.write(
       out.pasteable(`not restored: ${safe(event.name)} (${event.cid}): ${safe(event.reason)}\n`)
     )
     return
   }
-  world.stdout.write(`${safe(event.path)}\n`)
+  proc.stdout.write(`${safe(event.path)}\n`)
   for (const note of savedNotes(event)) out.note(note)
 }
 

@@ -111,28 +111,28 @@ export function searchRequest(text: string, flags: SearchFlags): SearchQuery {
 }
 
 async function search(context: Context, words: string[], flags: SearchFlags) {
-  const { client, out, world } = context
+  const { client, out, proc } = context
   const text = queryText(words)
   const offline = await usesKeptLists(context, 'GET /search', flags.offline)
   const request = searchRequest(text, { ...flags, offline })
-  const svg = flags.svg === undefined ? undefined : typedPath('--svg', flags.svg, world)
+  const svg = flags.svg === undefined ? undefined : typedPath('--svg', flags.svg, proc)
   const events = (await client()).events('GET /search', {
-    query: { ...request, ...(!out.json && foldersFor(world.stdout)) }
+    query: { ...request, ...(!out.json && foldersFor(proc.stdout)) }
   })
   const found = new Map<string, string | null>()
-  for await (const event of out.json ? events : printHits(events, world.stdout, request)) {
+  for await (const event of out.json ? events : printHits(events, proc.stdout, request)) {
     out.event(event)
-    reportRows(world, event)
+    reportRows(proc, event)
     if (event.type === 'hit') for (const { peerId, nickname } of event.providers) found.set(peerId, nickname)
     if (event.type !== 'done') continue
     if (flags.explain === true && !out.json) {
       const notes = stageNotes(event.stages)
-      world.stdout.write(`\n${stageTable(event.stages)}${notes === '' ? '' : `\n${notes}`}`)
+      proc.stdout.write(`\n${stageTable(event.stages)}${notes === '' ? '' : `\n${notes}`}`)
     }
     if (!out.json) await explainEnd(context, request, event)
     if (svg !== undefined) {
       const node = await client()
-      const { peerId, nickname } = await node.ask('GET /status')
+      const { peerId, nickname } = await node.request('GET /status')
       const names = new Map([...found, ...(await nicknames(node)), [peerId, nickname]])
       await saveFloodSvg(svg, peerId, names, text, event)
     }
@@ -152,7 +152,7 @@ async function explainEnd(context: Context, request: SearchQuery, done: SearchDo
     isEmpty && !gaps.some(({ reason }) => reason === 'withheld') ? asPrefixQuery(text) : undefined
   const similar = prefixes === undefined ? undefined : await showSimilar(context, request, prefixes)
   if (similar !== undefined) out.note(t`download one with: p2pnode get ROW`)
-  else if (isEmpty && (await (await client()).ask('GET /status')).neighbours === 0)
+  else if (isEmpty && (await (await client()).request('GET /status')).neighbours === 0)
     out.note(t`nothing found locally, and this node has no neighbours to query; see: p2pnode status`)
   else if (hits === 0) out.note(t`nothing found in ${formatDuration(elapsedMs)}`)
   else out.note(t`${count(hits, 'hit')} in ${formatDuration(elapsedMs)}; download one with: p2pnode get ROW`)
@@ -172,14 +172,14 @@ async function explainEnd(context: Context, request: SearchQuery, done: SearchDo
 
 /** Runs a prefix search and lists its matches on stderr, so that scripts reading stdout still see no result. */
 async function showSimilar(
-  { client, out, world }: Context,
+  { client, out, proc }: Context,
   request: SearchQuery,
   text: string
 ): Promise<SearchDone | undefined> {
   if (out.quiet || Buffer.byteLength(text) > MAX_TYPED_QUERY_BYTES) return undefined
   const query = {
     text,
-    ...foldersFor(world.stderr),
+    ...foldersFor(proc.stderr),
     strategy: request.strategy,
     all: request.all,
     offline: request.offline,
@@ -191,11 +191,11 @@ async function showSimilar(
   const events = await Array.fromAsync((await client()).events('GET /search', { query }))
   if (!events.some(({ type }) => type === 'hit')) return undefined
   out.note(t`nothing matches ${safe(request.text ?? '')}; showing results for ${safe(text)}:`)
-  for await (const event of printHits(events, world.stderr, request)) reportRows(world, event)
+  for await (const event of printHits(events, proc.stderr, request)) reportRows(proc, event)
   return events.find(event => event.type === 'done')
 }
 
-function reportRows({ onHit }: Context['world'], event: SearchEvent): void {
+function reportRows({ onHit }: Context['proc'], event: SearchEvent): void {
   if (event.type === 'hit') onHit?.(event.row)
   if (event.type !== 'done') return
   for (const each of event.rows ?? [])

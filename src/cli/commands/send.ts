@@ -17,7 +17,7 @@ import { EXIT } from '../../client/exit-codes.ts'
 import type { SendEvent, SendProgress } from '../../node/api/api.ts'
 import { peerName } from '../../typed/peer-name.ts'
 import type { Context, Runner } from '../context.ts'
-import { confirmHome } from '../home-question.ts'
+import { confirmHome } from '../home-confirmation.ts'
 import { typedPath } from '../input/paths.ts'
 import { expandWildcards } from '../input/wildcards.ts'
 import { quoted } from '../invocation.ts'
@@ -30,7 +30,7 @@ import {
   rendezvousOf
 } from '../own-node.ts'
 import { bootstrapWarning } from '../reach-notes.ts'
-import { commandProgress, type Described, hashProgressText } from '../render/progress.ts'
+import { commandProgress, type DescribedItem, hashProgressText } from '../render/progress.ts'
 import { qrCode } from '../render/qr-code.ts'
 import { safe } from '../render/safe-text.ts'
 import { formatRate, percent } from '../render/units.ts'
@@ -70,13 +70,13 @@ export function addSendCommand(program: Command, run: Runner): void {
 }
 
 async function send(context: Context, typed: string[], flags: SendFlags) {
-  const { out, world, signal } = context
+  const { out, proc, signal } = context
   if (typed.length > 1 && typed[0] === '-')
     throw new CliError('usage', 'standard input cannot be sent together with paths', { field: 'path' })
   await using piped = typed.length === 0 || typed[0] === '-' ? await pipedFile(context) : undefined
   const paths =
     piped === undefined
-      ? (await expandWildcards(typed, world)).map(path => typedPath('path', path, world))
+      ? (await expandWildcards(typed, proc)).map(path => typedPath('path', path, proc))
       : [piped.path]
   if (flags.yes !== true) await confirmHome(context, 'send', paths)
   const { to, keep = false, web = false, withSecrets = false, internet = false } = flags
@@ -88,7 +88,7 @@ async function send(context: Context, typed: string[], flags: SendFlags) {
     })
   const internetOptions = internet && { internet, ...rendezvousOf(context, flags) }
   await using node = await nodeForSend(context, internet ? { ...flags, outside: false } : flags)
-  using progress = await commandProgress<Described>({ out, world }, ({ text }) => text)
+  using progress = await commandProgress<DescribedItem>({ out, proc }, ({ text }) => text)
   const notes = new SendNotes(note => {
     progress.stop()
     out.note(note)
@@ -127,7 +127,7 @@ async function send(context: Context, typed: string[], flags: SendFlags) {
         clearTimeout(slowScan)
         showSkippedAndRenamed(context, event)
         if (to !== undefined) continue
-        if (!out.json && !web) world.stdout.write(`${event.command}\n`)
+        if (!out.json && !web) proc.stdout.write(`${event.command}\n`)
         if (event.rendezvous !== undefined) noteDht(context, event.rendezvous)
         else if (!web) {
           noteBootstrap(context, event.command, flags)
@@ -141,10 +141,10 @@ async function send(context: Context, typed: string[], flags: SendFlags) {
         await showAddress(context, event.url)
         continue
       }
-      notes.tell(event)
+      notes.report(event)
       if (event.offer?.state === 'needs-code' && !hasShownCode) {
         hasShownCode = true
-        world.stdout.write(`p2pnode get ${event.code}\n`)
+        proc.stdout.write(`p2pnode get ${event.code}\n`)
       }
       hasSentAll = event.receivers.some(({ hasAll }) => hasAll)
       if (event.type === 'done') return EXIT.done
@@ -166,8 +166,8 @@ async function send(context: Context, typed: string[], flags: SendFlags) {
  * Prints the bootstrap flags on a separate line, because scripts and the web interface read everything after `get` on the first
  * line as the code.
  */
-function noteBootstrap({ out, world }: Context, command: string, { bootstrap }: SendFlags): void {
-  const flags = [bootstrap ?? []].flat().map(address => ` --bootstrap ${quoted(String(address), world)}`)
+function noteBootstrap({ out, proc }: Context, command: string, { bootstrap }: SendFlags): void {
+  const flags = [bootstrap ?? []].flat().map(address => ` --bootstrap ${quoted(String(address), proc)}`)
   if (flags.length > 0)
     out.note(
       t`a receiver on another network also needs your bootstrap address; ask them to run: ${command + safe(flags.join(''))}`
@@ -182,21 +182,21 @@ function noteDht({ out }: Context, nodes: readonly string[]): void {
 
 /** Lists the files that were skipped or renamed, even with --quiet, because the user may delete the originals afterwards. */
 function showSkippedAndRenamed(
-  { out, world }: Context,
+  { out, proc }: Context,
   { errors = [], renamed = [] }: Extract<SendEvent, { type: 'code' }>
 ): void {
   const lines = [
     ...errors.map(({ path, message }) => t`not sent: ${safe(path)}: ${safe(message)}`),
     ...renamed.map(({ path, name }) => t`${safe(path)} is sent as ${safe(name)}`)
   ]
-  if (!out.json && lines.length > 0) world.stderr.write(out.pasteable(`${lines.join('\n')}\n`))
+  if (!out.json && lines.length > 0) proc.stderr.write(out.pasteable(`${lines.join('\n')}\n`))
 }
 
-export async function showAddress({ out, world }: Context, url: string): Promise<void> {
+export async function showAddress({ out, proc }: Context, url: string): Promise<void> {
   if (out.json) return
-  world.stdout.write(`${safe(url)}\n`)
-  const code = world.stdout.isTTY === true && !out.quiet ? await qrCode([url], world.stdout) : undefined
-  if (code !== undefined) world.stdout.write(code)
+  proc.stdout.write(`${safe(url)}\n`)
+  const code = proc.stdout.isTTY === true && !out.quiet ? await qrCode([url], proc.stdout) : undefined
+  if (code !== undefined) proc.stdout.write(code)
   out.note(t`open this address on a phone on the same network; no app is needed`)
   out.note(t`the transfer is not encrypted: anyone on this network can intercept it`)
 }
@@ -205,7 +205,7 @@ export async function showAddress({ out, world }: Context, url: string): Promise
 function describeProgress(
   { name, size, state, hashing, isPaused, receivers, offer }: SendProgress,
   { keep, web }: SendFlags
-): Described {
+): DescribedItem {
   const receiver = receivers.find(({ hasAll, isThere }) => isThere && !hasAll)
   const shown = { name, size, bytesDone: receiver?.bytes ?? 0, state }
   if (receiver !== undefined && size !== null && offer?.state !== 'offline') {
@@ -255,7 +255,7 @@ class SendNotes {
     this.#note = note
   }
 
-  tell({ name, errors, receivers, wrongCodes, offer, obstacle }: SendProgress): void {
+  report({ name, errors, receivers, wrongCodes, offer, obstacle }: SendProgress): void {
     if (obstacle !== undefined) this.#printOnce(safe(obstacle.message))
     if (offer?.state === 'needs-code')
       this.#printOnce(
@@ -292,8 +292,8 @@ class SendNotes {
  *
  * @throws CliError if standard input is a terminal or is empty
  */
-async function pipedFile({ out, world, signal }: Context): Promise<{ path: string } & AsyncDisposable> {
-  const { stdin } = world
+async function pipedFile({ out, proc, signal }: Context): Promise<{ path: string } & AsyncDisposable> {
+  const { stdin } = proc
   if (stdin.isTTY === true) throw new CliError('usage', 'specify a file or folder to send', { field: 'path' })
   await removeAbandonedScratch().catch((error: Error) => out.note(error.message))
   const { path: folder, [Symbol.asyncDispose]: dispose } = await scratchFolder()

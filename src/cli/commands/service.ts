@@ -44,8 +44,8 @@ export function addServiceCommands(program: Command, run: Runner): void {
 }
 
 async function install(context: Context, flags: StartFlags): Promise<void> {
-  const { dataFolder, out, world } = context
-  const options = daemonOptions(flags, dataFolder, world)
+  const { dataFolder, out, proc } = context
+  const options = daemonOptions(flags, dataFolder, proc)
   if (options.join !== undefined)
     throw new CliError(
       'usage',
@@ -60,7 +60,7 @@ async function install(context: Context, flags: StartFlags): Promise<void> {
   const isLeftRunning = !isOwn && (await runningNode(context)) !== undefined
   if (running) await manager.stop()
   await service.turnOn(startArguments(options))
-  const undo = `to remove the service: ${commandFor(world, dataFolder, 'service uninstall')}`
+  const undo = `to remove the service: ${commandFor(proc, dataFolder, 'service uninstall')}`
   if (!isLeftRunning)
     await service.start().catch(cause => {
       throw cause instanceof CliError
@@ -71,12 +71,12 @@ async function install(context: Context, flags: StartFlags): Promise<void> {
   out.result({ ...node.ready, unit: manager.location }, () =>
     isLeftRunning
       ? 'the service is installed; the running node is unchanged, and the service starts at your next login\n'
-      : readyText({ ...node, log: manager.logOf(dataFolder) }, options, world)
+      : readyText({ ...node, log: manager.logOf(dataFolder) }, options, proc)
   )
   await warnOfSecrets(context, options.shares)
   for (const warning of await startWarnings(context)) out.warn(safe(warning))
   if (!isLeftRunning) await explainLan(context, startedAt)
-  if (world.platform === 'linux')
+  if (proc.platform === 'linux')
     out.note(
       'the service runs while you are logged in; to keep it running after you log out: loginctl enable-linger'
     )

@@ -21,7 +21,7 @@ import { ALSO_PUBLIC, DOWNLOADS_UNSHARED, MOVED_INTO_SHARE } from '../../node/sh
 import { peerName, peersNamed } from '../../typed/peer-name.ts'
 import { changeAudience } from '../audience-change.ts'
 import type { Context, Runner } from '../context.ts'
-import { askAboutHome, holdsHome } from '../home-question.ts'
+import { confirmHomeShare, holdsHome } from '../home-confirmation.ts'
 import { nextLine } from '../input/next-line.ts'
 import { typedPath } from '../input/paths.ts'
 import { collect } from '../input/values.ts'
@@ -34,7 +34,7 @@ import { safe } from '../render/safe-text.ts'
 import { table } from '../render/table.ts'
 import { count } from '../render/units.ts'
 import { warnIfSecret } from '../secret-warning.ts'
-import { ifAvailable, warnIfStillListed, warnOfCopies, warnStillShared } from '../still-public.ts'
+import { ifAvailable, warnIfStillListed, warnOfReplicas, warnStillShared } from '../still-public.ts'
 import { explainLan } from './lan.ts'
 
 /** The polling interval during a scan, in ms. */
@@ -180,10 +180,10 @@ function refuseForgottenTo(paths: readonly string[], known: Nicknames, proc: Pro
 
 async function share(context: Context, paths: string[], flags: ShareFlags) {
   if (flags.moved !== undefined) return await move(context, flags.moved, paths, flags)
-  const { client, out, world } = context
+  const { client, out, proc } = context
   const node = await client()
   const known = await nicknames(node)
-  refuseForgottenTo(paths, known, world)
+  refuseForgottenTo(paths, known, proc)
   const to = flags.to === undefined ? undefined : audience(flags.to, known)
   const included = {
     ...(flags.withSecrets && { secrets: true }),
@@ -195,9 +195,9 @@ async function share(context: Context, paths: string[], flags: ShareFlags) {
   const startedAt = Date.now()
   try {
     const code = await forEachOf(context, paths, async typed => {
-      const path = typedPath('path', typed, world)
-      const isHome = await holdsHome(path, world.home)
-      if (isHome && flags.yes !== true) await askAboutHome(context, node, { path, ...included })
+      const path = typedPath('path', typed, proc)
+      const isHome = await holdsHome(path, proc.home)
+      if (isHome && flags.yes !== true) await confirmHomeShare(context, node, { path, ...included })
       const { includeReceived, tags } = flags
       const body = {
         path,
@@ -208,7 +208,7 @@ async function share(context: Context, paths: string[], flags: ShareFlags) {
         ...((isHome || flags.yes) && { yes: true })
       }
       requested.push(path)
-      const share = await node.ask('POST /shares', { body }).catch(async error => {
+      const share = await node.request('POST /shares', { body }).catch(async error => {
         if (to === undefined || reasonOf(error) !== 'already-shared') throw error
         return (await changeAudience(context, node, { path, to, known, flags })) ?? Promise.reject(error)
       })
@@ -216,14 +216,14 @@ async function share(context: Context, paths: string[], flags: ShareFlags) {
       warnIfStillListed(context, share)
       if (flags.withSecrets !== true) await warnIfSecret(context, path)
     })
-    if (shared.length > 0) out.result({ shares: shared }, () => shareTable(shared, world.stdout, known))
+    if (shared.length > 0) out.result({ shares: shared }, () => shareTable(shared, proc.stdout, known))
     if (shared.some(({ state }) => state === 'scanning'))
       out.note(t`the files are being listed and hashed; see: p2pnode shares`)
     context.signal.throwIfAborted()
     await noteLeftOut(context, node, shared, flags.wait === true)
     await warnOfMoved(context, node, shared)
     if (shared.length > 0 && to !== undefined && to !== 'all') {
-      const hasReplicas = await warnOfCopies(context, node, shared)
+      const hasReplicas = await warnOfReplicas(context, node, shared)
       const audienceLabel = to === 'lan' ? t('peers on trusted LANs') : safe(peerNames(to, known).join(', '))
       if (!hasReplicas && !shared.some(({ remarks = [] }) => remarks.includes(ALSO_PUBLIC)))
         out.note(
@@ -243,7 +243,7 @@ async function move(
   [typed, ...more]: string[],
   flags: ShareFlags
 ): Promise<number> {
-  const { client, out, world } = context
+  const { client, out, proc } = context
   const { to, dryRun, withSecrets, withPrivate, includeReceived, tags } = flags
   if (
     typed === undefined ||
@@ -254,19 +254,22 @@ async function move(
       t`--moved takes exactly two paths and cannot change other share settings: p2pnode share --moved OLD NEW`
     )
   const node = await client()
-  const [id, path] = [await pathOf(node, old, world), typedPath('path', typed, world)]
-  const isHome = await holdsHome(path, world.home)
-  if (isHome && flags.yes !== true) await askAboutHome(context, node, { path })
+  const [id, path] = [await pathOf(node, old, proc), typedPath('path', typed, proc)]
+  const isHome = await holdsHome(path, proc.home)
+  if (isHome && flags.yes !== true) await confirmHomeShare(context, node, { path })
   const request = (terms?: { ifRelated: true }): Promise<Share> =>
-    node.ask('POST /shares/:id/move', { params: { id }, body: { path, yes: isHome || flags.yes, ...terms } })
+    node.request('POST /shares/:id/move', {
+      params: { id },
+      body: { path, yes: isHome || flags.yes, ...terms }
+    })
   const moved = await request({ ifRelated: true }).catch(async error => {
     if (reasonOf(error) !== 'unrelated-folder') throw error
     out.warn(
       t`${safe(path)} contains none of the files in ${safe(id)}; the files at the new path will be shared with the same audience and followers`
     )
-    if (world.stdin.isTTY === true && !out.json && flags.yes !== true) {
-      world.stderr.write(`${t('move the share?')} [y/N] `)
-      if (!/^y(es)?$/i.test((await nextLine(world)).trim()))
+    if (proc.stdin.isTTY === true && !out.json && flags.yes !== true) {
+      proc.stderr.write(`${t('move the share?')} [y/N] `)
+      if (!/^y(es)?$/i.test((await nextLine(proc)).trim()))
         throw new CliError('bad-input', t`the share was not moved`, {
           field: 'path',
           reason: 'unrelated-folder'
@@ -276,7 +279,7 @@ async function move(
   })
   const shares = [flags.wait === true ? await waitUntilHashed(context, node, moved) : moved]
   const known = await nicknames(node)
-  out.result({ shares }, () => shareTable(shares, world.stdout, known))
+  out.result({ shares }, () => shareTable(shares, proc.stdout, known))
   if (moved.configured)
     out.warn(t`the config file still lists ${safe(id)}, so that path will be public again at the next start`)
   return EXIT.done
@@ -284,7 +287,7 @@ async function move(
 
 /** Warns if a new share looks like a moved one, because followers stay bound to the old share. */
 async function warnOfMoved({ out }: Context, node: ApiClient, added: readonly Share[]): Promise<void> {
-  const { shares = [] } = (await ifAvailable(node.ask('GET /shares'))) ?? {}
+  const { shares = [] } = (await ifAvailable(node.request('GET /shares'))) ?? {}
   for (const { id, path, state } of shares)
     if (state === 'paused' && added.some(each => each.id !== id && basename(each.path) === basename(path)))
       out.warn(
@@ -296,7 +299,7 @@ async function warnOfMoved({ out }: Context, node: ApiClient, added: readonly Sh
 async function waitUntilHashed({ signal }: Context, node: ApiClient, share: Share): Promise<Share> {
   try {
     const body = { id: share.id }
-    const { shares } = await node.ask('POST /shares/scan', { body })
+    const { shares } = await node.request('POST /shares/scan', { body })
     return shares.find(({ id }) => id === share.id) ?? share
   } catch (error) {
     if (signal.aborted) return share
@@ -306,34 +309,34 @@ async function waitUntilHashed({ signal }: Context, node: ApiClient, share: Shar
 
 /** Prints what sharing would do, one line per file as it is found. */
 async function preview(context: Context, node: ApiClient, paths: string[], included: object) {
-  const { out, world } = context
+  const { out, proc } = context
   out.streaming = true
   return await forEachOf(context, paths, async typed => {
-    const path = typedPath('path', typed, world)
+    const path = typedPath('path', typed, proc)
     for await (const event of node.events('POST /shares/preview', {
       body: { path, ...included }
     })) {
       out.event(event)
       if (event.type === 'remark') out.note(`note: ${safe(event.message)}`)
-      else if (!out.json) world.stdout.write(`${safe(previewLine(event))}\n`)
+      else if (!out.json) proc.stdout.write(`${safe(previewLine(event))}\n`)
     }
   })
 }
 
 /** Runs `work` for each argument, continuing after a failure, and returns the exit code. */
 async function forEachOf(
-  { out, world }: Context,
+  { out, proc }: Context,
   given: string[],
   work: (arg: string) => Promise<void>
 ): Promise<number> {
-  const typed = await expandWildcards(given, world)
+  const typed = await expandWildcards(given, proc)
   let failed = 0
   let code: number = EXIT.done
   for (const arg of typed) {
     try {
       await work(arg)
     } catch (error) {
-      if (world.signal.aborted || typed.length === 1) throw error
+      if (proc.signal.aborted || typed.length === 1) throw error
       const report = errorReport(error)
       out.error(report, error)
       failed++
@@ -359,14 +362,14 @@ function previewLine(event: Exclude<SharePreview, { type: 'remark' }>): string {
 }
 
 async function unshare(context: Context, targets: string[]) {
-  const { client, out, world } = context
+  const { client, out, proc } = context
   const node = await client()
   return await forEachOf(context, targets, async target => {
-    const path = await pathOf(node, target, world)
-    const remove = (id: string): Promise<Share> => node.ask('DELETE /shares/:id', { params: { id } })
+    const path = await pathOf(node, target, proc)
+    const remove = (id: string): Promise<Share> => node.request('DELETE /shares/:id', { params: { id } })
     const share = await remove(path).catch(async error => {
       if (error.code !== 'not-found') throw error
-      const { downloads } = await node.ask('GET /downloads')
+      const { downloads } = await node.request('GET /downloads')
       const [arriving, another] = downloads.filter(({ name, state }) => name === target && state !== 'done')
       if (arriving === undefined || another !== undefined) throw error
       return await remove(arriving.path)
@@ -381,12 +384,12 @@ async function unshare(context: Context, targets: string[]) {
       out.warn(
         t`the config file still lists ${safe(share.path)}, so that path will be public again at the next start`
       )
-    const { shares = [] } = (await ifAvailable(node.ask('GET /shares'))) ?? {}
+    const { shares = [] } = (await ifAvailable(node.request('GET /shares'))) ?? {}
     for (const other of shares.filter(each => each.name === target || basename(each.path) === target))
       out.warn(
         t`${safe(other.path)} is also called ${safe(target)}, and is still shared; to stop sharing it: p2pnode unshare ${other.id}`
       )
-    await warnOfCopies(context, node, [share])
+    await warnOfReplicas(context, node, [share])
   })
 }
 
@@ -395,7 +398,7 @@ async function unshare(context: Context, targets: string[]) {
  * over a name.
  */
 export async function pathOf(node: ApiClient, target: string, proc: ProcessContext): Promise<string> {
-  const { shares } = await node.ask('GET /shares')
+  const { shares } = await node.request('GET /shares')
   const byId = shares.find(({ id }) => id === target)
   if (byId !== undefined) return byId.path
   const path = typedPath('path', target, proc)
@@ -412,27 +415,29 @@ export async function pathOf(node: ApiClient, target: string, proc: ProcessConte
 }
 
 async function shares(context: Context, flags: SharesFlags) {
-  const { client, out, world, dataFolder } = context
+  const { client, out, proc, dataFolder } = context
   const node = await client()
   const confirmed =
     flags.confirm === undefined
       ? undefined
-      : await withProgress(context, node, confirm(node, flags.confirm, world))
+      : await withProgress(context, node, confirm(node, flags.confirm, proc))
   if (flags.recover !== undefined)
-    await node.ask('POST /shares/:id/recover', { params: { id: await pathOf(node, flags.recover, world) } })
-  if (flags.forgetDisk !== undefined) {
-    const { id } = await node.ask('POST /shares/forget-disk', {
-      body: { path: typedPath('path', flags.forgetDisk, world) }
+    await node.request('POST /shares/:id/recover', {
+      params: { id: await pathOf(node, flags.recover, proc) }
     })
-    await node.ask('POST /shares/scan', { body: { id } })
+  if (flags.forgetDisk !== undefined) {
+    const { id } = await node.request('POST /shares/forget-disk', {
+      body: { path: typedPath('path', flags.forgetDisk, proc) }
+    })
+    await node.request('POST /shares/scan', { body: { id } })
   }
-  const list = await node.ask('GET /shares')
+  const list = await node.request('GET /shares')
   const served = await alsoServed(node)
   const known = await nicknames(node)
   const tables = (): string[] => [
     confirmed ? confirmedText(confirmed) : '',
-    shareTable(list.shares, world.stdout, known),
-    servedTable(served, world.stdout)
+    shareTable(list.shares, proc.stdout, known),
+    servedTable(served, proc.stdout)
   ]
   out.result({ ...list, ...served, ...(confirmed && { confirmed }) }, () =>
     tables().filter(Boolean).join('\n')
@@ -447,10 +452,10 @@ type Confirmed = NonNullable<Share['confirmed']>
 /** Confirms the withheld changes, and returns the absolute paths that were published or deleted. */
 async function confirm(node: ApiClient, scope: true | string, proc: ProcessContext): Promise<Confirmed> {
   const body = scope === true ? undefined : { share: await pathOf(node, scope, proc) }
-  const { shares } = await node.ask('POST /shares/confirm', { body })
+  const { shares } = await node.request('POST /shares/confirm', { body })
   // Until its next scan, a share still lists those files as withheld.
   for (const { id, confirmed } of shares)
-    if (confirmed?.published.length) await node.ask('POST /shares/scan', { body: { id } })
+    if (confirmed?.published.length) await node.request('POST /shares/scan', { body: { id } })
   const all = (list: keyof Confirmed): string[] =>
     shares.flatMap(({ path, confirmed }) => confirmed?.[list].map(inside => join(path, inside)) ?? [])
   return { published: all('published'), deleted: all('deleted') }
@@ -466,7 +471,7 @@ function confirmedText({ published, deleted }: Confirmed): string {
 
 /** Returns the non-empty lists of other served content. Empty for an older node, or an account without permission. */
 async function alsoServed(node: ApiClient): Promise<Partial<Served>> {
-  const served = (await ifAvailable(node.ask('GET /served'))) ?? {}
+  const served = (await ifAvailable(node.request('GET /served'))) ?? {}
   return Object.fromEntries(Object.entries<unknown[]>(served).filter(([, list]) => list.length > 0))
 }
 
@@ -488,25 +493,25 @@ function servedTable({ sends = [], copies = [], downloads = [] }: Partial<Served
 }
 
 async function scan(context: Context, target: string | undefined, flags: ScanFlags) {
-  const { client, out, world } = context
+  const { client, out, proc } = context
   if (flags.pause === true && flags.resume === true)
     throw new CliError('usage', 'specify either --pause or --resume')
   const node = await client()
   const known = await nicknames(node)
   if (flags.pause === true || flags.resume === true) {
     const how = flags.pause === true ? 'pause' : 'resume'
-    const list = await node.ask(`POST /shares/${how}`)
-    out.result({ type: 'done', ...list }, () => shareTable(list.shares, world.stdout, known))
+    const list = await node.request(`POST /shares/${how}`)
+    out.result({ type: 'done', ...list }, () => shareTable(list.shares, proc.stdout, known))
     out.note(
       flags.pause === true ? 'hashing is paused; resume it with: p2pnode scan --resume' : 'hashing continues'
     )
     return
   }
-  const body = target === undefined ? {} : { id: await pathOf(node, target, world) }
-  const list = await withProgress(context, node, node.ask('POST /shares/scan', { body }), shares =>
+  const body = target === undefined ? {} : { id: await pathOf(node, target, proc) }
+  const list = await withProgress(context, node, node.request('POST /shares/scan', { body }), shares =>
     out.event(Object.assign({ type: 'progress' }, { shares }))
   )
-  out.result({ type: 'done', ...list }, () => shareTable(list.shares, world.stdout, known))
+  out.result({ type: 'done', ...list }, () => shareTable(list.shares, proc.stdout, known))
 }
 
 /** Awaits a request that triggers a scan, and reports each change to the shares in the meantime. */
@@ -520,7 +525,7 @@ async function withProgress<Result>(
   const report = async (): Promise<void> => {
     for (let before = ''; ; ) {
       await delay(POLL_MS, undefined, { signal: finished.signal })
-      const { shares } = await node.ask('GET /shares')
+      const { shares } = await node.request('GET /shares')
       const state = JSON.stringify(shares)
       if (finished.signal.aborted || state === before) continue
       before = state

@@ -16,7 +16,7 @@ interface Flags {
 
 const MAX_NODES = 100_000
 
-export async function simulateReplicas({ out, world, signal }: Context, flags: Flags): Promise<void> {
+export async function simulateReplicas({ out, proc, signal }: Context, flags: Flags): Promise<void> {
   const { MONTH_DEFAULTS, replicaMonth } = await import('../../sim/replicas/month.ts')
   const { nodes = String(MONTH_DEFAULTS.nodes), seed = String(MONTH_DEFAULTS.seed) } = flags
   const given = {
@@ -40,7 +40,7 @@ export async function simulateReplicas({ out, world, signal }: Context, flags: F
       signal.throwIfAborted()
     }
   }
-  out.result({ ...given, months: rows }, () => render(rows, world.stdout))
+  out.result({ ...given, months: rows }, () => render(rows, proc.stdout))
 }
 
 function render(rows: readonly MonthReport[], screen: Parameters<typeof table>[2]): string {

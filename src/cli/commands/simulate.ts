@@ -90,11 +90,11 @@ async function simulateCommand(context: Context, flags: SimulateFlags) {
     const { simulateReplicas } = await import('./simulate-replicas.ts')
     return await simulateReplicas(context, { ...flags, replicas: flags.replicas })
   }
-  const { out, world, signal } = context
+  const { out, proc, signal } = context
   const options = { ...optionsOf(flags), nat }
   const report = await runSimulation(options, signal, text => out.note(text))
   if (flags.out !== undefined) {
-    const folder = typedPath('--out', flags.out, world)
+    const folder = typedPath('--out', flags.out, proc)
     await mkdir(folder, { recursive: true })
     await writeFile(join(folder, 'simulation.json'), `${JSON.stringify(report, undefined, 2)}\n`)
     const { plot } = await import('../../sim/index.ts')
@@ -102,8 +102,8 @@ async function simulateCommand(context: Context, flags: SimulateFlags) {
     out.note(`saved the results to ${join(folder, 'simulation.json')} and simulation.svg`)
   }
   out.result(report, () => {
-    const searches = render(report, world.stdout)
-    return report.nat === undefined ? searches : `${searches}\n${renderNat(report, report.nat, world.stdout)}`
+    const searches = render(report, proc.stdout)
+    return report.nat === undefined ? searches : `${searches}\n${renderNat(report, report.nat, proc.stdout)}`
   })
 }
 

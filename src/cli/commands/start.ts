@@ -56,9 +56,9 @@ export function addStartCommand(program: Command, run: Runner): void {
 }
 
 async function start(context: Context, flags: RunFlags) {
-  const { world, dataFolder } = context
-  if (flags.logFile !== undefined) world.stdout = world.stderr = boundedLog(flags.logFile)
-  const options = daemonOptions(flags, dataFolder, world)
+  const { proc, dataFolder } = context
+  if (flags.logFile !== undefined) proc.stdout = proc.stderr = boundedLog(flags.logFile)
+  const options = daemonOptions(flags, dataFolder, proc)
   const typed = [flags.bootstrap ?? []]
     .flat()
     .flatMap(text => String(text).split(','))
@@ -74,7 +74,7 @@ async function start(context: Context, flags: RunFlags) {
     if (errorReport(error).code !== 'conflict' || flags.logFile !== undefined) throw error
     await warnOfOlderNode(context)
     if (typed.length === 0 || (await readApiFile(dataFolder)) === undefined) throw error
-    const connect = commandFor(world, dataFolder, `connect ${typed[0]}`)
+    const connect = commandFor(proc, dataFolder, `connect ${typed[0]}`)
     throw new CliError(
       'conflict',
       `${errorReport(error).message}; to connect the running node instead: ${connect}`
@@ -105,21 +105,21 @@ export async function runNode(
   runDaemon: (options: DaemonOptions) => Promise<RunningDaemon>,
   flags: StartFlags = {}
 ): Promise<number> {
-  const { out, signal, world, configFile } = context
-  world.outlivesOutput = true
+  const { out, signal, proc, configFile } = context
+  proc.outlivesOutput = true
   const logTo = { write: (line: string) => out.log(line) }
-  const daemon = await interruptible(runDaemon({ protectedHome: world.home, ...options, logTo }), signal)
+  const daemon = await interruptible(runDaemon({ protectedHome: proc.home, ...options, logTo }), signal)
   if (daemon === undefined) return EXIT.done
   using _config =
     configFile === undefined
       ? undefined
-      : (await import('../config-reload.ts')).followConfig(configFile, context, flags, daemon)
+      : (await import('../config-reload.ts')).watchConfig(configFile, context, flags, daemon)
 
   out.result({ type: 'ready', ...daemon.ready }, () =>
     readyText(
       { ready: daemon.ready, shares: daemon.node.shares(), group: daemon.node.group.current() },
       { ...options, ...daemon.options },
-      world
+      proc
     )
   )
   if (!isLoopback(options.api.host.toLowerCase()) && options.api.tls === undefined)
@@ -143,13 +143,13 @@ export async function runNode(
 }
 
 /** A router maps the port only after the ready text is printed. Polls until there is an address to print. */
-function printPublicAddress({ world }: Context, { node, ready }: RunningDaemon): Disposable {
+function printPublicAddress({ proc }: Context, { node, ready }: RunningDaemon): Disposable {
   const timer = setInterval(() => {
     const { addresses, reach } = node.status()
-    const line = reach.by === 'address' ? laterJoinLine(ready.addresses, addresses, world) : undefined
+    const line = reach.by === 'address' ? laterJoinLine(ready.addresses, addresses, proc) : undefined
     if (line === undefined) return
     clearInterval(timer)
-    world.stdout.write(`${line}\n`)
+    proc.stdout.write(`${line}\n`)
   }, ADDRESS_POLL_MS)
   return timer.unref()
 }
@@ -184,7 +184,7 @@ export async function stopWithTimeout(daemon: RunningDaemon): Promise<void> {
 }
 
 async function printEvents(
-  { out, world }: Context,
+  { out, proc }: Context,
   { node }: RunningDaemon,
   signal: AbortSignal
 ): Promise<void> {
@@ -195,7 +195,7 @@ async function printEvents(
       const stamped: { type: string; at: number } = { ...event, at }
       out.event(stamped)
       if (!out.json && !out.quiet && PRINTED_EVENTS.has(event.type))
-        world.stdout.write(`${eventLine(event)}\n`)
+        proc.stdout.write(`${eventLine(event)}\n`)
     }
   } catch (error) {
     // The stream ends with the node, so an error after the abort is not reported.

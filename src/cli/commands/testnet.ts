@@ -38,7 +38,7 @@ export function addTestnetCommand(program: Command, run: Runner): void {
 }
 
 async function testnet(context: Context, given: string, flags: { topology?: string }): Promise<void> {
-  const { out, world, signal } = context
+  const { out, proc, signal } = context
   const count = parseInteger('nodes', given, { min: 1, max: MAX_NODES })
   const shape = parseChoice('--topology', flags.topology ?? 'complete', SHAPES)
   if (shape === 'complete' && count > MAX_COMPLETE) {
@@ -48,7 +48,7 @@ async function testnet(context: Context, given: string, flags: { topology?: stri
   const { scratchFolder } = await import('../../adapters/system/scratch-folder.ts')
   const { Testnet } = await import('../../testnet/testnet.ts')
   // A script may close the pipe after the first line.
-  world.outlivesOutput = true
+  proc.outlivesOutput = true
   out.note(`Starting ${count} ${count === 1 ? 'node' : 'nodes'} (${shape}) …`)
   {
     // The scratch folder is deleted even if this process is killed.
@@ -83,7 +83,7 @@ async function reportExit({ out, signal }: Context, node: ProcessNode): Promise<
   out.note(`${event.name} exited (${ending.signal ?? `code ${ending.code}`})`)
 }
 
-async function readyText({ world }: Context, nodes: readonly ListedNode[]): Promise<string> {
+async function readyText({ proc }: Context, nodes: readonly ListedNode[]): Promise<string> {
   const [first, last] = [nodes[0], nodes.at(-1)] as [ListedNode, ListedNode]
   const token = (await readApiFile(first.data))?.token
   const rows = table(nodes, [
@@ -94,8 +94,8 @@ async function readyText({ world }: Context, nodes: readonly ListedNode[]): Prom
   ])
   return `${rows}
 In another terminal:
-  ${commandFor(world, first.data, 'share FILE')}
-  ${commandFor(world, last.data, 'search WORD')}
+  ${commandFor(proc, first.data, 'share FILE')}
+  ${commandFor(proc, last.data, 'search WORD')}
   curl -H "authorization: Bearer ${token}" ${first.api}/api/v1/peers
 
 Each node has its own token, in api.json in its data folder.

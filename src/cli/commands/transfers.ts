@@ -137,11 +137,11 @@ export function getRequest(target: string, flags: GetFlags, pathContext: PathCon
 /** Parses the target. Bootstrap addresses in a pasted command are added to `flags.bootstrap`. */
 async function targetOf(
   words: string[],
-  { world }: Context,
+  { proc }: Context,
   flags: GetFlags
 ): Promise<{ target: string; isSent: boolean }> {
   const { typedTarget } = await import('../input/pasted.ts')
-  const { target, bootstrap, rendezvous, isInternetCode } = await typedTarget(words, world, t`code: `)
+  const { target, bootstrap, rendezvous, isInternetCode } = await typedTarget(words, proc, t`code: `)
   if (target.kind === 'nothing')
     throw new CliError('usage', 'specify a link or a code, such as 4821-apricot-fox-violin', {
       field: 'code'
@@ -168,7 +168,7 @@ async function get(context: Context, words: string[], flags: GetFlags): Promise<
     return await cat(context, { target, isSent }, flags)
   }
   const body = {
-    ...getRequest(target, flags, context.world),
+    ...getRequest(target, flags, context.proc),
     ...(flags.isInternet && rendezvousOf(context, flags))
   }
   // A code or restricted link is given to one person, who may not be running a node.
@@ -192,14 +192,14 @@ async function get(context: Context, words: string[], flags: GetFlags): Promise<
 
 /** Queues all rows in one batch, then follows each download by its id. A failed download does not stop the rest. */
 async function getRows(context: Context, rows: SelectedRow[], flags: GetFlags): Promise<number> {
-  const { out, signal, world } = context
+  const { out, signal, proc } = context
   // Two rows may have the same name, and the second would replace the first.
   if (flags.update || flags.onExists === 'overwrite')
     throw new CliError('usage', 'specify a single row when using --update or --on-exists overwrite')
   const client = await context.client()
   const into =
     flags.output === undefined || flags.output === '-' ? flags : { ...flags, output: `${flags.output}/` }
-  const { timeoutMs = ROW_TIMEOUT_MS, ...request } = getRequest('', into, world)
+  const { timeoutMs = ROW_TIMEOUT_MS, ...request } = getRequest('', into, proc)
   const items = rows.map(({ row, isInRange }) => ({
     ...request,
     target: String(row),
@@ -219,7 +219,7 @@ async function followRows(
   timeoutMs: number
 ): Promise<number> {
   const { out, signal } = context
-  const { results, downloads } = await client.ask('POST /downloads/batch', { body: { items } })
+  const { results, downloads } = await client.request('POST /downloads/batch', { body: { items } })
   const failures: CliError[] = []
   const fail = ({ target }: GetRequest, error: CliError): void => {
     failures.push(error)
@@ -257,7 +257,7 @@ type Events = AsyncIterable<GetEvent> | GetEvent[]
 
 /** @param events - the event stream of an already queued download; by default a new download is started */
 async function download(
-  { out, signal, world }: Context,
+  { out, signal, proc }: Context,
   { client: node, owner }: Pick<CommandNode, 'client' | 'owner'>,
   body: GetRequest,
   code: 'lan' | 'internet' | false,
@@ -271,7 +271,7 @@ async function download(
     : t`still searching: the owner may be offline, or still scanning its files`
   using silence = setTimeout(() => out.note(noResponseNote), SENDER_SILENCE_MS)
   if (code) out.note(code === 'lan' ? t`looking for the sender` : t`looking for the sender through the DHT`)
-  using progress = await commandProgress({ out, world }, progressText)
+  using progress = await commandProgress({ out, proc }, progressText)
   let running: Extract<GetEvent, { type: 'progress' }> | undefined
   let reportedError: string | null = null
   let isRelayChecked = out.json || out.quiet
@@ -297,8 +297,8 @@ async function download(
         out.note(t`paused: ${safe(reportedError)}; the download resumes once this is fixed`)
       } else {
         progress.stop()
-        noteResult({ out, world }, body, event)
-        if (!out.json) world.stdout.write(`${safe(event.path)}\n`)
+        noteResult({ out, proc }, body, event)
+        if (!out.json) proc.stdout.write(`${safe(event.path)}\n`)
         return EXIT.done
       }
     }
@@ -330,16 +330,12 @@ async function download(
 }
 
 /** Prints how the result differs from the request or from a plain download. */
-function noteResult(
-  { out, world }: Pick<Context, 'out' | 'world'>,
-  body: GetRequest,
-  result: Download
-): void {
+function noteResult({ out, proc }: Pick<Context, 'out' | 'proc'>, body: GetRequest, result: Download): void {
   const { name, path, isFolder, renamed, skipped, unmatched, updated } = result
   // An update reports its own outcome.
   const isRepeated = result.alreadySaved === true && updated === undefined
   const notes = savedNotes(isRepeated ? { skipped, unmatched } : result)
-  if (!out.json) for (const line of notes) world.stderr.write(out.pasteable(`${line}\n`))
+  if (!out.json) for (const line of notes) proc.stderr.write(out.pasteable(`${line}\n`))
   if (isRepeated)
     out.note(
       isFolder
@@ -357,7 +353,7 @@ function noteResult(
 /** Whether a download is still active after its `get` command has given up. */
 async function isStillActive(node: ApiClient, id: string): Promise<boolean> {
   try {
-    const { downloads } = await node.ask('GET /downloads')
+    const { downloads } = await node.request('GET /downloads')
     return downloads.some(download => download.id === id && !['done', 'failed'].includes(download.state))
   } catch {
     // The node no longer responds; the caller still reports the original error.
@@ -365,15 +361,15 @@ async function isStillActive(node: ApiClient, id: string): Promise<boolean> {
   }
 }
 
-async function downloads({ client, out, world }: Context) {
-  const list = await (await client()).ask('GET /downloads')
-  out.result(list, () => downloadTable(list.downloads, world.stdout))
+async function downloads({ client, out, proc }: Context) {
+  const list = await (await client()).request('GET /downloads')
+  out.result(list, () => downloadTable(list.downloads, proc.stdout))
   if (list.downloads.length === 0) out.note(t`no downloads`)
   await noteLimits(await client(), out, ({ download }) => ({ download }))
 }
 
 async function clear({ client, out }: Context) {
-  const cleared = await (await client()).ask('POST /downloads/clear')
+  const cleared = await (await client()).request('POST /downloads/clear')
   out.result(cleared, () => `${t`cleared ${count(cleared.downloads.length, 'download')}`}\n`)
 }
 
@@ -382,15 +378,15 @@ const change =
     operation: `POST /downloads/:id/${'pause' | 'resume'}` | 'DELETE /downloads/:id',
     actsOn?: readonly Download['state'][]
   ) =>
-  async ({ client, out, world }: Context, named: string, { first }: { first?: boolean }) => {
+  async ({ client, out, proc }: Context, named: string, { first }: { first?: boolean }) => {
     const node = await client()
     const id = await resolveDownloadId(node, named, actsOn)
     const download = await (first
-      ? node.ask('POST /downloads/:id/resume', { params: { id }, query: { first } })
-      : node.ask(operation, { params: { id } }))
+      ? node.request('POST /downloads/:id/resume', { params: { id }, query: { first } })
+      : node.request(operation, { params: { id } }))
     const text = operation.startsWith('DELETE')
       ? removalText(download)
-      : progressText(download, world.stdout.isTTY ? undefined : pipedStateText(download))
+      : progressText(download, proc.stdout.isTTY ? undefined : pipedStateText(download))
     out.result(download, () => `${safe(download.name)}: ${text}\n`)
   }
 
@@ -412,7 +408,7 @@ async function resolveDownloadId(
   text: string,
   actsOn?: readonly Download['state'][]
 ): Promise<string> {
-  const { downloads } = await node.ask('GET /downloads')
+  const { downloads } = await node.request('GET /downloads')
   if (downloads.some(({ id }) => id === text)) return text
   let named = downloads.filter(({ name }) => name === text)
   if (named.length === 0) named = downloads.filter(download => savedName(download) === text)
@@ -438,7 +434,7 @@ function idBeginningWith(text: string, downloads: readonly Download[]): string {
 
 async function uploads({ client, out }: Context) {
   const node = await client()
-  const list = await node.ask('GET /uploads')
+  const list = await node.request('GET /uploads')
   const names = await nicknames(node)
   const isFinished = ({ state }: Upload) => state === 'sent' || state === 'arrived'
   const finished = list.uploads.filter(isFinished)
@@ -475,6 +471,6 @@ async function noteLimits(
   of: (rates: TransferRates) => Partial<TransferRates>
 ): Promise<void> {
   if (out.json || out.quiet) return
-  const limits = ratesText(of((await client.ask('GET /status')).rates))
+  const limits = ratesText(of((await client.request('GET /status')).rates))
   if (limits !== '') out.note(t`limited: ${limits}`)
 }

@@ -33,15 +33,15 @@ export function addUserCommands(program: Command, run: Runner): void {
     .action(run(setPassword))
 }
 
-async function add({ client, out, world }: Context, name: string, { role }: { role: Role }) {
+async function add({ client, out, proc }: Context, name: string, { role }: { role: Role }) {
   const node = await client()
-  const password = await readNewPassword(world)
-  const user = await node.ask('POST /users', { body: { name, password, role } })
+  const password = await readNewPassword(proc)
+  const user = await node.request('POST /users', { body: { name, password, role } })
   out.result(user, () => `added ${safe(user.name)} as ${user.role}\n`)
 }
 
 async function list({ client, out }: Context) {
-  const all = await (await client()).ask('GET /users')
+  const all = await (await client()).request('GET /users')
   out.result(all, () =>
     table(all.users, [
       { title: 'NAME', of: ({ name }) => name },
@@ -53,7 +53,7 @@ async function list({ client, out }: Context) {
 }
 
 async function remove({ client, out }: Context, name: string) {
-  const user = await (await client()).ask('DELETE /users/:name', { params: { name } })
+  const user = await (await client()).request('DELETE /users/:name', { params: { name } })
   out.result(user, () => `removed ${safe(user.name)}\n`)
   // An older node omits the list.
   const { stillShared = [] } = user
@@ -66,9 +66,9 @@ async function remove({ client, out }: Context, name: string) {
   }
 }
 
-async function setPassword({ client, out, world }: Context, name: string) {
+async function setPassword({ client, out, proc }: Context, name: string) {
   const node = await client()
-  const body = { password: await readNewPassword(world) }
-  const user = await node.ask('PUT /users/:name/password', { params: { name }, body })
+  const body = { password: await readNewPassword(proc) }
+  const user = await node.request('PUT /users/:name/password', { params: { name }, body })
   out.result(user, () => `${safe(user.name)} has a new password\n`)
 }

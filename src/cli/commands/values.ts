@@ -80,7 +80,7 @@ export function addValueCommands(program: Command, run: Runner): void {
 }
 
 async function add(
-  { client, out, world }: Context,
+  { client, out, proc }: Context,
   given: string[],
   { as: name, file }: NameFlags & { file?: string[] }
 ) {
@@ -92,14 +92,14 @@ async function add(
   const values =
     file === undefined
       ? given
-      : (await Promise.all(file.map(path => numbersIn(typedPath('--file', path, world))))).flat()
+      : (await Promise.all(file.map(path => numbersIn(typedPath('--file', path, proc))))).flat()
   const body = { values, ...(name === undefined ? {} : { name }) }
-  const added = await (await client()).ask('POST /values', { body })
+  const added = await (await client()).request('POST /values', { body })
   out.result(added, () => valueTable(added))
 }
 
 async function list({ client, out }: Context, { as: name }: NameFlags) {
-  const all = await (await client()).ask('GET /values', { query: { name } })
+  const all = await (await client()).request('GET /values', { query: { name } })
   out.result(all, () => valueTable(all))
   if (all.values.length === 0) out.note(t`no values; add some with: p2pnode value add 12 -3.5`)
 }
@@ -113,7 +113,7 @@ async function remove(
     throw new CliError('usage', 'specify either the values to remove or --all', { field: 'values' })
   }
   const body = { values: all ? ('all' as const) : values, ...(name === undefined ? {} : { name }) }
-  const removed = await (await client()).ask('DELETE /values', { body })
+  const removed = await (await client()).request('DELETE /values', { body })
   out.result(removed, () => valueTable(removed))
   out.note(`removed ${count(removed.values.length, 'value')}`)
 }
@@ -145,7 +145,7 @@ async function queryAggregates(
   const query = { op, audit: audit ? true : undefined, timeoutMs }
   const queriedNames = names.length === 0 ? [undefined] : names
   return await Promise.all(
-    queriedNames.map(name => node.ask('GET /aggregate', { query: { ...query, name } }))
+    queriedNames.map(name => node.request('GET /aggregate', { query: { ...query, name } }))
   )
 }
 

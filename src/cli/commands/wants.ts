@@ -35,26 +35,26 @@ export function addWantCommands(program: Command, run: Runner): void {
   want.command('rm <id>').description('delete a saved search').action(run(remove))
 }
 
-async function add({ client, out, world }: Context, words: string[], { get, network }: WantOptions) {
+async function add({ client, out, proc }: Context, words: string[], { get, network }: WantOptions) {
   const body = { text: queryText(words), ...(get && { get }), ...(network && { network }) }
   const node = await client()
-  const want = await node.ask('POST /wants', { body })
+  const want = await node.request('POST /wants', { body })
   const names = await nicknames(node)
-  out.result(want, () => wantLines([want], names, world.stdout))
+  out.result(want, () => wantLines([want], names, proc.stdout))
   noteGaps(out, [want])
 }
 
-async function list({ client, out, world }: Context) {
+async function list({ client, out, proc }: Context) {
   const node = await client()
-  const all = await node.ask('GET /wants')
+  const all = await node.request('GET /wants')
   const names = await nicknames(node)
-  out.result(all, () => wantLines(all.wants, names, world.stdout))
+  out.result(all, () => wantLines(all.wants, names, proc.stdout))
   noteGaps(out, all.wants)
   if (all.wants.length === 0) out.note('no saved searches; save one with: p2pnode want add WORDS')
 }
 
 async function remove({ client, out }: Context, id: string) {
-  const want = await (await client()).ask('DELETE /wants/:id', { params: { id } })
+  const want = await (await client()).request('DELETE /wants/:id', { params: { id } })
   out.result(want, () => `deleted the saved search: ${safe(want.text)}\n`)
 }
 

@@ -44,7 +44,7 @@ export async function readConfig(file: string, proc: ProcessContext): Promise<Ma
     })
   })
   const labelLine: LineLabeler = line => `${basename(path)}, line ${line}`
-  const typist = { cwd: dirname(path), home: proc.home, platform: proc.platform }
+  const pathContext = { cwd: dirname(path), home: proc.home, platform: proc.platform }
   const settings = new Map<string, Setting>()
   const isNested = isYaml(path, text)
   const entries = isNested ? yamlEntries(text, labelLine) : iniEntries(text, labelLine)
@@ -61,7 +61,7 @@ export async function readConfig(file: string, proc: ProcessContext): Promise<Ma
   const isShareList =
     entries.filter(({ section, name }) => canonicalName(section, name) === 'share').length > 1
   for (const entry of entries) {
-    const valueContext = { field: `${labelLine(entry.line)}: ${entry.name}`, env: proc.env, typist }
+    const valueContext = { field: `${labelLine(entry.line)}: ${entry.name}`, env: proc.env, pathContext }
     const [name, values] = interpretEntry(
       { ...entry, isList: entry.isList || isShareList },
       valueContext,

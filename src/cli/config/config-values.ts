@@ -15,10 +15,8 @@ export interface ValueContext {
   /** The file, line and setting name, for error messages. */
   field: string
   env: ProcessContext['env']
-  /**
-   * The base for resolving paths. Relative paths start at the config file's folder, because a service may be started anywhere.
-   */
-  typist: PathContext
+  /** The base for resolving paths. Relative paths start at the config file's folder, because a service may be started anywhere. */
+  pathContext: PathContext
 }
 
 export function textsOf({ values }: ConfigEntry, context: ValueContext): string[] {
@@ -33,8 +31,9 @@ export function textsOf({ values }: ConfigEntry, context: ValueContext): string[
  * interpretation.
  */
 export function pathsOf({ values, isList }: ConfigEntry, context: ValueContext, maySplit: boolean): string[] {
-  const { field, typist } = context
-  const exists = (path: string): boolean => path.trim() !== '' && existsSync(typedPath(field, path, typist))
+  const { field, pathContext } = context
+  const exists = (path: string): boolean =>
+    path.trim() !== '' && existsSync(typedPath(field, path, pathContext))
   return values.flatMap(value => {
     // An unambiguous path is not checked on disk, because the disk may be unresponsive.
     const isPlain = value.withComment === undefined && /^[^$%,]*[/\\][^$%,]*$/.test(value.text)
@@ -47,8 +46,9 @@ export function pathsOf({ values, isList }: ConfigEntry, context: ValueContext, 
       throw configError(
         `${field}: ${JSON.stringify(text)} contains a control character; put Windows paths in single quotes`
       )
-    const parts = maySplit && !isList && value.quote === undefined ? splitPaths(field, text, typist) : [text]
-    return parts.map(part => typedPath(field, part, typist))
+    const parts =
+      maySplit && !isList && value.quote === undefined ? splitPaths(field, text, pathContext) : [text]
+    return parts.map(part => typedPath(field, part, pathContext))
   })
 }
 

@@ -14,7 +14,7 @@ const MAX_CANDIDATES = 100
 export type Completions = [offers: string[], replaced: string]
 
 export interface CompletionSources {
-  typist: PathContext
+  pathContext: PathContext
   /** The row numbers of the last search. */
   rows: readonly number[]
   /** Returns the value names. Called only when a name is being completed. */
@@ -65,10 +65,10 @@ async function completeArgument(
   }
 }
 
-async function completePath(text: string, { typist }: CompletionSources): Promise<Completions> {
+async function completePath(text: string, { pathContext }: CompletionSources): Promise<Completions> {
   const [, folder = '', start = ''] = /^["']?(.*\/)?([^/]*)$/s.exec(text) ?? []
   try {
-    const entries = await readdir(typedPath('path', folder || '.', typist), { withFileTypes: true })
+    const entries = await readdir(typedPath('path', folder || '.', pathContext), { withFileTypes: true })
     const names = entries
       .filter(({ name }) => name.startsWith(start) && name.startsWith('.') === start.startsWith('.'))
       .map(entry => (entry.isDirectory() ? `${entry.name}/` : entry.name))
@@ -79,9 +79,7 @@ async function completePath(text: string, { typist }: CompletionSources): Promis
   }
 }
 
-/**
- * Deduplicates and limits the candidates. Names that need escaping are dropped, because they cannot be inserted into the line.
- */
+/** Deduplicates and limits the candidates. Names that need escaping are dropped, because they cannot be inserted into the line. */
 function usableCandidates(names: readonly string[]): string[] {
   return [...new Set(names)].filter(name => safe(name) === name).slice(0, MAX_CANDIDATES)
 }

@@ -11,7 +11,7 @@ import { peerName } from '../../typed/peer-name.ts'
 import type { Context } from '../context.ts'
 import type { StartFlags } from '../input/start-options.ts'
 import { inLanguage, type Language, languageOf, t } from '../language/language.ts'
-import { perform } from '../main.ts'
+import { runCommandLine } from '../main.ts'
 import { fullNode } from '../own-node.ts'
 import type { ProcessContext } from '../process-context.ts'
 import { safe, shorten } from '../render/safe-text.ts'
@@ -45,34 +45,34 @@ export async function runConsole(
   flags: StartFlags & { lang?: string },
   shell: readonly string[]
 ): Promise<number> {
-  const language = languageOf(flags.lang, context.world.env)
+  const language = languageOf(flags.lang, context.proc.env)
   return await inLanguage(language, async () => {
     await using node = await fullNode(context, flags)
-    const status = await node.client.ask('GET /status')
+    const status = await node.client.request('GET /status')
     if (node.owner === 'this-command') {
       context.out.note(t`No node was running, so this console started one. The node stops when you quit.`)
       for (const address of status.addresses) context.out.note(`  ${address}`)
       for (const warning of status.warnings) context.out.warn(safe(warning))
     }
-    using input = new LineInput(context.world)
-    const signal = AbortSignal.any([context.world.signal, input.interrupted])
+    using input = new LineInput(context.proc)
+    const signal = AbortSignal.any([context.proc.signal, input.interrupted])
     const session: Session = { context, language, shell, input, signal, rows: [] }
     welcome(session, status)
     const exitCode = await Promise.race([runLoop(session), aborted(signal)])
     if (exitCode !== undefined) return exitCode
-    context.world.stderr.write('\n')
+    context.proc.stderr.write('\n')
     return EXIT.interrupted
   })
 }
 
 function welcome({ context: { out }, language, input }: Session, status: Status): void {
   out.note(safe(t`Connected to ${peerName(status)}, which has ${count(status.peers, 'peer')}.`))
-  if (input.isTyped) out.note(menuText(language))
-  const tab = input.tabIsTyped
+  if (input.isInteractive) out.note(menuText(language))
+  const tab = input.isTabLiteral
     ? t`Press Tab, then Enter, to list the completions.`
     : t`Press Tab to autocomplete.`
   const howTo = t`Enter a menu number or a command. Type "help" for the menu or "quit" to exit.`
-  out.note(input.isTyped ? `${howTo} ${tab}` : howTo)
+  out.note(input.isInteractive ? `${howTo} ${tab}` : howTo)
 }
 
 async function runLoop(session: Session): Promise<number> {
@@ -122,7 +122,7 @@ async function runCommand(session: Session, args: readonly string[]): Promise<vo
   await session.input.untilEmptyLine(showHint, async cancelled => {
     const signal = AbortSignal.any([session.signal, cancelled])
     try {
-      await perform([...common, ...args], commandProcessContext(session, signal))
+      await runCommandLine([...common, ...args], commandProcessContext(session, signal))
     } catch (error) {
       if (!signal.aborted) out.error(errorReport(error), error)
     }
@@ -131,7 +131,7 @@ async function runCommand(session: Session, args: readonly string[]): Promise<vo
 
 /** Creates the process context for one command, which appends its output below the prompt and cannot read the user's input. */
 function commandProcessContext(session: Session, signal: AbortSignal): ProcessContext {
-  const { env, platform, home, terminal, stdout, stderr } = session.context.world
+  const { env, platform, home, terminal, stdout, stderr } = session.context.proc
   const { isTTY = false, columns = 0, rows = 0 } = stdout
   return {
     env,
@@ -139,7 +139,7 @@ function commandProcessContext(session: Session, signal: AbortSignal): ProcessCo
     home,
     terminal,
     get cwd() {
-      return session.context.world.cwd
+      return session.context.proc.cwd
     },
     stdin: Readable.from([]),
     stdout: { write: stdout.write.bind(stdout), isTTY, columns, rows, keepsLines: true },
@@ -159,7 +159,7 @@ async function readLine(session: Session, needed: ArgumentKind | undefined): Pro
   const complete = (line: string) => completionsFor(line, needed, language, completionSources(session))
   for (;;) {
     const line = await input.next(prompt, complete)
-    if (line === undefined || !input.tabIsTyped || !line.endsWith('\t')) return line
+    if (line === undefined || !input.isTabLiteral || !line.endsWith('\t')) return line
     const [candidates] = await complete(line.replace(/\t+$/, ''))
     context.out.note(candidates.map(candidate => candidate.trim()).join('  '))
   }
@@ -167,10 +167,10 @@ async function readLine(session: Session, needed: ArgumentKind | undefined): Pro
 
 function completionSources({ context, rows }: Session) {
   return {
-    typist: context.world,
+    pathContext: context.proc,
     rows,
     names: async () => {
-      const { values } = await (await context.client()).ask('GET /values')
+      const { values } = await (await context.client()).request('GET /values')
       return [...BUILT_IN_NAMES, ...values.map(({ name }) => name)]
     }
   }

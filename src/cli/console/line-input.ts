@@ -17,7 +17,7 @@ export type Completer = (line: string) => Promise<Completions>
 export class LineInput implements Disposable {
   readonly #proc: ProcessContext
   /** Whether stdin is a terminal. */
-  readonly isTyped: boolean
+  readonly isInteractive: boolean
   readonly #canEdit: boolean
   readonly #reader: Interface
   readonly #interrupt = new AbortController()
@@ -30,8 +30,9 @@ export class LineInput implements Disposable {
   constructor(proc: ProcessContext) {
     const { stdin, stdout, platform } = proc
     this.#proc = proc
-    this.isTyped = stdin.isTTY === true
-    this.#canEdit = this.isTyped && stdout.isTTY === true && !(isDumb(proc.env.TERM) && platform !== 'win32')
+    this.isInteractive = stdin.isTTY === true
+    this.#canEdit =
+      this.isInteractive && stdout.isTTY === true && !(isDumb(proc.env.TERM) && platform !== 'win32')
     // On a dumb terminal readline would disable even Backspace, so the terminal's own line editing is used instead.
     this.#reader = createInterface({
       input: stdin,
@@ -53,15 +54,15 @@ export class LineInput implements Disposable {
   }
 
   /** Whether Tab is an ordinary character (on a dumb terminal), so that completion happens only after Enter. */
-  get tabIsTyped(): boolean {
-    return this.isTyped && !this.#canEdit
+  get isTabLiteral(): boolean {
+    return this.isInteractive && !this.#canEdit
   }
 
   /** Returns the next line, or undefined at the end of input. */
   async next(prompt: string, complete: Completer): Promise<string | undefined> {
     const buffered = this.#typeAhead.shift()
     if (buffered !== undefined) {
-      if (this.isTyped) this.#proc.stderr.write(`${prompt}${safe(buffered)}\n`)
+      if (this.isInteractive) this.#proc.stderr.write(`${prompt}${safe(buffered)}\n`)
       return buffered
     }
     if (this.#isClosed) return undefined
@@ -76,7 +77,7 @@ export class LineInput implements Disposable {
   async untilEmptyLine(showHint: () => void, work: (cancel: AbortSignal) => Promise<void>): Promise<void> {
     const cancel = new AbortController()
     const timer = setTimeout(() => {
-      if (!this.isTyped) return
+      if (!this.isInteractive) return
       this.#onEmpty = () => cancel.abort()
       showHint()
     }, CANCELLABLE_AFTER_MS)

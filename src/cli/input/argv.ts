@@ -63,7 +63,7 @@ export function restoreTrailingBackslashes(argv: readonly string[]): string[] {
 }
 
 /** Whether `--json` is present, for errors raised before the flags are parsed. */
-export function asksForJson(argv: readonly string[]): boolean {
+export function hasJsonFlag(argv: readonly string[]): boolean {
   const end = argv.indexOf('--')
   return argv.slice(0, end === -1 ? argv.length : end).includes('--json')
 }

@@ -23,7 +23,7 @@ export interface CommandInfo {
   /** The preformatted examples and remarks that the help prints after the flags. */
   notes: string
   flags: readonly Flag[]
-  words: readonly CommandInfo[]
+  subcommands: readonly CommandInfo[]
 }
 
 export function commandTreeOf(program: Command): CommandInfo {
@@ -39,7 +39,7 @@ function commandInfoOf(command: Command): CommandInfo {
     group: command.helpGroup(),
     notes: notesOf(command),
     flags: help.visibleOptions(command).map(option => flagOf(option, help)),
-    words: help.visibleCommands(command).map(commandInfoOf)
+    subcommands: help.visibleCommands(command).map(commandInfoOf)
   }
 }
 
@@ -66,7 +66,7 @@ function flagOf(option: Option, help: Help): Flag {
 
 /** Returns every command with its full command path: `['', program]`, `[' want', …]`, `[' want add', …]`. */
 export function commandPathsOf(command: CommandInfo, path = ''): Array<[place: string, word: CommandInfo]> {
-  const descendants = command.words.flatMap(inner =>
+  const descendants = command.subcommands.flatMap(inner =>
     inner.names.flatMap(name => commandPathsOf(inner, `${path} ${name}`))
   )
   return [[path, command], ...descendants]

@@ -14,11 +14,11 @@ export function completionScript(shell: Shell, program: CommandInfo): string {
 /** The program's flags are valid after every command, and its commands after `help`. */
 function withGlobalCompletions(info: CommandInfo, program: CommandInfo): CommandInfo {
   const flags = new Map([...program.flags, ...info.flags].map(flag => [flag.names[0], flag]))
-  const words =
-    program.words.includes(info) && info.names[0] === 'help'
-      ? program.words.map(command => ({ ...command, flags: [], words: [] }))
-      : info.words.map(inner => withGlobalCompletions(inner, program))
-  return { ...info, flags: [...flags.values()], words }
+  const subcommands =
+    program.subcommands.includes(info) && info.names[0] === 'help'
+      ? program.subcommands.map(command => ({ ...command, flags: [], words: [] }))
+      : info.subcommands.map(inner => withGlobalCompletions(inner, program))
+  return { ...info, flags: [...flags.values()], subcommands }
 }
 
 /** Returns a shell `case` pattern that matches the program's flags that take a path. */
@@ -28,8 +28,8 @@ function pathFlags({ flags }: CommandInfo): string {
 
 function bash(program: CommandInfo): string {
   const paths = commandPathsOf(program)
-  const cases = paths.map(([path, { words, flags }]) => {
-    const commands = words.flatMap(({ names }) => names).join(' ')
+  const cases = paths.map(([path, { subcommands, flags }]) => {
+    const commands = subcommands.flatMap(({ names }) => names).join(' ')
     return `    '${path}') commands='${commands}'; flags='${flags.flatMap(({ names }) => names).join(' ')}' ;;`
   })
   return `# bash: eval "$(p2pnode completion bash)" in ~/.bashrc
@@ -53,8 +53,8 @@ function zsh(program: CommandInfo): string {
   const paths = commandPathsOf(program)
   const candidate = (name: string, description: string): string =>
     quoted(`${name.replaceAll(':', '\\:')}:${description}`)
-  const cases = paths.map(([path, { words, flags }]) => {
-    const commands = words.flatMap(({ names, description }) =>
+  const cases = paths.map(([path, { subcommands, flags }]) => {
+    const commands = subcommands.flatMap(({ names, description }) =>
       names.map(name => candidate(name, description))
     )
     const options = flags.flatMap(({ names, description }) => names.map(name => candidate(name, description)))
@@ -90,8 +90,8 @@ function fish(program: CommandInfo): string {
     const marks = names.map(name => (name.startsWith('--') ? `-l ${name.slice(2)}` : `-s ${name.slice(1)}`))
     return [...marks, ...(value === undefined ? [] : ['-r']), `-d ${quoted(description)}`].join(' ')
   }
-  const lines = commandPathsOf(program).flatMap(([path, { words, flags }]) => [
-    ...words.flatMap(({ names, description }) =>
+  const lines = commandPathsOf(program).flatMap(([path, { subcommands, flags }]) => [
+    ...subcommands.flatMap(({ names, description }) =>
       names.map(name => rule(path, `-f -a ${name} -d ${quoted(description)}`))
     ),
     ...flags.filter(flag => !program.flags.includes(flag)).map(flag => rule(path, option(flag)))
@@ -101,8 +101,8 @@ function fish(program: CommandInfo): string {
 }
 
 function powershell(program: CommandInfo): string {
-  const paths = commandPathsOf(program).map(([path, { words, flags }]) => {
-    const all = [...words, ...flags].flatMap(({ names }) => names.map(name => `'${name}'`))
+  const paths = commandPathsOf(program).map(([path, { subcommands, flags }]) => {
+    const all = [...subcommands, ...flags].flatMap(({ names }) => names.map(name => `'${name}'`))
     return `    '${path}' = @(${all.join(', ')})`
   })
   return `# PowerShell: p2pnode completion powershell | Out-String | Invoke-Expression, in $PROFILE

@@ -23,7 +23,7 @@ export function referencePages(program: CommandInfo): Record<string, string> {
 }
 
 function commandsPage(program: CommandInfo): string {
-  const groups = [...Map.groupBy(program.words, ({ group }) => group.replace(/:$/, ''))]
+  const groups = [...Map.groupBy(program.subcommands, ({ group }) => group.replace(/:$/, ''))]
   const index = groups.map(([group, words]) => [
     group,
     words.map(({ names: [name] }) => `[${name}](#${name})`).join(', ')
@@ -60,7 +60,7 @@ function section(command: CommandInfo, described: Described): string[] {
 }
 
 function synopsis(path: string, command: CommandInfo): string {
-  const usage = `p2pnode ${path} ${command.words.length > 0 ? '[command]' : command.usage}`.trim()
+  const usage = `p2pnode ${path} ${command.subcommands.length > 0 ? '[command]' : command.usage}`.trim()
   const aliases = command.names.length > 1 ? ` Alias: ${command.names.slice(1).map(code).join(', ')}.` : ''
   return `${code(usage)}: ${prose(sentenceOf(command))}${aliases}`
 }

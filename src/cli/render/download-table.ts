@@ -50,9 +50,7 @@ export function downloadTable(downloads: readonly Download[], screen: Screen): s
   return table(downloads, screen.isTTY ? terminalColumns(downloads, idOf) : PIPED, screen) + errors.join('')
 }
 
-/**
- * Returns the display name. A folder that was renamed to avoid a name clash is shown under its saved name, e.g. `Jazz (Queen)`.
- */
+/** Returns the display name. A folder that was renamed to avoid a name clash is shown under its saved name, e.g. `Jazz (Queen)`. */
 export function savedName({ name, path }: Download): string {
   return basename(path).startsWith(`${name} (`) ? basename(path) : name
 }

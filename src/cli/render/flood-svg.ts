@@ -58,9 +58,9 @@ ${LEGEND}
 `
 }
 
-function summary({ places }: FloodPlan, visits: readonly Visit[]): string {
+function summary({ positions }: FloodPlan, visits: readonly Visit[]): string {
   const duplicates = visits.filter(visit => visit.again).length
-  return `${count(places.size - 1, 'node')}, ${count(visits.length, 'copy', 'copies')} of the query, ${duplicates} to nodes that had already received it`
+  return `${count(positions.size - 1, 'node')}, ${count(visits.length, 'copy', 'copies')} of the query, ${duplicates} to nodes that had already received it`
 }
 
 const LEGEND = [
@@ -83,7 +83,7 @@ const LEGEND = [
 
 function linesOf(plan: FloodPlan, visits: readonly Visit[]): string[] {
   const positionOf = (peer: string): NodePosition =>
-    plan.places.get(peer) ?? (plan.places.get(plan.asker) as NodePosition)
+    plan.positions.get(peer) ?? (plan.positions.get(plan.asker) as NodePosition)
   return visits.map(({ peer, from, again }) => {
     // Two nodes often send to each other concurrently. Drawing both lines in one direction makes their dashes coincide.
     const [start, end] = again && peer < from ? [peer, from] : [from, peer]
@@ -109,8 +109,8 @@ function pathBetween(a: NodePosition, b: NodePosition, ring: number): string {
   return `M${points.join('L')}`
 }
 
-function dotsOf({ places }: FloodPlan): string[] {
-  return [...places].map(([peer, { x, y, hops, hits }]) => {
+function dotsOf({ positions }: FloodPlan): string[] {
+  return [...positions].map(([peer, { x, y, hops, hits }]) => {
     const kind = hops === 0 ? 'asker' : hits > 0 ? 'hit' : 'node'
     const title = hops === 0 ? peer : `${peer}, ${count(hops, 'hop')} away, ${count(hits, 'hit')}`
     return `<circle class="${kind}" cx="${num(x)}" cy="${num(y)}" r="${DOT}"><title>${escaped(title)}</title></circle>`
@@ -125,9 +125,9 @@ interface Box {
 }
 
 /** Renders the node labels that fit without overlapping. Every dot also shows its PeerId on hover. */
-function labelsOf({ places }: FloodPlan, nicknames: ReadonlyMap<string, string | null>): string[] {
-  const taken: Box[] = [...places.values()].map(({ x, y }) => boxAround(x, y, 2 * DOT, 2 * DOT))
-  return [...places].flatMap(([peerId, { x, y }]) => {
+function labelsOf({ positions }: FloodPlan, nicknames: ReadonlyMap<string, string | null>): string[] {
+  const taken: Box[] = [...positions.values()].map(({ x, y }) => boxAround(x, y, 2 * DOT, 2 * DOT))
+  return [...positions].flatMap(([peerId, { x, y }]) => {
     const nickname = shorten(safe(nicknames.get(peerId) ?? ''), NICKNAME_COLUMNS)
     for (const name of new Set([peerName({ peerId, nickname }), peerName({ peerId })])) {
       const widthPx = width(name) * LETTER.width

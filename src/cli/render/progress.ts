@@ -40,14 +40,14 @@ const NICKNAME_COLUMNS = 16
 const SILENT: Progress<ProgressItem> = { show: () => undefined, stop: () => undefined }
 
 /** A progress item with a preformatted description. */
-export type Described = ProgressItem & { text: string }
+export type DescribedItem = ProgressItem & { text: string }
 
 /** Opens a command's progress display on stderr. Shows nothing with `--json` or `--quiet`. */
 export async function commandProgress<Item extends ProgressItem>(
-  { out, world }: Pick<Context, 'out' | 'world'>,
+  { out, proc }: Pick<Context, 'out' | 'proc'>,
   textOf: (item: Item) => string
 ): Promise<Progress<Item> & Disposable> {
-  const progress = out.json || out.quiet ? SILENT : await openProgress(world.stderr, textOf)
+  const progress = out.json || out.quiet ? SILENT : await openProgress(proc.stderr, textOf)
   return { ...progress, [Symbol.dispose]: progress.stop }
 }
 

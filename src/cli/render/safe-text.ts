@@ -19,9 +19,7 @@ export function safe(text: string): string {
   })
 }
 
-/**
- * Serialises a value as one line of terminal-safe JSON, escaping the unsafe characters that `JSON.stringify` leaves unchanged.
- */
+/** Serialises a value as one line of terminal-safe JSON, escaping the unsafe characters that `JSON.stringify` leaves unchanged. */
 export function jsonLine(value: unknown): string {
   const text = JSON.stringify(value)
   return `${text.replace(UNSAFE, char =>

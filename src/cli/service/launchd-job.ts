@@ -44,7 +44,7 @@ export class LaunchdJob {
   async load(plist: string): Promise<void> {
     await this.unload()
     if ((await this.#launchctl('bootstrap', this.#domain, plist)) !== undefined) return
-    const instead = commandFor(this.#context.world, this.#context.dataFolder, 'start --background')
+    const instead = commandFor(this.#context.proc, this.#context.dataFolder, 'start --background')
     throw new CliError(
       'unexpected',
       `the service starts only when you log in to this Mac's desktop\nto run a node now: ${instead}`
@@ -61,9 +61,9 @@ export class LaunchdJob {
 
   /** Runs launchctl and returns its output, or undefined if the job is not loaded. */
   async #launchctl(...args: string[]): Promise<string | undefined> {
-    const { world, signal } = this.#context
+    const { proc, signal } = this.#context
     try {
-      return (await run('launchctl', args, { env: { ...world.env }, signal })).stdout
+      return (await run('launchctl', args, { env: { ...proc.env }, signal })).stdout
     } catch (cause) {
       signal.throwIfAborted()
       const { stderr, message, code } = cause as Error & { stderr?: string; code?: unknown }

@@ -21,7 +21,7 @@ const LABEL = 'p2pnode'
 const START_WITHIN_MS = 30_000
 
 export function launchd(context: ServiceContext): ServiceManager {
-  const location = join(context.world.home, 'Library', 'LaunchAgents', `${LABEL}.plist`)
+  const location = join(context.proc.home, 'Library', 'LaunchAgents', `${LABEL}.plist`)
   const job = new LaunchdJob(context, LABEL)
   const read: ServiceManager['read'] = async () => {
     const text = await readFile(location, 'utf8').catch(ignoreMissingFile)
@@ -32,7 +32,7 @@ export function launchd(context: ServiceContext): ServiceManager {
   return {
     location,
     logOf: logPath,
-    whereToLook: data => `see its log: ${logPath(data)}`,
+    logHint: data => `see its log: ${logPath(data)}`,
     read,
     async state() {
       const installed = (await read()) !== undefined
@@ -67,7 +67,7 @@ export async function startSessionAgent(
   await using temporary = await mkdtempDisposable(join(tmpdir(), 'p2pnode-agent-'))
   const plist = join(temporary.path, `${label}.plist`)
   // An application opened from Finder has none of the terminal's environment variables.
-  const variables = { ...(await launchd(context).variables()), ...networkVariables(context.world) }
+  const variables = { ...(await launchd(context).variables()), ...networkVariables(context.proc) }
   await writeAgent(plist, label, context, args, variables)
   if (!(await job.state()).running) await job.load(plist)
   while (!(await isReady()) && !(await job.state()).hasExited) await delay(POLL_MS, undefined, { signal })

@@ -26,14 +26,14 @@ export class LoginService {
   readonly #context: Context
 
   constructor(context: Context) {
-    const { platform } = context.world
+    const { platform } = context.proc
     this.#context = context
     this.manager = (platform === 'darwin' ? launchd : platform === 'win32' ? runKey : systemd)(context)
   }
 
   /** Returns the login entry if it belongs to this data folder. */
   async ownEntry(): Promise<LoginEntry | undefined> {
-    const entry = this.#context.world.home === '' ? undefined : await this.manager.read()
+    const entry = this.#context.proc.home === '' ? undefined : await this.manager.read()
     return entry !== undefined && dataFolderOf(entry) === this.#context.dataFolder ? entry : undefined
   }
 
@@ -43,7 +43,7 @@ export class LoginService {
    */
   async nodeVariables(): Promise<Variables> {
     const stored = (await this.ownEntry()) && (await this.manager.variables())
-    return { ...stored, ...networkVariables(this.#context.world) }
+    return { ...stored, ...networkVariables(this.#context.proc) }
   }
 
   /**
@@ -61,13 +61,13 @@ export class LoginService {
   }
 
   async turnOn(args: readonly string[]): Promise<void> {
-    await this.install(args, networkVariables(this.#context.world))
+    await this.install(args, networkVariables(this.#context.proc))
     await this.manager.enable()
   }
 
   /** Removes the login and menu entries without stopping the node. */
   async uninstall(): Promise<void> {
-    await removeMenuEntry(this.#context.world)
+    await removeMenuEntry(this.#context.proc)
     await this.manager.remove()
   }
 
@@ -78,7 +78,7 @@ export class LoginService {
     while ((await runningNode(this.#context)) === undefined) {
       const { hasFailed, hasExited } = await this.manager.state()
       if (hasFailed || hasExited)
-        throw new CliError('unexpected', `the node did not start; ${this.manager.whereToLook(dataFolder)}`)
+        throw new CliError('unexpected', `the node did not start; ${this.manager.logHint(dataFolder)}`)
       await delay(POLL_MS, undefined, { signal })
     }
   }

@@ -6,7 +6,7 @@ import type { ProcessContext } from '../process-context.ts'
 import type { Variables } from './network-variables.ts'
 
 export interface ServiceContext {
-  world: ProcessContext
+  proc: ProcessContext
   dataFolder: string
   signal: AbortSignal
 }
@@ -37,7 +37,7 @@ export interface ServiceManager {
   /** Returns the log location for this data folder's node: a path or a command. */
   logOf(dataFolder: string): string
   /** Returns a hint on where to find details after a failure. */
-  whereToLook(dataFolder: string): string
+  logHint(dataFolder: string): string
   /** Reads the login entry. This only reads a file, so it is cheap enough to call on every start. */
   read(): Promise<LoginEntry | undefined>
   /** Returns the environment variables that `write` stored. */

@@ -38,24 +38,24 @@ export function menuPath({ platform, env, home }: Pick<ProcessContext, 'platform
   return join(base, 'applications', 'p2pnode.desktop')
 }
 
-export async function writeMenuEntry({ world, dataFolder, signal }: ServiceContext): Promise<void> {
-  const path = menuPath(world)
+export async function writeMenuEntry({ proc, dataFolder, signal }: ServiceContext): Promise<void> {
+  const path = menuPath(proc)
   const args = [PROGRAM, 'open', '--desktop', '--data', dataFolder]
   const command = [stableNodePath(), ...args]
   await mkdir(dirname(path), { recursive: true })
-  if (world.platform === 'darwin') {
-    const script = `#!/bin/sh\nexec ${command.map(word => quoted(word, world)).join(' ')}\n`
+  if (proc.platform === 'darwin') {
+    const script = `#!/bin/sh\nexec ${command.map(word => quoted(word, proc)).join(' ')}\n`
     return await writeAppBundle(path, BUNDLE_IDS.menu, script)
   }
-  if (world.platform !== 'win32') return await writeFile(path, desktopEntry(command))
-  const [icon, script] = [join(serviceFolder(world), 'icon.ico'), join(serviceFolder(world), 'shortcut.js')]
+  if (proc.platform !== 'win32') return await writeFile(path, desktopEntry(command))
+  const [icon, script] = [join(serviceFolder(proc), 'icon.ico'), join(serviceFolder(proc), 'shortcut.js')]
   await writeFile(icon, windowsIcon())
   await writeFile(script, SHORTCUT_SCRIPT)
   const env = {
-    ...world.env,
+    ...proc.env,
     LINK_PATH: path,
     LINK_TARGET: process.execPath,
-    LINK_ARGUMENTS: args.map(word => quoted(word, { ...world, env: {} })).join(' '),
+    LINK_ARGUMENTS: args.map(word => quoted(word, { ...proc, env: {} })).join(' '),
     LINK_ICON: icon
   }
   const cscript = (...flags: string[]) =>
@@ -69,9 +69,7 @@ export function removeMenuEntry(proc: ProcessContext): Promise<void> {
   return rm(menuPath(proc), { recursive: true, force: true })
 }
 
-/**
- * Renders a .desktop file (Desktop Entry Specification 1.5). An argument is quoted first, and then escaped like any other value.
- */
+/** Renders a .desktop file (Desktop Entry Specification 1.5). An argument is quoted first, and then escaped like any other value. */
 export function desktopEntry(command: readonly string[], icon = ICON): string {
   const value = (text: string): string => text.replaceAll('\\', '\\\\').replaceAll('\n', '\\n')
   const argument = (word: string): string => `"${word.replace(/["`$\\]/g, '\\$&').replaceAll('%', '%%')}"`

@@ -49,11 +49,11 @@ export function isDisabled(approval = ''): boolean {
   return /REG_BINARY\s+[\da-f][13579bdf]/i.test(approval)
 }
 
-export function runKey({ world, dataFolder, signal }: ServiceContext): ServiceManager {
-  const folder = serviceFolder(world)
+export function runKey({ proc, dataFolder, signal }: ServiceContext): ServiceManager {
+  const folder = serviceFolder(proc)
   const file = join(folder, 'service.json')
   const reg = (verb: string, key: string, ...args: string[]) =>
-    run('reg', [verb, key, '/v', NAME, ...args], { env: world.env, signal, windowsHide: true })
+    run('reg', [verb, key, '/v', NAME, ...args], { env: proc.env, signal, windowsHide: true })
   const query = (key: string): Promise<string | undefined> =>
     reg('query', key).then(
       ({ stdout }) => stdout,
@@ -78,7 +78,7 @@ export function runKey({ world, dataFolder, signal }: ServiceContext): ServiceMa
   return {
     location: `${KEY}\\${NAME}`,
     logOf: logPath,
-    whereToLook: data => `see its log: ${logPath(data)}`,
+    logHint: data => `see its log: ${logPath(data)}`,
     read,
     variables: async () => (await read())?.variables ?? {},
     async state() {

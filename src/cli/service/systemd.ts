@@ -16,8 +16,8 @@ const UNIT = 'p2pnode.service'
 const LOG = `journalctl --user -u ${UNIT}`
 
 export function systemd(context: ServiceContext): ServiceManager {
-  const location = unitPath(context.world)
-  const variablesFile = variablesPath(context.world)
+  const location = unitPath(context.proc)
+  const variablesFile = variablesPath(context.proc)
   const properties = async (): Promise<Record<string, string>> => {
     const text = await systemctl(
       context,
@@ -30,7 +30,7 @@ export function systemd(context: ServiceContext): ServiceManager {
   return {
     location,
     logOf: () => LOG,
-    whereToLook: () => `for details, run: ${LOG} -n 20`,
+    logHint: () => `for details, run: ${LOG} -n 20`,
     async read() {
       const text = await readFile(location, 'utf8').catch(ignoreMissingFile)
       return text === undefined ? undefined : unitEntry(text)
@@ -50,7 +50,7 @@ export function systemd(context: ServiceContext): ServiceManager {
       await mkdir(dirname(location), { recursive: true })
       if (Object.keys(variables).length === 0) await rm(variablesFile, { force: true })
       else await writeAtomically(variablesFile, variablesText(variables), { durable: true })
-      await writeFile(location, unitText(context.world, args))
+      await writeFile(location, unitText(context.proc, args))
       await systemctl(context, 'daemon-reload')
     },
     enable: async () => void (await systemctl(context, 'enable', UNIT)),
@@ -67,9 +67,9 @@ export function systemd(context: ServiceContext): ServiceManager {
 }
 
 /** @throws CliError `no-systemd`, with a suggested alternative, if systemd user services are unavailable */
-async function systemctl({ world, dataFolder, signal }: ServiceContext, ...args: string[]): Promise<string> {
+async function systemctl({ proc, dataFolder, signal }: ServiceContext, ...args: string[]): Promise<string> {
   try {
-    const env = { ...world.env, LC_ALL: 'C' }
+    const env = { ...proc.env, LC_ALL: 'C' }
     return (await run('systemctl', ['--user', ...args], { env, signal })).stdout
   } catch (cause) {
     signal.throwIfAborted()
@@ -78,7 +78,7 @@ async function systemctl({ world, dataFolder, signal }: ServiceContext, ...args:
     if (code !== 'ENOENT' && !/Failed to connect to|not been booted with systemd/.test(reason))
       throw new CliError('unexpected', `systemctl ${args.join(' ')}: ${reason}`, { cause })
     const detail = code === 'ENOENT' ? 'systemctl is not installed' : reason
-    const instead = commandFor(world, dataFolder, 'start --background')
+    const instead = commandFor(proc, dataFolder, 'start --background')
     const advice = `systemd user services are not available: ${detail}\nto run a node without a terminal: ${instead}`
     throw new CliError('no-systemd', advice, { cause })
   }

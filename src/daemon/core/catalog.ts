@@ -72,9 +72,9 @@ export async function openCatalog(
     onCorrupt(path, err) {
       context.onCorrupt(path, err)
       // Deferred, because the corruption may be detected in the middle of an update.
-      setImmediate(() => catalog.restock())
+      setImmediate(() => catalog.resetCache())
     },
-    onTrouble: onSaveError
+    onProblem: onSaveError
   })
   closing.defer(async () => await others.close())
   const store = new AllEntries({ self, own, others, isBlocked })
@@ -88,7 +88,7 @@ export async function openCatalog(
   const exchange = new CatalogExchange({
     host,
     neighbours: network.neighbours,
-    hasLibrary: peer => links.factsOf(peer)?.hasLibrary === true,
+    hasLibrary: peer => links.infoOf(peer)?.hasLibrary === true,
     protocols
   })
   const catalog: CatalogSync = new CatalogSync({
@@ -176,8 +176,8 @@ export async function openCatalog(
     stats: () => ({ exchange: exchange.counts.toJSON(), catalogue: catalog.stats() }),
     warnings: () => [
       ...catalog.warnings(),
-      ...diskWarnings(UNSAVED, index.trouble ?? others.trouble),
-      ...diskWarnings(PEERS_UNSAVED, context.folder.peers.trouble)
+      ...diskWarnings(UNSAVED, index.problem ?? others.problem),
+      ...diskWarnings(PEERS_UNSAVED, context.folder.peers.problem)
     ]
   }
 }

@@ -9,7 +9,7 @@ export interface ContentSource {
   /** Returns the cids for which this node publishes provider records in the DHT. */
   openRoots?(): string[]
   /** Returns the hit for a query about content that is in no catalog. */
-  answer?(text: string): WireHit | undefined
+  respond?(text: string): WireHit | undefined
   /** Partially downloaded content, of which only some blocks exist locally. */
   partial?: Pick<Downloads, 'find' | 'follow' | 'sourcesOf'>
 }

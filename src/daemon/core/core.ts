@@ -27,7 +27,7 @@ const systemRandom: Random = {
 
 export interface Core {
   context: NodeContext
-  offers: ContentSources
+  contentSources: ContentSources
   network: Network
   catalog: CatalogParts
   restricted: RestrictedFeature
@@ -49,9 +49,9 @@ export async function createCore(longLived: LongLivedContext, run: RunContext): 
   // Search
   const search = createSearch(context, network, catalog, restricted, contentSources)
   // Transfer
-  const transfer = createTransfer({ context, network, catalog, search, offers: contentSources })
+  const transfer = createTransfer({ context, network, catalog, search, contentSources })
   const jobs = [network, ...(network.members ? [network.members] : []), restricted, search, catalog, transfer]
-  return { context, offers: contentSources, network, catalog, restricted, search, transfer, jobs }
+  return { context, contentSources, network, catalog, restricted, search, transfer, jobs }
 }
 
 async function openNetwork(

@@ -74,7 +74,7 @@ export class GroupStorage {
   }
 
   /** Returns the state archived when this data folder last left `group`, including its removals and the founder's key. */
-  async earlier(group: PeerKey, log: Log): Promise<GroupState | undefined> {
+  async archivedState(group: PeerKey, log: Log): Promise<GroupState | undefined> {
     const names = existsSync(this.#pathOf(ARCHIVE)) ? await readdir(this.#pathOf(ARCHIVE)) : []
     for (const name of names.sort().reverse()) {
       const file = new GroupFile(join(this.#pathOf(ARCHIVE), name, 'group.json'))
@@ -90,7 +90,11 @@ export class GroupStorage {
    * @param configured - the `shares` option
    * @throws NodeError `disk` if the folder belongs to a group whose file is missing or damaged
    */
-  async settle(data: DataFolder, configured: readonly string[], log: Log): Promise<SavedGroup | undefined> {
+  async completeSwitch(
+    data: DataFolder,
+    configured: readonly string[],
+    log: Log
+  ): Promise<SavedGroup | undefined> {
     const files = {
       onCorrupt: (path: string, err: unknown) => log.error({ err }, `a damaged file was moved to ${path}`)
     }
@@ -100,12 +104,12 @@ export class GroupStorage {
     }
     const saved = await this.file.load()
     if (saved === undefined) {
-      if (await this.isInGroup()) throw this.file.unusable('is missing')
+      if (await this.isInGroup()) throw this.file.unusableError('is missing')
       return undefined
     }
     const { isEntering, ...state } = saved
     const hasKey = existsSync(this.#pathOf('key'))
-    if (!hasKey && state.founder === undefined) throw this.file.lacksIdentity()
+    if (!hasKey && state.founder === undefined) throw this.file.missingIdentityError()
     // The group file may have been copied into a data folder that was in the open network.
     const wasOpen = hasKey && !(await isGroupIdentity(this.#pathOf('key')))
     await markIdentity(this.#pathOf('key'), 'group')

@@ -19,15 +19,15 @@ export async function openIdentity(
   log: Log
 ): Promise<{ privateKey: PrivateKey; group: Membership | undefined }> {
   const folder = new GroupStorage(data.path)
-  const saved = await folder.settle(data, configuredShares, log)
+  const saved = await folder.completeSwitch(data, configuredShares, log)
   const privateKey = await loadIdentity(inData(data.path, 'key'))
   if (saved === undefined) return { privateKey, group: undefined }
   const self = peerIdFromPrivateKey(privateKey).toString()
   const damaged = (error: Error): never => {
-    throw folder.file.unusable(`is damaged: ${error.message}`)
+    throw folder.file.unusableError(`is damaged: ${error.message}`)
   }
   const holder = (await statements.holderOf(saved.ticket, saved.id).catch(damaged)) ?? self
-  if (holder !== self && saved.founder === undefined) throw folder.file.lacksIdentity()
+  if (holder !== self && saved.founder === undefined) throw folder.file.missingIdentityError()
   const open = async (): Promise<Membership> => {
     for (const address of saved.addresses) checkMemberAddress(address)
     const state =

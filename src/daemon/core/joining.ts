@@ -22,9 +22,7 @@ const MAX_FILE_BYTES = 64 * 1024
 
 const statements = new GroupStatements(GROUP_SEALS)
 
-/**
- * Joins the group of the configured invitation. Does nothing for a member, unless its invitation was revoked. @throws NodeError
- */
+/** Joins the group of the configured invitation. Does nothing for a member, unless its invitation was revoked. @throws NodeError */
 export async function joinAtStart(data: DataFolder, options: ParsedOptions, log: Log): Promise<void> {
   const { join, joinFile, mainData } = options
   const folder = new GroupStorage(data.path)
@@ -42,7 +40,7 @@ export async function joinAtStart(data: DataFolder, options: ParsedOptions, log:
   if (group?.view().isRemoved === false) return
   if (group === undefined) await checkNoReplicas(data.path, log)
   const self = peerIdFromPrivateKey(privateKey).toString()
-  const earlier = group?.state ?? (await folder.earlier(id, log))
+  const earlier = group?.state ?? (await folder.archivedState(id, log))
   await folder.switchTo({
     removals: [],
     devices: [],

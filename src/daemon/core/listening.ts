@@ -62,9 +62,7 @@ export async function startHost(host: Host, listen: string[] | undefined): Promi
   }
 }
 
-/**
- * Extracts each failed address and its reason from libp2p's error message, which has one line per address, followed by its stack.
- */
+/** Extracts each failed address and its reason from libp2p's error message, which has one line per address, followed by its stack. */
 function describeListenErrors(message: string): string {
   return [...message.matchAll(/^ {2}(\/\S+): (?:Error: )?(.+)$/gm)]
     .map(([, address, error = '']) => {

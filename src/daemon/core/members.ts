@@ -66,7 +66,7 @@ export interface MembersFeature extends Feature {
   /** Called with the folder pointers that this device signed but lost in a restore. */
   onForgottenFolders?(pointers: FolderPointer[]): Promise<void>
   /** Starts or stops using the DHT to match the group's state, and resolves when done. */
-  settle(): Promise<void>
+  syncDht(): Promise<void>
 }
 
 /** Returns the group's DHT bootstrap nodes plus those of the `rendezvous` setting, in case the group's have moved. */
@@ -95,7 +95,7 @@ export function createMembers(
     roster,
     seals: GROUP_SEALS,
     seal: payload => seal.seal(payload),
-    own: () => ({
+    ownRecord: () => ({
       nickname,
       addresses: firstAddresses(
         host.getMultiaddrs().filter(isPublicDirectAddress).map(String),
@@ -117,7 +117,9 @@ export function createMembers(
     store: new RosterFile(context.inData('members.json'), context),
     clock,
     onAddresses: (peer, addresses, from) =>
-      void network.supervisor.found(peer, addresses, from).catch(err => onDebug(err, 'address of a member')),
+      void network.supervisor
+        .onDiscovered(peer, addresses, from)
+        .catch(err => onDebug(err, 'address of a member')),
     onForgotten: async pointers => await network.members?.onForgottenFolders?.(pointers),
     onChange: () => events.emit({ type: 'group:changed', group: membership.view() }),
     onError: err => onDebug(err, 'roster')
@@ -135,7 +137,7 @@ export function createMembers(
         mayDial: peer =>
           options.dial !== false &&
           (peer === undefined ||
-            (access.mayConnect(peer) && !access.shunned.has(peer) && !membership.isRemoved(peer))),
+            (access.mayConnect(peer) && !access.disconnected.has(peer) && !membership.isRemoved(peer))),
         onDebug
       })
       return { nodes, rendezvous }
@@ -155,7 +157,7 @@ export function createMembers(
       inUse = undefined
       await before?.rendezvous?.[Symbol.asyncDispose]()
       inUse = nodes && open(nodes)
-      sync.wake()
+      sync.scheduleSync()
     })
   const setRunning = (value: boolean): Promise<void> => {
     isRunning = value
@@ -163,13 +165,13 @@ export function createMembers(
   }
 
   const onChange = (change: MembershipChange): void => {
-    sync.wake()
+    sync.scheduleSync()
     if (change !== 'devices') syncDht().catch(err => onDebug(err, 'DHT'))
   }
   const onEvent = (event: NodeEvent): void => {
     if (event.type === 'neighbour:joined') sync.onNeighbour(event.peerId)
     else if (event.type === 'peer:disconnected') sync.onDisconnected(event.peerId)
-    else if (event.type === 'peer:connected' || event.type === 'neighbour:left') sync.wake()
+    else if (event.type === 'peer:connected' || event.type === 'neighbour:left') sync.scheduleSync()
   }
   const devices: MembersFeature['devices'] = () =>
     [...membership.devices].flatMap(peer =>
@@ -203,7 +205,7 @@ export function createMembers(
           message: `the group uses the public DHT, but the rendezvous setting makes this node use ${dhtName(inUse.nodes)}; if no member is found there, remove that setting and restart`
         }
       ]
-    const names = (inUse?.rendezvous?.cutOff() ?? []).map(
+    const names = (inUse?.rendezvous?.unreachableMembers() ?? []).map(
       peer => roster.recordOf(peer ?? '')?.nickname ?? 'a member'
     )
     if (names.length === 0) return []
@@ -229,9 +231,9 @@ export function createMembers(
     records: roster,
     publishFolders: pointers => {
       folders = pointers
-      sync.wake()
+      sync.scheduleSync()
     },
-    settle: syncDht,
+    syncDht,
     api: {},
     on: { event: onEvent, group: onChange },
     services: {
@@ -240,9 +242,9 @@ export function createMembers(
         { stop: () => setRunning(false) },
         {
           start: async signal => {
-            host.addEventListener('self:peer:update', () => sync.wake(), { signal })
+            host.addEventListener('self:peer:update', () => sync.scheduleSync(), { signal })
             await sync.start(signal)
-            await protocols.serve(MEMBERS, (message, { peer }) => sync.answer(peer, message))
+            await protocols.serve(MEMBERS, (message, { peer }) => sync.respond(peer, message))
           },
           stop: async () => {
             await protocols.unhandle(MEMBERS)

@@ -47,7 +47,7 @@ export interface Network extends Feature {
   members?: MembersFeature | undefined
   /** Maps each dedicated host to the sender of an Internet code, which is reachable only through that host. */
   routes: Map<Pick<Host, 'dialProtocol'>, PeerKey>
-  reach: { facts(): ReachStatus }
+  reach: { status(): ReachStatus }
   host: Host
   /** Dials peers over the best available route. */
   dialer: PeerDialer
@@ -93,8 +93,8 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
     mapPorts: options.lan !== false && dial && options.portMapping !== false,
     relayBytes: options.relay ?? DEFAULT_RELAY_BYTES,
     isGroup: group !== undefined,
-    meet: peer => network.members?.rendezvous()?.dial(peer),
-    isOurs: peer => access.mayRelay(peer),
+    dialViaDht: peer => network.members?.rendezvous()?.dial(peer),
+    mayRelay: peer => access.mayRelay(peer),
     isNeighbour: peer => links.isNeighbour(peer),
     onDebug: (err, label) => log.debug({ err }, label),
     onError: err => log.warn({ err }, 'reachability')
@@ -104,7 +104,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
     admission,
     privateKey,
     traffic,
-    tls: directTls({ onTaken: socket => traffic.follow(socket) }),
+    tls: directTls({ onSocketDetached: socket => traffic.trackSocket(socket) }),
     datastore,
     listen: options.listen ?? defaultListen(),
     announce: options.announce ?? [],
@@ -112,7 +112,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
     strictListen: options.listen !== undefined,
     listenedOn: context.listenedOn,
     memoryTransport: options.memoryTransport,
-    onDeaf: (address, { message }) =>
+    onListenError: (address, { message }) =>
       view.warn(`other nodes cannot reach this one on ${address}: ${message}`),
     dht,
     policy,
@@ -134,14 +134,14 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
     referrals: requester => contacts.referrals(3, requester),
     maxNeighbours: () => maxNeighbours ?? (reach.isPublic() ? MAX_PUBLIC_NEIGHBOURS : MAX_NEIGHBOURS),
     networkOf: peer => networkOf(host, peer),
-    onStruckOut: peer => contacts.cut(peer, 'it violated the protocol three times'),
+    onStruckOut: peer => contacts.abortConnections(peer, 'it violated the protocol three times'),
     onJoin: peerId => {
       events.emit({ type: 'neighbour:joined', peerId, nickname: links.nickname(peerId) ?? '' })
       supervisor.onNeighbour(peerId)
     },
     onLeave: (peerId, nickname) => {
       events.emit({ type: 'neighbour:left', peerId, nickname })
-      if (links.neighbours().length === 0) discovery.startOver()
+      if (links.neighbours().length === 0) discovery.rediscover()
     },
     strikes: access.strikes,
     now,
@@ -173,7 +173,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
   })
   const ownAddresses = new OwnAddresses({
     host,
-    onNew: () => {
+    onAddressAdded: () => {
       supervisor.retry()
       network.members?.rendezvous()?.retry()
       void view.readRoute()
@@ -212,7 +212,9 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
     random,
     addresses: () => listenAddresses(host),
     onPeer: (peer, addresses) => {
-      supervisor.found(peer, addresses.map(String), 'lan').catch(err => log.debug({ err }, 'discovery'))
+      supervisor
+        .onDiscovered(peer, addresses.map(String), 'lan')
+        .catch(err => log.debug({ err }, 'discovery'))
       void network.members?.rendezvous()?.onLanPeer(peer, addresses)
     },
     onDebug: (err, label) => log.debug({ err }, label)
@@ -242,9 +244,9 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
       return unlinked
     },
     reach: {
-      facts: () => ({
-        ...reach.facts(),
-        ...view.facts(supervisor.failures),
+      status: () => ({
+        ...reach.status(),
+        ...view.status(supervisor.failures),
         internet: network.members?.internet()
       })
     },

@@ -43,9 +43,7 @@ export interface ProgramOptions {
    * withdrawn.
    */
   sharesFromFile?: boolean
-  /**
-   * The user's home folder. A path in `shares` that contains it is skipped with a warning. An empty string disables the check.
-   */
+  /** The user's home folder. A path in `shares` that contains it is skipped with a warning. An empty string disables the check. */
   protectedHome?: string | undefined
   /** Whether the node exits with the command that started it, and serves only sends. */
   temporary?: boolean

@@ -31,7 +31,7 @@ export function createRestricted(
   })
   const cids = new RestrictedCids({
     store: new SqliteRestrictedCidStore(inData('restricted.db'), context.onCorrupt),
-    released: legacyCidList(inData('restricted.json'), context),
+    legacyList: legacyCidList(inData('restricted.json'), context),
     catalog: catalog.store,
     clock: context.clock,
     onError: err => log.warn({ err }, 'the list of restricted cids was not saved')

@@ -25,7 +25,7 @@ import type { RestrictedFeature } from './restricted.ts'
 export interface SearchFeature extends Feature {
   searches: Searches
   rows: ListedRows
-  answerBudget: ResponseCpuBudget
+  responseBudget: ResponseCpuBudget
   library: LibraryStreams
   /** Requests blocks from peers. */
   client: FileClient
@@ -52,7 +52,11 @@ export function createSearch(
       ...rest
     )
   const client = new FileClient({ host: { dialProtocol }, dial, onStrike: strike })
-  const probeClient = new FileClient({ host: { dialProtocol: dialer.dialBriefly }, dial, onStrike: strike })
+  const probeClient = new FileClient({
+    host: { dialProtocol: dialer.dialWithoutUpgrade },
+    dial,
+    onStrike: strike
+  })
   const indexExchange = new IndexExchange({
     host,
     dial,
@@ -61,7 +65,7 @@ export function createSearch(
   })
   // Index queries from any peer and searches from neighbours share one CPU budget, so together they use no more than either may
   // alone.
-  const answerBudget = new ResponseCpuBudget(clock.now())
+  const responseBudget = new ResponseCpuBudget(clock.now())
   const index = new WordIndex({
     self,
     nickname,
@@ -70,9 +74,9 @@ export function createSearch(
     neighbours: links,
     catalog: () => ({ complete: catalog.status().complete, providers: catalog.providers().length }),
     isBlocked: peer => !network.access.mayConnect(peer),
-    onFlood: peer => strike(peer, 'flooding'),
+    onRateAbuse: peer => strike(peer, 'flooding'),
     smallNetwork: options.smallNetwork,
-    answerBudget,
+    responseBudget,
     clock,
     random
   })
@@ -83,7 +87,7 @@ export function createSearch(
    * dial a machine on its LAN.
    */
   const locate = async (peer: string, signal: AbortSignal): Promise<void> => {
-    if ((await indexExchange.recall(peer)) || kademlia === undefined) return
+    if ((await indexExchange.loadAddresses(peer)) || kademlia === undefined) return
     const found = await locateInDht(kademlia, peer, signal)
     if (found !== undefined) indexExchange.remember({ peer, addresses: found.addresses }, found.from)
   }
@@ -97,9 +101,12 @@ export function createSearch(
     locate: dial ? locate : undefined,
     clock
   })
-  const connect = async (peer: string, signal: AbortSignal): ReturnType<typeof dialer.connectBriefly> => {
+  const connect = async (
+    peer: string,
+    signal: AbortSignal
+  ): ReturnType<typeof dialer.connectWithoutUpgrade> => {
     await providers.reach(peer, signal)
-    return await dialer.connectBriefly(peer, signal)
+    return await dialer.connectWithoutUpgrade(peer, signal)
   }
   const library = new LibraryStreams({
     host,
@@ -118,16 +125,16 @@ export function createSearch(
     seal: receiptSeal(context.privateKey),
     subfolder: cid => own.subfolder('public', cid),
     unlisted: (viewer, query) => own.matching(viewer, query, { usesTags: true, isUnannounced: true }),
-    near: (viewer, query, isUnannounced) => own.near(viewer, query, clock.now(), isUnannounced),
+    near: (viewer, query, isUnannounced) => own.suggestionEntries(viewer, query, clock.now(), isUnannounced),
     folderPage: (peer, request) => own.list({ peer }, request),
     knownNodes: () => index.peersKnown,
     joiningMs: () => network.supervisor.joiningMs(),
     index: index.search,
     providers,
     isBlocked: id => network.access.isBlocked(id),
-    answerBudget,
+    responseBudget,
     restricted,
-    sent: text => contentSources.all(source => source.answer?.(text))[0],
+    sent: text => contentSources.all(source => source.respond?.(text))[0],
     clock,
     random,
     emit: event => events.emit(event),
@@ -147,11 +154,11 @@ export function createSearch(
       onError: err => log.warn({ err }, 'provider record')
     })
   // Otherwise the DHT would renew the records of the shares that stay offline.
-  if (options.temporary) records?.reconciled()
+  if (options.temporary) records?.onSharesScanned()
   const finder = new ProviderFinder({
     clock,
     self,
-    store: { byCid: cid => [...store.byCid(cid), ...(kept?.library.onlineOffers(cid) ?? [])] },
+    store: { byCid: cid => [...store.byCid(cid), ...(kept?.library.onlineEntries(cid) ?? [])] },
     searches,
     restricted,
     routing: dial ? dht : undefined
@@ -163,7 +170,7 @@ export function createSearch(
   return {
     searches,
     rows,
-    answerBudget,
+    responseBudget,
     library,
     client,
     providers,

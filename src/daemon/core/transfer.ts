@@ -30,7 +30,7 @@ export function createTransfer({
   network,
   catalog,
   search,
-  offers
+  contentSources
 }: Omit<Core, 'restricted' | 'transfer' | 'jobs'>): TransferFeature {
   const { self, options, events, clock, log } = context
   const { contacts, protocols, access } = network
@@ -54,7 +54,7 @@ export function createTransfer({
     clock,
     bytesPerSecond: rates.upload ?? undefined,
     peerBytesPerSecond: rates.peerUpload ?? undefined,
-    offers: (peer, root) => catalog.store.byCid(root).some(({ provider }) => provider === peer),
+    isProvider: (peer, root) => catalog.store.byCid(root).some(({ provider }) => provider === peer),
     folderOf: (peer, root) => {
       const [publicEntry] = library.entriesWith('public', root)
       const folder = folderOf((publicEntry ?? library.entriesWith({ peer }, root)[0])?.path ?? '')
@@ -62,7 +62,7 @@ export function createTransfer({
     },
     onBegan: upload => events.emit({ type: 'upload:began', ...upload })
   })
-  const partial = (): ContentSource['partial'] => offers.all(offer => offer.partial)[0]
+  const partial = (): ContentSource['partial'] => contentSources.all(offer => offer.partial)[0]
   const downloads: NonNullable<ContentSource['partial']> = {
     find: async (root, requester) => await partial()?.find(root, requester),
     follow: (root, follower) => partial()?.follow(root, follower),

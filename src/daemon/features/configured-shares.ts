@@ -40,8 +40,8 @@ export class ConfiguredShares {
   }
 
   /**
-   * Applies the configured paths. A path that cannot be shared causes a warning and does not affect the rest. @throws NodeError
-   * `disk`
+   * Applies the configured paths. A path that cannot be shared causes a warning and does not affect the rest.
+   * @throws NodeError `disk`
    */
   async set(paths: readonly string[]): Promise<void> {
     const { sharesFromFile: fromFile = false } = this.#context.options
@@ -98,7 +98,7 @@ export class ConfiguredShares {
       if (!isShared()) this.#warn(homeFolderWarning(path), isShared)
       return
     }
-    const enclosing = await this.#shares.around(path)
+    const enclosing = await this.#shares.shareContaining(path)
     if (enclosing !== undefined && enclosing.to !== 'all')
       return this.#warn(
         `${path} stays restricted, because it belongs to a restricted share. To make it public, first run: p2pnode unshare ${enclosing.id}`,

@@ -50,7 +50,7 @@ export function outgoingOfferPorts(base: FeatureBase): Pick<SendsPorts, 'devices
     async request(peer, message, signal) {
       try {
         const reply = await protocols.request(
-          await dialer.connectBriefly(peer, signal),
+          await dialer.connectWithoutUpgrade(peer, signal),
           OFFER,
           message,
           signal
@@ -103,7 +103,7 @@ export function createIncomingOffers(
       await senders.start()
       await network.protocols.serve(OFFER, async (message, { peer }) => ({
         type: 'reply' as const,
-        ...incoming.answer(peer, message)
+        ...incoming.respond(peer, message)
       }))
     },
     stop: () => network.protocols.unhandle(OFFER)

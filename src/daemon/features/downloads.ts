@@ -35,7 +35,7 @@ export interface DownloadFeature extends Feature {
 export type FeatureBase = Core & Omit<ShareFeature & DownloadFeature, keyof Feature>
 
 export function createDownloads(core: Core, sharing: ShareFeature): DownloadFeature {
-  const { context, network, catalog, search, transfer, offers } = core
+  const { context, network, catalog, search, transfer, contentSources } = core
   const { self, options, inData, events, clock, random, log, onCorrupt } = context
   const { shares, ledger, placed, reshares, destinations, disks, files } = sharing
   const { holdings, limit } = transfer
@@ -133,7 +133,7 @@ export function createDownloads(core: Core, sharing: ShareFeature): DownloadFeat
   const listed = createListings({ ...core, ...sharing, downloads, targets, offlineMember })
   const { listings, downloaded, peerFolders } = listed
   const thumbnails = createThumbnails(core, { listings, downloaded, peerFolders })
-  const requestPorts = { targets, peerFolders, onUserWaits: () => transfer.hashPool.giveWay() }
+  const requestPorts = { targets, peerFolders, onUserWaits: () => transfer.hashPool.throttle() }
   const folders = { data: context.dataFolder, downloadsFolder: options.downloads }
   const fetching = new FetchRequests({
     ...requestPorts,
@@ -170,7 +170,7 @@ export function createDownloads(core: Core, sharing: ShareFeature): DownloadFeat
         isOnline || context.group?.state.hidden?.includes(peer) ? [] : offlineMember(peer)
       )
   })
-  offers.add({ partial: downloads })
+  contentSources.add({ partial: downloads })
   const migration = { start: () => downloadStore.adoptReplicas(join(inData('replicas'), 'downloads')) }
   return {
     downloads,

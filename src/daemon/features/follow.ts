@@ -37,21 +37,21 @@ export function createFollows(
       pathOf: id => shares.historyKey(id),
       isShared: id => shares.hasId(id)
     }),
-    forwarded: request => follows.forwarded(request),
-    onAsked: folder => loops.onAsked(folder, folder.root),
+    forwardableVersion: request => follows.forwardableVersion(request),
+    onRequested: folder => loops.onRequested(folder, folder.root),
     isDelayed: share => recoveries.delaysVersions(share),
     safeName: base.files.safeName,
     onError: err => log.debug({ err }, 'cannot publish a version'),
     clock
   })
   const links = new FollowStreams({
-    dial: network.dialer.dialBriefly,
+    dial: network.dialer.dialWithoutUpgrade,
     protocols: network.protocols,
-    answer: (request, requester, signal) => {
-      if (request.trace && 'share' in request.folder) return loops.answer(request.folder, requester)
-      if (request.author === requester) return follows.answerAuthor(request, signal)
-      recoveries.onAsked(request, requester)
-      return versions.answer(request, requester, signal)
+    onRequest: (request, requester, signal) => {
+      if (request.trace && 'share' in request.folder) return loops.respond(request.folder, requester)
+      if (request.author === requester) return follows.respondToAuthor(request, signal)
+      recoveries.onRequested(request, requester)
+      return versions.respond(request, requester, signal)
     }
   })
   const recoveries: Recoveries = new Recoveries({

@@ -45,7 +45,7 @@ import { Membership } from '../../node/group/membership.ts'
 import { GroupStatements } from '../../node/group/statements.ts'
 import { subfolderOf } from '../../node/group-folders/folder-directory.ts'
 import type { SavedGroupFolder } from '../../node/group-folders/folder-ports.ts'
-import { listingPaths, pathsListedIn } from '../../node/share/privacy/legacy-records.ts'
+import { pathsListedIn, withPrivatePaths } from '../../node/share/privacy/legacy-records.ts'
 import { futureRealPath } from '../../node/share/share-lookup.ts'
 import type { PublishedStore, SavedShare } from '../../node/share/share-ports.ts'
 import { isInside, overlapsReal } from '../../node/share/share-refusals.ts'
@@ -112,7 +112,7 @@ export class GroupBackups {
       createdAt: Date.now(),
       key: privateKeyToProtobuf(key),
       group: { ...group.state, addresses, format: 1 },
-      shares: shares.map(share => ({ ...listingPaths(share, paths), kind: 'share' })),
+      shares: shares.map(share => ({ ...withPrivatePaths(share, paths), kind: 'share' })),
       published: Object.fromEntries(shares.map(({ id }) => [id, [...(live?.published ?? stored).load(id)]])),
       privateFiles: ledger.files.map(file => ({ ...file })),
       blocks: await new BlockFile(this.#in('blocks.json')).load(),
@@ -172,7 +172,7 @@ export class GroupBackups {
       const replaced = !isSelf || current === undefined ? await this.#archive(isSelf) : undefined
       await this.#withLedger(ledger => {
         ledger.adopt({ files: backup.privateFiles, paths: [] })
-        if (!hasNewerState) ledger.setDoubt('restored')
+        if (!hasNewerState) ledger.setGap('restored')
       })
       await this.#addRecords(backup)
       await new HistoryFile(this.#data).save(NO_HISTORY)
@@ -180,7 +180,7 @@ export class GroupBackups {
       const state = await this.#merged(
         group,
         self,
-        current ?? (await this.#folder.earlier(backup.group.id, this.#log))
+        current ?? (await this.#folder.archivedState(backup.group.id, this.#log))
       )
       await this.#folder.file.save({ ...state.state, isEntering: !wasInGroup || current?.isEntering })
       const store = this.#shareStore()
@@ -191,7 +191,7 @@ export class GroupBackups {
         removed.map(({ id }) => id)
       )
       await store.compact()
-      if (ended.length > 0) await this.#forgetGroupFolders(new Set(ended.map(({ id }) => id)))
+      if (ended.length > 0) await this.#invalidateGroupFolders(new Set(ended.map(({ id }) => id)))
       const folders = await this.#addGroupFolders(backup, shares, moved, addsShares)
       await this.#addFollows(backup, folders, moved, addsShares)
       if (!hasNewerState) await this.#addNameAndSearches(backup)
@@ -364,15 +364,13 @@ export class GroupBackups {
     }
   }
 
-  async #forgetGroupFolders(ids: ReadonlySet<string>): Promise<void> {
+  async #invalidateGroupFolders(ids: ReadonlySet<string>): Promise<void> {
     const [folders, follows] = [this.#folderFile(), this.#followFile()]
     await follows.save((await follows.load()).filter(({ groupFolder = '' }) => !ids.has(groupFolder)))
     await folders.save((await folders.load()).filter(({ id }) => !ids.has(id)))
   }
 
-  /**
-   * Restores the group folders. A folder whose directory is missing stays joined, so that the other members keep following it.
-   */
+  /** Restores the group folders. A folder whose directory is missing stays joined, so that the other members keep following it. */
   async #addGroupFolders(
     backup: Backup,
     shares: readonly SavedShare[],

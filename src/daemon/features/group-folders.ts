@@ -62,7 +62,7 @@ export function createGroupFolders(
   })
   links.onReceipt = (from, share, stored) => folders.onReceipt(from, share, stored)
   const onEvent = (event: NodeEvent): void => {
-    if (event.type === 'group:changed' || event.type === 'share:removed') folders.wake()
+    if (event.type === 'group:changed' || event.type === 'share:removed') folders.scheduleSync()
     if (event.type === 'follow:updated') receipts.onUpdated(event.follow)
     if (event.type === 'group-folders:changed') receipts.withdrawForgotten().catch(onError)
     if (event.type === 'peer:connected') receipts.withdrawForgotten(event.peerId).catch(onError)

@@ -84,9 +84,9 @@ export async function restoreFolder(
   try {
     const folder = new GroupStorage(dataFolder)
     // Complete a pending leave first, because completing it later would undo the restore.
-    if (folder.isLeaving()) await folder.settle(data, [], log)
+    if (folder.isLeaving()) await folder.completeSwitch(data, [], log)
     const restored = await (await new GroupBackups(dataFolder, log).plan(path, options)).apply()
-    await folder.settle(data, [], log)
+    await folder.completeSwitch(data, [], log)
     return restored
   } finally {
     await data.close()
@@ -130,8 +130,8 @@ export function createGroup(base: FeatureBase): Feature & { isChanging(): boolea
     host,
     protocols,
     privateKey,
-    onFound: () => log.warn(twin.message),
-    onGone: () => catalog.sync.announceAgain()
+    onTwinDetected: () => log.warn(twin.message),
+    onTwinLost: () => catalog.sync.announceAgain()
   })
   const backups = new GroupBackups(context.dataFolder, log)
   if (membership !== undefined)
@@ -156,16 +156,16 @@ export function createGroup(base: FeatureBase): Feature & { isChanging(): boolea
       addresses.some(text => {
         const address = parseAddress(text)
         const isOwn = peerOf(text) === self && !isCircuit(address)
-        return scopeOf(address) === 'public' && (!isOwn || network.reach.facts().test?.succeeded !== false)
+        return scopeOf(address) === 'public' && (!isOwn || network.reach.status().test?.succeeded !== false)
       }),
     rendezvous: () => settings.options().rendezvous ?? [],
     checkDht: async nodes => {
       await using dht = new DhtNode({ nodes: dhtNodes(nodes, settings.options()), onDebug: onError })
       await dht.check(stopped.signal)
     },
-    settleInternet: async () => await members?.settle(),
+    settleInternet: async () => await members?.syncDht(),
     clock: context.clock,
-    earlier: group => folder.earlier(group, log),
+    archivedState: group => folder.archivedState(group, log),
     probe: (trial, addresses, usesDht) => {
       const direct = addresses
         .map(parseAddress)

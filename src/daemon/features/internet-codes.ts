@@ -30,7 +30,7 @@ export class InternetCodes {
    * Opens a DHT announcer for a code. Use it only on a node that serves nothing else, because any peer that finds the topic can
    * connect.
    */
-  async openBoard(given: readonly string[] | undefined, signal: AbortSignal): Promise<CodeAnnouncer> {
+  async openAnnouncer(given: readonly string[] | undefined, signal: AbortSignal): Promise<CodeAnnouncer> {
     const nodes = [...(given ?? this.#setting())]
     const { upgrading } = this.#network.host.services
     const rendezvous = this.#rendezvous.use(new Rendezvous({ nodes, upgrading, onDebug: this.#onDebug }))
@@ -41,7 +41,7 @@ export class InternetCodes {
     }
   }
 
-  async meet(topic: Uint8Array, given: readonly string[] | undefined): Promise<CodeRendezvous> {
+  async openRendezvous(topic: Uint8Array, given: readonly string[] | undefined): Promise<CodeRendezvous> {
     // The key is deterministic per code, because a code is bound to its first receiver, which may resume after a restart.
     const seed = deriveKey(this.#context.privateKey.raw, `receiver ${Buffer.from(topic).toString('hex')}`)
     const host = await CodeHost.create({

@@ -35,7 +35,7 @@ export function ledgerStoreIn(
         throw diskError(error, 'write', inData(data, 'witnesses'))
       }
     },
-    releasedIn: folder => new JsonLedger(folder)
+    legacyLedgerIn: folder => new JsonLedger(folder)
   }
   return new SqliteLedgerStore(data, evidence, onCorrupt)
 }

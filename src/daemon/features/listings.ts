@@ -81,9 +81,9 @@ export function createListings(
       if (library === undefined || state === undefined || state === 'no-room') return undefined
       return { owner: base.offlineMember(peer), page: request => library.list(peer, request) }
     },
-    reach: ensureConnected,
+    connect: ensureConnected,
     request: (...request) => library.request(...request),
-    wholeList: (peer, options) => catalog.sync.browse(peer, options),
+    completeList: (peer, options) => catalog.sync.browse(peer, options),
     restrictedCids: base.restricted.listings.cids,
     isBlocked: cid => access.isBlocked(cid),
     nameOf,
@@ -113,14 +113,14 @@ export function createListings(
     folders: peerFolders,
     serves: (peer, cid, signal) => providers.has(peer, cid, signal),
     clock,
-    ofDownload: (id, uneditedOnly) => downloaded.entries(id, uneditedOnly),
-    ofGroupFolder: (id, isGuest) => grouped.entries(id, isGuest)
+    downloadEntries: (id, uneditedOnly) => downloaded.entries(id, uneditedOnly),
+    groupFolderEntries: (id, isGuest) => grouped.entries(id, isGuest)
   })
   const forgetChanged = (event: NodeEvent): void => {
-    if (event.type.startsWith('share:')) listings.forget(self)
+    if (event.type.startsWith('share:')) listings.invalidate(self)
     if (event.type === 'catalogue:changed')
-      for (const each of [listings, newFolders]) each.forget(event.provider)
-    else if (GROUP_FOLDER_EVENTS.has(event.type)) listings.forgetGroupFolders()
+      for (const each of [listings, newFolders]) each.invalidate(event.provider)
+    else if (GROUP_FOLDER_EVENTS.has(event.type)) listings.invalidateGroupFolders()
   }
   return {
     listings,
@@ -134,7 +134,7 @@ export function createListings(
       ...apiOf(newFolders),
       selectFiles: (selection, options) => listings.select(selection, options)
     },
-    on: { keptList: peer => listings.forget(peer) },
+    on: { keptList: peer => listings.invalidate(peer) },
     services: {
       work: [
         listings,

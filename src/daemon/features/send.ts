@@ -22,7 +22,7 @@ import { InternetCodes } from './internet-codes.ts'
 import { OutsideSends } from './outside-sends.ts'
 
 export function createSend(base: FeatureBase): Feature & { open: OpenSends } {
-  const { context, network, search, transfer, downloads, fetching, offers } = base
+  const { context, network, search, transfer, downloads, fetching, contentSources } = base
   const { finder } = search
   const { hashPool, holdings } = transfer
   const { view, dialer, contacts, links, protocols } = network
@@ -41,8 +41,8 @@ export function createSend(base: FeatureBase): Feature & { open: OpenSends } {
     nicknameOf,
     links: streams,
     web: webSendServer(() => lanAddress(view.addresses())),
-    openBoard: (nodes, signal) => internet.openBoard(nodes, signal),
-    isLocalOnly: () => isLocalOnly(network.reach.facts()),
+    openAnnouncer: (nodes, signal) => internet.openAnnouncer(nodes, signal),
+    isLocalOnly: () => isLocalOnly(network.reach.status()),
     scanner: new Scanner(),
     hasher: hashPool,
     cache: base.catalog.index,
@@ -56,7 +56,7 @@ export function createSend(base: FeatureBase): Feature & { open: OpenSends } {
     self,
     links: streams,
     sends,
-    meet: (topic, nodes) => internet.meet(topic, nodes),
+    openRendezvous: (topic, nodes) => internet.openRendezvous(topic, nodes),
     downloads,
     find: (cid, signal) => finder.find(cid, signal),
     neighbours: () => links.neighbours().length,
@@ -67,9 +67,9 @@ export function createSend(base: FeatureBase): Feature & { open: OpenSends } {
     mimeOf: mimeType,
     onError,
     contacts: () => contacts.list().length,
-    unreachedBootstrap: () => unreachedBootstrap(view.facts()),
+    unreachedBootstrap: () => unreachedBootstrap(view.status()),
     obstacle() {
-      const { obstacle } = network.reach.facts()
+      const { obstacle } = network.reach.status()
       if (obstacle === undefined) return undefined
       const check = contacts.list().length === 0 ? '' : '; otherwise check the code'
       const message = `the sender was not found, and ${obstacle.message}; ${obstacle.advice}${check}`
@@ -79,7 +79,7 @@ export function createSend(base: FeatureBase): Feature & { open: OpenSends } {
     random
   })
   const { incoming, protocol } = createIncomingOffers(base, receiving)
-  offers.add({ openRoots: () => sends.addresses, answer: text => sends.answer(text) })
+  contentSources.add({ openRoots: () => sends.addresses, respond: text => sends.hitFor(text) })
   const open = new OpenSends(() => context.events.emit({ type: 'sends:changed' }))
   return {
     open,
@@ -90,7 +90,7 @@ export function createSend(base: FeatureBase): Feature & { open: OpenSends } {
           request.to === undefined && outside.isNeededFor(request)
             ? outside.send(request, signal)
             : sends.send(request, { signal })
-        return open.follow(events, basename(request.paths[0] ?? ''), signal)
+        return open.track(events, basename(request.paths[0] ?? ''), signal)
       },
       get(request, options) {
         fetching.check(request)

@@ -15,9 +15,9 @@ export function serveRestricted({
   const { events, clock, log } = context
   const { host, access } = network
   const onError = (err: unknown): void => log.debug({ err }, 'restricted shares')
-  const responder = new ListingResponder({ library, budget: search.answerBudget, clock })
+  const responder = new ListingResponder({ library, budget: search.responseBudget, clock })
   streams.serve(
-    (...request) => responder.answer(...request),
+    (...request) => responder.respond(...request),
     peer => library.listing({ peer }, true)
   )
   const notices = new AudienceNotices({

@@ -26,7 +26,7 @@ import { PrivateLedger } from '../../node/share/privacy/private-ledger.ts'
 import { ShareList } from '../../node/share/share-list.ts'
 import type { SharePorts } from '../../node/share/share-ports.ts'
 import { containsReal } from '../../node/share/share-refusals.ts'
-import { problemsOf, sumsOf, withheldOf } from '../../node/share/share-summary.ts'
+import { problemsOf, shareTotals, withheldWarnings } from '../../node/share/share-summary.ts'
 import { Shares } from '../../node/share/shares.ts'
 import type { Core } from '../core/core.ts'
 import type { Feature } from '../core/feature.ts'
@@ -46,7 +46,14 @@ export interface ShareFeature extends Feature {
   folders: JsonFolderStore
 }
 
-export function createShares({ context, network, catalog, search, transfer, offers }: Core): ShareFeature {
+export function createShares({
+  context,
+  network,
+  catalog,
+  search,
+  transfer,
+  contentSources
+}: Core): ShareFeature {
   const { dataFolder, options, inData, events, clock, random, log, onCorrupt } = context
   const { holdings, hashPool } = transfer
   const { index, library } = catalog
@@ -101,13 +108,13 @@ export function createShares({ context, network, catalog, search, transfer, offe
     mimeOf: mimeType,
     allows: (audience, peer) => access.allows(audience, peer),
     nicknameOf: peer => network.links.nickname(peer) ?? catalog.sync.nickname(peer),
-    useLan: () => access.lan.use(),
+    useLan: () => access.lan.markUsed(),
     destinations,
     emit: event => {
       events.emit(event)
       catalog.sync.onSharesChanged()
     },
-    onScanned: () => search.records?.reconciled(),
+    onScanned: () => search.records?.onSharesScanned(),
     onCacheError: err => log.warn({ err }, 'hash cache error'),
     onError: err => log.error({ err }, 'shares')
   }
@@ -172,7 +179,7 @@ export function createShares({ context, network, catalog, search, transfer, offe
         { start: () => list.load([shares, reshares]), stop: () => shares.stop() }
       ],
       protocols: [shares.content, reshares].map(offer => ({
-        start: () => void offers.add(offer)
+        start: () => void contentSources.add(offer)
       })),
       work: [
         { start: () => list.start(), stop: () => shares.stop() },
@@ -180,10 +187,10 @@ export function createShares({ context, network, catalog, search, transfer, offe
       ],
       peers: [{ start: endUpgrade }]
     },
-    stats: () => ({ shares: sumsOf(shares.list()), tags: tagPorts.reader.counts.toJSON() }),
+    stats: () => ({ shares: shareTotals(shares.list()), tags: tagPorts.reader.counts.toJSON() }),
     warnings() {
       const all = shares.list()
-      return [...ledger.warnings(), ...shares.warnings(), ...problemsOf(all), ...withheldOf(all)]
+      return [...ledger.warnings(), ...shares.warnings(), ...problemsOf(all), ...withheldWarnings(all)]
     }
   }
 }

@@ -39,7 +39,7 @@ export function createThumbnails(
     clock
   })
   const service = {
-    start: () => search.library.serveThumbnails((...request) => thumbnails.answer(...request)),
+    start: () => search.library.serveThumbnails((...request) => thumbnails.respond(...request)),
     stop: () => {
       search.library.serveThumbnails(undefined)
       stopping.abort(stoppingError())

@@ -15,7 +15,7 @@ export function createValues({ context, network, shares }: FeatureBase): Feature
   const { self, options, privateKey, inData, clock, random, log, onCorrupt } = context
   const values = new Values({
     store: new JsonValueStore(inData('values.json'), { onCorrupt }),
-    onChanged: () => aggregates.forget()
+    onChanged: () => aggregates.invalidateCache()
   })
   const { host, protocols, links: neighbours } = network
   const links =
@@ -27,7 +27,7 @@ export function createValues({ context, network, shares }: FeatureBase): Feature
     neighbours,
     links,
     seal: new Ed25519Seal(privateKey),
-    figure: name => builtInSummary(name, () => shares.content.totals()) ?? values.figure(name),
+    summaryOf: name => builtInSummary(name, () => shares.content.totals()) ?? values.summaryOf(name),
     clock,
     random
   })

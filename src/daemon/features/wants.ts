@@ -72,7 +72,7 @@ export function createWants({
     for (const provider of catalog.sync.providers()) {
       if (cachedMatches.length === limit || catalog.store.count(provider) === 0) continue
       cachedMatches.push(
-        ...matchingEntries(catalog.store, query, { limit: limit - cachedMatches.length, provider }).offers
+        ...matchingEntries(catalog.store, query, { limit: limit - cachedMatches.length, provider }).matches
       )
       await yieldToOthers()
     }

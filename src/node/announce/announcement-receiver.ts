@@ -44,8 +44,9 @@ export interface AnnouncementReceiverInit {
   clock: Clock
   isBlocked?: ((provider: PeerKey) => boolean) | undefined
   /**
-   * Called first for every verified head. @param source - a peer that has the head's kept pages @returns false if the cache must
-   * ignore the head
+   * Called first for every verified head.
+   * @param source - a peer that has the head's kept pages
+   * @returns false if the cache must ignore the head
    */
   onVerified?: ((signed: SignedHead, from: PeerKey, source: PeerKey | undefined) => boolean) | undefined
   /** Reports the catalog's verdict on a head that it did not refuse. `forwarded`: whether the head is forwarded on the topic. */
@@ -73,7 +74,7 @@ export class AnnouncementReceiver {
     const { known, opener, clock, onVerdict } = this.#init
     let checks = 0
     for (const { envelope, hops, noPages, ageS } of heads) {
-      if (!opener.knows(envelope)) {
+      if (!opener.isCached(envelope)) {
         if (!this.#headRates.of(from, clock.now()).take(1, clock.now())) {
           this.counts.add('head-over-rate')
           continue

@@ -62,8 +62,8 @@ export interface PageReader {
 }
 
 /**
- * Reads the pages of `peer` that `reader` chooses. @returns the peer's head, if any, and whether the peer still had every chosen
- * page
+ * Reads the pages of `peer` that `reader` chooses.
+ * @returns the peer's head, if any, and whether the peer still had every chosen page
  * @throws NodeError in the same cases as `browse`
  */
 export async function readPages(
@@ -174,9 +174,7 @@ function requestFailed(peer: PeerKey, signal: AbortSignal, cause: unknown): unkn
   )
 }
 
-/**
- * Yields the entries at or inside `path`, or all entries if `path` is empty. @throws NodeError `not-found` if no entry matches
- */
+/** Yields the entries at or inside `path`, or all entries if `path` is empty. @throws NodeError `not-found` if no entry matches */
 export async function* below<E extends { path: string }>(
   path: string,
   entries: AsyncIterable<E>

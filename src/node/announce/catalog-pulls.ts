@@ -66,9 +66,7 @@ export class CatalogPulls {
   readonly #active = new Map<PeerKey, Promise<void>>()
   /** The number of pulls in flight to each source. */
   readonly #inFlight = new Map<PeerKey, number>()
-  /**
-   * The backoff state of providers whose pull failed. Pruned on every pump, so it never has more entries than there are heads.
-   */
+  /** The backoff state of providers whose pull failed. Pruned on every pump, so it never has more entries than there are heads. */
   readonly #backoffs = new Map<PeerKey, { tries: number; until: number }>()
   /** The running batches, by source. */
   readonly #batches = new Map<PeerKey, Promise<void>>()
@@ -92,8 +90,8 @@ export class CatalogPulls {
   }
 
   /**
-   * Schedules a check for wanted providers. @param provider - a provider whose backoff is cleared, because it has a new head or
-   * source
+   * Schedules a check for wanted providers.
+   * @param provider - a provider whose backoff is cleared, because it has a new head or source
    */
   wake(provider?: PeerKey): void {
     if (this.#signal.aborted) return
@@ -150,7 +148,7 @@ export class CatalogPulls {
       .take(MAX_EXAMINED)
       .filter(({ provider }) => known.head(provider)?.head.pageCount === 1)
     const queued = new Set<PeerKey>()
-    for (const [source, wants] of Map.groupBy(small, ({ tellers: sources }) => sources[0] as PeerKey)) {
+    for (const [source, wants] of Map.groupBy(small, ({ senders: sources }) => sources[0] as PeerKey)) {
       if (wants.length < MIN_BATCH) continue
       for (const { provider } of wants) queued.add(provider)
       if (this.#batches.has(source)) continue
@@ -221,7 +219,7 @@ export class CatalogPulls {
 
   async #pull(want: PendingPull): Promise<PullOutcome> {
     using limit = timeLimit(this.#init.clock, PULL_TIMEOUT_MS, this.#signal)
-    for (const source of want.tellers) {
+    for (const source of want.senders) {
       if (this.#isOutdated(want)) return 'outdated'
       if (this.#signal.aborted) return 'failed'
       if (this.#isBusy(source)) continue

@@ -39,7 +39,11 @@ export class CatalogResponder {
   }
 
   /** Yields the responses to one request, each as soon as the requester's rate limit allows. */
-  async *answer(from: PeerKey, request: CatalogMessage, signal: AbortSignal): AsyncGenerator<CatalogMessage> {
+  async *respond(
+    from: PeerKey,
+    request: CatalogMessage,
+    signal: AbortSignal
+  ): AsyncGenerator<CatalogMessage> {
     const others = 'kept' in request && request.kept ? this.#init.kept : this.#init.known
     switch (request.type) {
       case 'get-page-list':

@@ -12,9 +12,7 @@ import { MAX_HEADS_PER_FRAME } from '../../wire/limits.ts'
 import { DelayedTask } from '../timing/delayed-task.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 
-/**
- * The rate limit for pushing other providers' heads. Rare changes are pushed immediately; frequent changes are batched every 2 s.
- */
+/** The rate limit for pushing other providers' heads. Rare changes are pushed immediately; frequent changes are batched every 2 s. */
 const PUSH_RATE = { burst: 20, perSecond: 1 / 2 }
 /** The delay before a push, in ms, so that changes that arrive close together or by another route are batched. */
 const GATHER_MS = 50
@@ -76,17 +74,17 @@ export class HeadPushes {
   }
 
   /** Schedules a push after another node's head has changed. */
-  soon(): void {
+  pushSoon(): void {
     this.#scheduleWithin(GATHER_MS)
   }
 
   /** Schedules a push for a changed head whose pages are not cached yet. */
-  afterPull(): void {
+  pushAfterPull(): void {
     this.#scheduleWithin(PULL_MS)
   }
 
   /** Schedules a push for a changed head that is also forwarded on the topic. */
-  afterTopic(): void {
+  pushAfterTopic(): void {
     this.#scheduleWithin(TOPIC_MS)
   }
 
@@ -102,7 +100,7 @@ export class HeadPushes {
   }
 
   /** Pushes immediately, because this node's head has changed or a neighbour has joined. */
-  now(): void {
+  pushNow(): void {
     if (!this.#signal.aborted) this.#pushTask.within(0)
   }
 
@@ -111,9 +109,7 @@ export class HeadPushes {
     this.#states.delete(peer)
   }
 
-  /**
-   * Pushes this node's head to all neighbours. @returns for each neighbour, whether it received the head before `signal` aborted
-   */
+  /** Pushes this node's head to all neighbours. @returns for each neighbour, whether it received the head before `signal` aborted */
   pushOwn(signal: AbortSignal): Array<Promise<boolean>> {
     const { own, links, onError } = this.#init
     const envelope = own.current?.envelope
@@ -161,7 +157,7 @@ export class HeadPushes {
     } catch {
       // The neighbour is disconnecting or temporarily slow. The same heads are retried while it remains a neighbour.
       this.counts.add('failed')
-      this.soon()
+      this.pushSoon()
     } finally {
       state.busy = false
     }

@@ -43,16 +43,14 @@ export interface KeptListsInit extends KeptListsPorts {
   self: PeerKey
   /** The cache of the online providers. Pages that are already cached are not pulled again. */
   known: KnownCatalog
-  answers(): CatalogResponder
+  responder(): CatalogResponder
   opener: HeadOpener
   links: CatalogLinks
   clock: Clock
   onError(error: unknown): void
 }
 
-/**
- * A neighbour that keeps lists. `version` is the catalog version last pushed to it; undefined until the initial push is complete.
- */
+/** A neighbour that keeps lists. `version` is the catalog version last pushed to it; undefined until the initial push is complete. */
 interface Keeper {
   version: number | undefined
   isBusy: boolean
@@ -80,7 +78,7 @@ export class KeptLists {
     const { store, clock, onError } = init
     const catalog = new KeptCatalog({
       ...init,
-      hasRoom: entries => store.freeBytes() >= entries * ENTRY_BYTES
+      hasSpace: entries => store.freeBytes() >= entries * ENTRY_BYTES
     })
     this.catalog = catalog
     this.#init = init
@@ -161,7 +159,7 @@ export class KeptLists {
   onNeighbourLeft(peer: PeerKey): void {
     this.#keepers.delete(peer)
     this.#unrequested.delete(peer)
-    this.catalog.forgetTeller(peer)
+    this.catalog.removeSender(peer)
   }
 
   /** Resolves when a neighbour has all pages of this node's head, when no neighbour keeps lists, or when `signal` aborts. */
@@ -198,8 +196,8 @@ export class KeptLists {
       const isSame = known.head(provider)?.head.seq === seq
       pulled ??= new Set(known.wanted().map(each => each.provider))
       if (isSame && pulled.has(provider)) continue
-      const sources = isSame && known.hasAllOf(provider) ? [self] : want.tellers
-      if (sources.length > 0 && !skip?.(provider, sources)) yield { ...want, tellers: sources }
+      const sources = isSame && known.hasAllOf(provider) ? [self] : want.senders
+      if (sources.length > 0 && !skip?.(provider, sources)) yield { ...want, senders: sources }
     }
   }
 
@@ -208,17 +206,17 @@ export class KeptLists {
     message: CatalogMessage,
     signal: AbortSignal
   ): AsyncGenerator<CatalogMessage> {
-    const { self, links, answers } = this.#init
+    const { self, links, responder } = this.#init
     if (message.type !== 'get-pages' && message.type !== 'get-page-list') return
     using _limit = this.#init.limitHeapGrowth?.()
     const isCache = peer === self
     let isFirst = true
     for await (const response of isCache
-      ? answers().answer(self, message, signal)
+      ? responder().respond(self, message, signal)
       : links.request(peer, { ...message, kept: true }, signal)) {
       // The peer lacks the requested data. It advertises the head again once it has more pages.
       if (isFirst && (response.type === 'unknown' || (response.type === 'end' && !('single' in message))))
-        this.catalog.forgetTeller(peer, message.provider)
+        this.catalog.removeSender(peer, message.provider)
       isFirst = false
       yield response
       await yieldToOthers(undefined, { signal })

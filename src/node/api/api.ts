@@ -265,9 +265,7 @@ export interface ReplicasApi {
    * local paths and keys.
    */
   list(cid?: string, options?: { isOwner?: boolean }): Promise<Replicas>
-  /**
-   * Drops replicas and returns them. `target`: a cid, the PeerId of an author, or `all` for every replica stored for other nodes.
-   */
+  /** Drops replicas and returns them. `target`: a cid, the PeerId of an author, or `all` for every replica stored for other nodes. */
   drop(target: string): Promise<Replica[]>
   /** Stores replicas on other nodes of the content that would be lost when this node leaves permanently. */
   handOver(request: HandOverRequest, options: { signal: AbortSignal }): AsyncIterable<HandOverEvent>
@@ -446,9 +444,7 @@ export interface NodeApi {
   resume(id: string, options?: ResumeOptions): Promise<Download>
   /** Hides the finished downloads, and returns them. They stay shared, and can still be updated. */
   clearDownloads(): Promise<Download[]>
-  /**
-   * Cancels an unfinished download and deletes its part file. A finished download is removed from the list, but its file is kept.
-   */
+  /** Cancels an unfinished download and deletes its part file. A finished download is removed from the list, but its file is kept. */
   cancel(id: string): Promise<Download>
   uploads(): Upload[]
   /** Opens a local file, or starts fetching it. Throws NodeError if no source is found in time, or if the target is a folder. */

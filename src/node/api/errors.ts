@@ -98,7 +98,7 @@ export function hasFault(error: unknown, code: NodeFault['code']): error is Node
 }
 
 /** Whether an error is a temporary disk error, e.g. because the disk is full or unmounted. */
-export function isDiskPause(error: unknown): boolean {
+export function isTemporaryDiskError(error: unknown): boolean {
   return error instanceof NodeError && error.fault.code === 'disk' && error.fault.isLasting !== true
 }
 

@@ -110,8 +110,8 @@ export interface FollowRequest {
 
 export interface FollowsApi {
   /**
-   * Resolves when the follow is stored; the download continues in the background. @throws NodeError `bad-input`, `conflict` or
-   * `disk`
+   * Resolves when the follow is stored; the download continues in the background.
+   * @throws NodeError `bad-input`, `conflict` or `disk`
    */
   add(
     request: FollowRequest,

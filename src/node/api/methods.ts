@@ -57,8 +57,8 @@ export function methodOf(api: object, name: string): Implementation | undefined 
 }
 
 /**
- * Returns the methods of a service whose names appear in `NodeApi`. @param excluded - methods that only coincidentally have such
- * a name
+ * Returns the methods of a service whose names appear in `NodeApi`.
+ * @param excluded - methods that only coincidentally have such a name
  */
 export function apiOf<Service extends object, Other extends keyof Service = never>(
   service: Service,

@@ -6,9 +6,7 @@
 import { isIP } from 'node:net'
 import { badValue } from './errors.ts'
 
-/**
- * The default listen port. It is fixed so that it can be opened in a firewall, and so that a host name is enough to dial a node.
- */
+/** The default listen port. It is fixed so that it can be opened in a firewall, and so that a host name is enough to dial a node. */
 export const DEFAULT_PORT = 4801
 export const EXAMPLE_ADDRESS = `192.168.1.5:${DEFAULT_PORT}`
 

@@ -89,7 +89,7 @@ function localParents(request: DownloadRequest, tree: string, records: readonly 
 async function parentIn(folder: string, name: string, { files, destinations }: Ports): Promise<string> {
   for (let number = name.toLowerCase() === TRASH_FOLDER ? 2 : 1; ; number++) {
     const path = join(folder, number === 1 ? name : files.numberedName(name, number))
-    if ((await files.stat(path))?.isFolder !== false && !(await destinations.isFollowedPlace(path)))
+    if ((await files.stat(path))?.isFolder !== false && !(await destinations.isFollowedPath(path)))
       return path
   }
 }

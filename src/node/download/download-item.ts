@@ -74,9 +74,7 @@ export type RunState =
   /** `wait` is absent until the scheduler has considered the download. */
   | { status: 'waiting'; wait?: Wait }
   | { status: 'searching'; wait: Wait }
-  /**
-   * `turns`: the sources at which the download has a slot. `isBehindReader`: its sources serve another download's reader first.
-   */
+  /** `turns`: the sources at which the download has a slot. `isBehindReader`: its sources serve another download's reader first. */
   | { status: 'running'; turns: readonly PeerKey[]; isBehindReader: boolean }
   /** All files have arrived, and the result is being recorded. */
   | { status: 'finishing' }
@@ -236,7 +234,7 @@ export class DownloadItem {
     return this.#record.owner === 'reader' || this.#record.owner === 'preview'
   }
 
-  get isRead(): boolean {
+  get hasReaders(): boolean {
     return this.#readers.size > 0
   }
 
@@ -270,7 +268,7 @@ export class DownloadItem {
   get kind(): DownloadKind {
     const { code, isFolder, place } = this.#record
     if (this.isReplica) return 'replica'
-    if ((this.isForReaders && !this.isAbandoned) || this.isRead || code !== undefined) return 'urgent'
+    if ((this.isForReaders && !this.isAbandoned) || this.hasReaders || code !== undefined) return 'urgent'
     if (this.#isFollow) return 'follow'
     return (isFolder ?? place?.isFolder) && !this.#isSmall ? 'folder' : 'file'
   }
@@ -338,7 +336,7 @@ export class DownloadItem {
     const hasChanged =
       this.#record.isCleared === true || (this.#state.status === 'done' && this.#state.lack === 'missing')
     this.#record.isCleared = undefined
-    this.setLack(undefined)
+    this.setMissingState(undefined)
     return hasChanged
   }
 
@@ -348,9 +346,7 @@ export class DownloadItem {
       Object.assign(this.#record, { code, rendezvous, offer, sourcePolicy: sources, codeAt: now })
   }
 
-  /**
-   * Discards the code of a send that has ended. An unfinished download fails with `error`, and keeps its blocks for a new code.
-   */
+  /** Discards the code of a send that has ended. An unfinished download fails with `error`, and keeps its blocks for a new code. */
   async endSend(code: string, error: unknown): Promise<void> {
     // The sender of an offer stops when this node's disk is full, so the disk problem remains the cause.
     const cause = this.#record.offer !== undefined && this.isWaitingForDisk ? this.problem : undefined
@@ -483,14 +479,14 @@ export class DownloadItem {
    *
    * @returns whether the state changed
    */
-  setLack(lack: MissingState): boolean {
+  setMissingState(lack: MissingState): boolean {
     if (this.#state.status !== 'done' || this.#state.lack === lack) return false
     this.#setState({ ...this.#state, lack })
     return true
   }
 
   /** Registers a caller that waits for the download with a timeout, until the returned value is disposed. */
-  awaited(): Disposable {
+  addWaiter(): Disposable {
     this.#callers++
     return { [Symbol.dispose]: () => void this.#callers-- }
   }
@@ -570,10 +566,10 @@ export class DownloadItem {
   observe(connectionOf: ConnectionOf, now: number): PeerKey[] {
     const [run, { status }] = [this.#run, this.#state]
     if (run === undefined || (status !== 'searching' && status !== 'running')) return []
-    const recovered = this.#candidates.onAnswered(run.answering)
+    const recovered = this.#candidates.onResponded(run.responsivePeers)
     const expected = this.#candidates.promising(connectionOf)
     if (run.expect(expected, now)) void this.interrupt('a source has connected')
-    else if (run.isStarved(now)) {
+    else if (run.isStalled(now)) {
       this.#candidates.onMissed(expected, connectionOf, { wasSilent: !run.isRefused })
       run.expect([], now)
     }
@@ -589,7 +585,7 @@ export class DownloadItem {
    *
    * @returns the disk's id and the number of bytes written
    */
-  settleDisk(): Omit<DiskClaim, 'isPromised'> | undefined {
+  settleDisk(): Omit<DiskClaim, 'isReserved'> | undefined {
     const [claim, { size }] = [this.#disk, this.#record]
     if (claim === undefined || size === null) return undefined
     const bytes = Math.max(0, Math.min(claim.bytes, size - this.bytesDone))
@@ -597,7 +593,7 @@ export class DownloadItem {
     return { id: claim.id, bytes: claim.bytes - bytes }
   }
 
-  facts(connectionOf: ConnectionOf, now: number): DownloadSnapshot {
+  snapshot(connectionOf: ConnectionOf, now: number): DownloadSnapshot {
     const { id, account = '', position = 0, path, target } = this.#record
     const [state, run, job, { self }] = [this.#state, this.#run, this.job, this.#ports]
     const isActive = state.status === 'searching' || state.status === 'running'
@@ -620,11 +616,11 @@ export class DownloadItem {
             ? 'restarting'
             : 'ending',
       isListed: this.#listedBytes !== undefined || kind === 'follow',
-      hasSource: expected.length > 0 || job?.hasSource === true || (isRunning && !run?.isStarved(now)),
+      hasSource: expected.length > 0 || job?.hasSource === true || (isRunning && !run?.isStalled(now)),
       sources: (this.isAbandoned ? [] : used).filter(
         peer => peer !== self && connectionOf(peer) !== undefined
       ),
-      needsTurn: !(job?.isBusy || useful.includes(self)),
+      needsSlot: !(job?.isBusy || useful.includes(self)),
       turns: isRunning ? state.turns : [],
       // Many file systems are case-insensitive.
       path: this.isForReaders
@@ -634,8 +630,8 @@ export class DownloadItem {
             .toLowerCase(),
       disk: this.#disk,
       group: this.#candidates.key,
-      isAwaited: this.#callers > 0 || this.isForReaders || this.isRead,
-      startedAt: Math.max(this.#startedAt, job?.fedAt ?? -Infinity)
+      isAwaited: this.#callers > 0 || this.isForReaders || this.hasReaders,
+      startedAt: Math.max(this.#startedAt, job?.lastProgressAt ?? -Infinity)
     }
   }
 
@@ -644,7 +640,7 @@ export class DownloadItem {
    *
    * @returns the run that the caller must perform, if a new one begins
    */
-  obey(
+  applyDecision(
     decision: Decision,
     { kind, account, group, sources, hasSource }: DownloadSnapshot,
     { connectionOf, now, problem, isBehindReader }: DecisionContext
@@ -656,14 +652,14 @@ export class DownloadItem {
         this.#startedAt = now
     }
     if (decision.action === 'run') {
-      for (const peer of decision.turns) this.#run?.turns.add(peer)
-      if (this.#disk) this.#disk = { ...this.#disk, isPromised: true }
+      for (const peer of decision.turns) this.#run?.slots.add(peer)
+      if (this.#disk) this.#disk = { ...this.#disk, isReserved: true }
       this.#setState({ status: 'running', turns: decision.turns, isBehindReader })
     } else {
       const { action, reason } = decision
       // These peers have nothing more for this download, so a free slot at one of them must not restart it.
       if (reason === 'source-busy' && status === 'running' && action === 'wait') {
-        const used = [...(earlier?.turns ?? []), this.#ports.self]
+        const used = [...(earlier?.slots ?? []), this.#ports.self]
         this.#candidates.onMissed(
           used.filter(peer => !sources.includes(peer)),
           connectionOf
@@ -697,7 +693,7 @@ export class DownloadItem {
   }
 
   /** Waits for a run that is already ending, because its outcome must not be reported to a new request. */
-  async notEnding(): Promise<void> {
+  async waitForEndingRun(): Promise<void> {
     const run = this.#run
     if ((run?.job ?? run?.servingJob)?.isEnding || run?.job?.pool.isClosed) await run?.ended.promise
   }
@@ -714,7 +710,7 @@ export class DownloadItem {
     this.#listing ??= listed
     const onJobEnded = (): void => {
       this.#flags = this.flags
-      this.note({ bytesDone: this.bytesDone })
+      this.updateRecord({ bytesDone: this.bytesDone })
       this.#record.sources = this.sources.map(({ position: _, ...source }) => ({ ...source, rate: 0 }))
     }
     const finished = await run.fetch(
@@ -726,7 +722,7 @@ export class DownloadItem {
     return finished
   }
 
-  note(fields: DiscoveredFields): void {
+  updateRecord(fields: DiscoveredFields): void {
     const { isFolder, update, bytesDone } = this.#record
     Object.assign(this.#record, fields)
     // The directory of the earlier run was moved or deleted.
@@ -757,7 +753,7 @@ export class DownloadItem {
   }
 
   claimDisk(id: number, bytes: number): void {
-    this.#disk = { id, bytes, isPromised: false }
+    this.#disk = { id, bytes, isReserved: false }
   }
 
   onDiskFault(problem: Problem, pause: DiskPause, isAway: boolean): void {

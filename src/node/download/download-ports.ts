@@ -327,13 +327,9 @@ export interface PartFiles {
   openFolder(path: string, isPrivate?: boolean): Promise<{ path: string; isNew: boolean }>
   /** Makes the names in a folder durable, as far as the system can. Rejects only if the disk is not responding. */
   syncFolder(path: string): Promise<void>
-  /**
-   * Hashes an existing file of `size` bytes or, with `key`, its ciphertext. Rejects with the reason of `signal` if that aborts.
-   */
+  /** Hashes an existing file of `size` bytes or, with `key`, its ciphertext. Rejects with the reason of `signal` if that aborts. */
   manifestOf(path: string, size: number, signal: AbortSignal, key?: Uint8Array): Promise<Manifest | undefined>
-  /**
-   * Reads the bytes at a block's offset in an existing file. Returns fewer bytes if the file ends first, or if `into` is shorter.
-   */
+  /** Reads the bytes at a block's offset in an existing file. Returns fewer bytes if the file ends first, or if `into` is shorter. */
   readBlock(path: string, block: number, into?: Uint8Array): Promise<Uint8Array>
 }
 

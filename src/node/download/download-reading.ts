@@ -9,7 +9,7 @@ import { timeLimit } from '../timing/time-limit.ts'
 import { type BlockReader, type ReadOptions, servedManifest } from './content-reader.ts'
 import type { DownloadItem } from './download-item.ts'
 import type { DownloadStore, PartFiles } from './download-ports.ts'
-import { keptManifest } from './jobs/verified-blocks.ts'
+import { loadSavedManifest } from './jobs/verified-blocks.ts'
 import type { FetchedFile } from './sources/fetched-file.ts'
 import { diskFaultOf, failureOf } from './wait-for-download.ts'
 
@@ -137,7 +137,7 @@ export class DownloadReading implements BlockReader {
 
   #timedOut(what: string): NodeError {
     const { record, job } = this.#item
-    const problem = record.cid === this.#cid ? job?.trouble : undefined
+    const problem = record.cid === this.#cid ? job?.problem : undefined
     if (problem?.fault.code === 'bad-content') return problem
     if (!isQueued(this.#item))
       return new NodeError({
@@ -187,7 +187,7 @@ async function finishedManifest(
   { files, store, stopped }: ReadingPorts
 ): Promise<Manifest> {
   const manifest =
-    (await keptManifest(store, record, buildManifest)) ??
+    (await loadSavedManifest(store, record, buildManifest)) ??
     (await files.manifestOf(path, record.size ?? 0, stopped))
   if (manifest?.root === record.cid) return manifest
   throw new NodeError({ code: 'conflict', message: `${path} has changed since it was downloaded` })

@@ -138,9 +138,7 @@ export interface RecordFields extends FileTask {
   trash?: string | undefined
   /** Patterns that select files of a folder. */
   only?: string[]
-  /**
-   * Set if the download recovers a share's files from its followers. The files count as received privately only with `isPrivate`.
-   */
+  /** Set if the download recovers a share's files from its followers. The files count as received privately only with `isPrivate`. */
   recovery?: { share: string; isPrivate: boolean } | undefined
   /** The cids of the only files and subfolders to fetch. Not saved, because a recovery repeats its request. */
   selection?: ReadonlySet<string> | undefined

@@ -57,7 +57,7 @@ export class DownloadRequests {
   }
 
   /** Returns the download that a request starts, joins or reuses. */
-  async answer(given: DownloadRequest): Promise<RequestOutcome> {
+  async findOrCreate(given: DownloadRequest): Promise<RequestOutcome> {
     const request = given.update && !given.copy ? this.#withEarlierOptions(given) : given
     const find = async (): Promise<RequestOutcome> => {
       const destination = await freeDestination(request, this.#list.records(), this.#options)
@@ -65,7 +65,7 @@ export class DownloadRequests {
         this.#joinOrCreate(request, destination)
       )
     }
-    return await (request.target.place === undefined ? find() : this.#resolver.inTurn(request, find))
+    return await (request.target.place === undefined ? find() : this.#resolver.runExclusive(request, find))
   }
 
   async itemToRead(of: DownloadTarget): Promise<DownloadItem> {
@@ -74,7 +74,7 @@ export class DownloadRequests {
     const items = [...this.#list.items()].filter(
       ({ record, isListed }) => isListed && record.cid === of.cid && record.finish !== 'decrypt'
     )
-    await Promise.all(items.map(item => item.notEnding()))
+    await Promise.all(items.map(item => item.waitForEndingRun()))
     for (const item of items)
       if (item.record.state === 'done' && (await this.isIntact(item.record))) return item
     const item = items.find(({ job }) => job !== undefined) ?? items.find(it => it.record.state !== 'done')
@@ -132,8 +132,8 @@ export class DownloadRequests {
     if (request.copy !== undefined)
       for (const item of this.#list.at(destination.target)) await item.switchVersion(request)
     const { cid, place } = request.target
-    const isEarlierVersion = ({ record, isRead }: DownloadItem): boolean =>
-      isSameRemotePath(record.place, place) && !isRead && record.state !== 'done' && !record.update
+    const isEarlierVersion = ({ record, hasReaders }: DownloadItem): boolean =>
+      isSameRemotePath(record.place, place) && !hasReaders && record.state !== 'done' && !record.update
     const hasSameDestination = ({ record }: DownloadItem): boolean =>
       record.target === destination.target ||
       // A folder's directory is chosen only after its owner has responded.
@@ -147,7 +147,7 @@ export class DownloadRequests {
       hasSameDestination(item)
     const same = this.#list.items().filter(isSame)
     for (const item of [...same].reverse()) {
-      await item.notEnding()
+      await item.waitForEndingRun()
       if (!isSame(item) || !satisfiesRequest(item.record, request)) continue
       if (item.record.state !== 'done') {
         const needsEarlier = request.update && item.record.replaces === undefined

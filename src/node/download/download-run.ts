@@ -43,7 +43,7 @@ export class DownloadRun {
   /** Resolves when the run's outcome has been recorded. */
   readonly ended = Promise.withResolvers<void>()
   /** The sources at which this run has been granted a slot. */
-  readonly turns = new Set<PeerKey>()
+  readonly slots = new Set<PeerKey>()
   readonly #halt = new AbortController()
   #job: Job | undefined
   #servingJob: DownloadJob | FolderJob | undefined
@@ -81,12 +81,12 @@ export class DownloadRun {
   }
 
   /** The sources that have responded and are still available. */
-  get answering(): PeerKey[] {
+  get responsivePeers(): PeerKey[] {
     if (this.#job?.hasSource !== true) return []
     const delivering = this.#job.sources.filter(
       ({ state, bytes }) => state.status === 'active' || (bytes > 0 && !hasEnded(state))
     )
-    return [...this.#job.pool.heard(), ...delivering.map(({ peer }) => peer)]
+    return [...this.#job.pool.respondingPeers(), ...delivering.map(({ peer }) => peer)]
   }
 
   /** The sources at which the run has pending requests. */
@@ -94,9 +94,9 @@ export class DownloadRun {
     return this.#job?.sources.flatMap(({ peer, state }) => (state.status === 'active' ? peer : [])) ?? []
   }
 
-  isStarved(now: number): boolean {
+  isStalled(now: number): boolean {
     if (this.#job?.hasSource) return false
-    const silentMs = now - Math.max(this.#expectedAt, this.#job?.fedAt ?? -Infinity)
+    const silentMs = now - Math.max(this.#expectedAt, this.#job?.lastProgressAt ?? -Infinity)
     return silentMs >= STALL_MS || (silentMs >= REFUSED_STALL_MS && this.isRefused)
   }
 
@@ -110,7 +110,7 @@ export class DownloadRun {
     this.#expected = peers
     if (added.length === 0) return false
     const job = this.#job
-    const isIdle = job?.state === 'finding' && !job.hasSource && (this.hasLostSources || this.isStarved(now))
+    const isIdle = job?.state === 'finding' && !job.hasSource && (this.hasLostSources || this.isStalled(now))
     this.#expectedAt = now
     return isIdle && !job.sources.some(({ peer, state }) => added.includes(peer) && !hasEnded(state))
   }
@@ -168,7 +168,7 @@ export class DownloadRun {
     const root = await first?.run(ports, this.halted)
     if (root?.isFolder) {
       if (owner === 'reader' || owner === 'preview' || finish === 'decrypt') throw notAFileError(cid)
-      ports.progress.note({ isFolder: true })
+      ports.progress.updateRecord({ isFolder: true })
     } else if (root !== undefined) await ports.onListed(root.size ?? 0)
     if (record.isFolder) return new FolderJob(record, pool, ports)
     return new DownloadJob(record, pool, ports, {

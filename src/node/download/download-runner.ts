@@ -4,7 +4,7 @@
 
 import { dirname, join } from 'node:path'
 import { type Problem, problemOf } from '../../base/reasons.ts'
-import { isDiskPause, NodeError, stoppingError } from '../api/errors.ts'
+import { isTemporaryDiskError, NodeError, stoppingError } from '../api/errors.ts'
 import { BatchBarrier } from '../timing/batch-barrier.ts'
 import { DISK_CHECK_MS, DiskPause, diskAt } from './disk-pause.ts'
 import type { DownloadItem } from './download-item.ts'
@@ -33,7 +33,7 @@ export class DownloadRunner {
   readonly #arrivals: BatchBarrier
   readonly #working = new Set<Promise<unknown>>()
   /** Why the downloads folder cannot be used, while its disk is not mounted. */
-  folderAway: string | undefined
+  folderProblem: string | undefined
   /** Aborted unless the node is running. */
   stopped = AbortSignal.abort(stoppingError())
 
@@ -49,13 +49,13 @@ export class DownloadRunner {
 
   async start(stopped: AbortSignal): Promise<void> {
     this.stopped = stopped
-    this.folderAway = await this.#mountProblem(this.#options.folder)
+    this.folderProblem = await this.#mountProblem(this.#options.folder)
     this.scheduling.start(stopped)
     this.every(POLL_MS, () => this.scheduling.poll())
     this.every(POLL_MS, () => this.scheduling.measureDisks())
     this.every(POLL_MS, () => this.#retryMounts())
     this.every(POLL_MS, async () => {
-      if (await this.#resolver.poll(stopped)) await this.scheduling.soon()
+      if (await this.#resolver.poll(stopped)) await this.scheduling.scheduleSoon()
     })
     this.every(DISK_CHECK_MS, () => this.#retryDisks())
     // Reports throttled progress, and state changes that depend on the queue.
@@ -99,7 +99,7 @@ export class DownloadRunner {
         onError?.(error)
       })
     })
-    this.scheduling.now()
+    this.scheduling.scheduleNow()
   }
 
   async #removeParts({ id, copy = id, target, path, isFolder }: DownloadRecord): Promise<void> {
@@ -124,7 +124,7 @@ export class DownloadRunner {
         (await this.#options.files.stat(record.target)) === undefined
       const finished = await item.fetch(run, await this.#portsFor(item, run))
       if (isNew) finished.result.updated = undefined
-      void this.scheduling.soon()
+      void this.scheduling.scheduleSoon()
       await this.#joinBatch(item)
       await finishDownload(item, finished, this.#options, run.halted)
       this.track(this.#list.prune(record))
@@ -139,16 +139,14 @@ export class DownloadRunner {
       item.wait?.reason === 'source-busy' && record.bytesDone === before && record.path === null
     if (!wasListing) await this.#list.save(item)
     item.onRunEnded()
-    void this.scheduling.soon()
+    void this.scheduling.scheduleSoon()
   }
 
-  /**
-   * Batches small downloads, so that recording and resharing them share disk writes. The next downloads start in the meantime.
-   */
+  /** Batches small downloads, so that recording and resharing them share disk writes. The next downloads start in the meantime. */
   async #joinBatch(item: DownloadItem): Promise<void> {
     const mayGroup = ({ isSmall, kind }: DownloadItem): boolean => isSmall && kind === 'file'
     if (!mayGroup(item)) return
-    await this.scheduling.soon()
+    await this.scheduling.scheduleSoon()
     await this.#arrivals.join(
       this.#list.inOrder().some(other => other.state.status === 'running' && mayGroup(other))
     )
@@ -173,7 +171,8 @@ export class DownloadRunner {
     const found = place?.isFolder ? await this.#options.remotePaths?.keptFolder?.(place) : undefined
     const kept = found?.tree.cid === cid ? found : undefined
     if (kept !== undefined) item.expectFiles(kept.files)
-    if (kept !== undefined && size === null && !names && !only) item.note({ isFolder: true, size: kept.size })
+    if (kept !== undefined && size === null && !names && !only)
+      item.updateRecord({ isFolder: true, size: kept.size })
     return {
       ...this.#options,
       ...ports,
@@ -210,7 +209,7 @@ export class DownloadRunner {
 
   async #onFailure(item: DownloadItem, { halted }: DownloadRun, error: unknown): Promise<void> {
     if (halted.aborted) return
-    if (!isDiskPause(error)) return item.fail(error)
+    if (!isTemporaryDiskError(error)) return item.fail(error)
     const pause = await DiskPause.begin(item.record, item.diskFaults + 1, this.#options)
     const isAway = 'isAway' in (error as NodeError).fault
     const problem = (!isAway && (await this.#movedFolderProblem(item.record))) || problemOf(error)
@@ -245,19 +244,19 @@ export class DownloadRunner {
         state.pause.isDataDiskFreed(await dataDisk)
       if (isOver && item.state === state) item.reopen()
     }
-    if (dataDisk !== undefined) this.scheduling.now()
+    if (dataDisk !== undefined) this.scheduling.scheduleNow()
   }
 
   /** Resumes the downloads whose disk is mounted again. */
   async #retryMounts(): Promise<void> {
-    if (this.folderAway !== undefined) this.folderAway = await this.#mountProblem(this.#options.folder)
+    if (this.folderProblem !== undefined) this.folderProblem = await this.#mountProblem(this.#options.folder)
     for (const item of this.#list.items()) {
       const { state, record } = item
       if (state.status !== 'disk-fault' || !state.isAway) continue
       const isMounted = (await this.#mountProblem(record.target)) === undefined
       if (isMounted && item.state === state) item.reopen()
     }
-    void this.scheduling.soon()
+    void this.scheduling.scheduleSoon()
   }
 
   #mountProblem(path: string): Promise<string | undefined> {

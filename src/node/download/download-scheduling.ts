@@ -12,7 +12,7 @@ import type { DownloadRun } from './download-run.ts'
 import type { JobPorts } from './job-ports.ts'
 import { DiskSpace } from './scheduling/disk-space.ts'
 import { type Permissions, RequestGate } from './scheduling/request-gate.ts'
-import { FRONT_LENGTH, type Schedule, schedule } from './scheduling/scheduler.ts'
+import { MAX_PREFETCHED_LISTINGS, type Schedule, schedule } from './scheduling/scheduler.ts'
 import type { DiskClaim, DownloadSnapshot } from './scheduling/scheduler-types.ts'
 import type { ConnectionOf } from './sources/source-candidates.ts'
 import { ENOUGH_SOURCES } from './sources/swarm-runner.ts'
@@ -25,7 +25,7 @@ const LOOKUPS_PER_POLL = 500
  */
 const RUNNING_LOOKUP_MS = 10_000
 
-type SchedulerPorts = Pick<JobPorts, 'onListed' | 'reserve' | 'requester' | 'hasTurn' | 'expected'>
+type SchedulerPorts = Pick<JobPorts, 'onListed' | 'reserve' | 'requester' | 'hasSlot' | 'expected'>
 
 export class DownloadScheduling {
   readonly #list: DownloadList
@@ -63,7 +63,7 @@ export class DownloadScheduling {
   }
 
   /** Reschedules immediately. Considers only the front of the queue, so that a long queue is cheap to advance. */
-  now(): void {
+  scheduleNow(): void {
     this.#decideFront(this.#list.inOrder())
   }
 
@@ -78,10 +78,10 @@ export class DownloadScheduling {
   }
 
   /** Reschedules once for all the changes made in the current event-loop tick. */
-  soon(): Promise<void> {
+  scheduleSoon(): Promise<void> {
     this.#next ??= new Promise<void>(resolve => setImmediate(resolve)).then(() => {
       this.#next = undefined
-      this.now()
+      this.scheduleNow()
     })
     return this.#next
   }
@@ -122,21 +122,21 @@ export class DownloadScheduling {
       isAbandoned: () => item.isAbandoned,
       mayRun: () => {
         // The download has just found a source.
-        if (item.state.status === 'searching') void this.soon()
+        if (item.state.status === 'searching') void this.scheduleSoon()
         return item.state.status === 'running' && !item.isAbandoned
       },
-      hasTurn: peer =>
+      hasSlot: peer =>
         ('turns' in item.state && item.state.turns.includes(peer)) ||
         this.#schedule?.isFree(peer, item.kind) === true,
       isSmall: () => item.isSmall,
-      onRequestedAll: () => void (item.kind === 'folder' && this.soon())
+      onRequestedAll: () => void (item.kind === 'folder' && this.scheduleSoon())
     }
     const admit = async (): Promise<void> => {
-      await this.soon()
+      await this.scheduleSoon()
       halted.throwIfAborted()
     }
     return {
-      hasTurn: permissions.hasTurn,
+      hasSlot: permissions.hasSlot,
       requester: wake => this.#gate.requester(permissions, wake),
       expected: () => item.candidates.promising(this.#connections()),
       onListed: async (bytes, files) => {
@@ -159,8 +159,8 @@ export class DownloadScheduling {
         const { wait } = item
         if (wait === undefined || item.run !== undefined) return true
         const ahead = counts.get(wait.line) ?? 0
-        if (ahead < FRONT_LENGTH) counts.set(wait.line, ahead + 1)
-        return ahead < FRONT_LENGTH || item.isRead
+        if (ahead < MAX_PREFETCHED_LISTINGS) counts.set(wait.line, ahead + 1)
+        return ahead < MAX_PREFETCHED_LISTINGS || item.hasReaders
       })
     )
   }
@@ -173,7 +173,7 @@ export class DownloadScheduling {
     const recovered = scheduled.flatMap(item => item.observe(connectionOf, now))
     if (recovered.length > 0) for (const item of this.#list.items()) item.onRecovered(recovered)
     for (const item of scheduled) this.settleDisk(item)
-    const downloads = scheduled.map(item => item.facts(connectionOf, now))
+    const downloads = scheduled.map(item => item.snapshot(connectionOf, now))
     this.#schedule = schedule({ downloads, freeBytes: this.#disks.freeBytes, servedAt: this.#servedAt }, now)
     const behindReaders = this.#gate.behindReaders()
     let hasGranted = false
@@ -189,7 +189,7 @@ export class DownloadScheduling {
         'reason' in decision && decision.reason === 'disk'
           ? (item.wait?.problem ?? this.#lackOfSpace(item, snapshot, downloads))
           : undefined
-      const run = item.obey(decision, snapshot, {
+      const run = item.applyDecision(decision, snapshot, {
         connectionOf,
         now,
         problem,
@@ -245,7 +245,7 @@ export class DownloadScheduling {
 }
 
 function lacksSources({ run }: DownloadItem): boolean {
-  return new Set(run?.answering).size < ENOUGH_SOURCES
+  return new Set(run?.responsivePeers).size < ENOUGH_SOURCES
 }
 
 function directoryOf({ record: { isFolder, path, target } }: DownloadItem): string {

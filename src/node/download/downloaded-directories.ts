@@ -193,7 +193,7 @@ export class DownloadedDirectories {
 }
 
 /** Returns the subfolders that a downloaded directory is known to contain. */
-export async function partsOf(outer: DownloadedDirectory): Promise<DownloadedDirectory[]> {
+export async function subdirectoriesOf(outer: DownloadedDirectory): Promise<DownloadedDirectory[]> {
   const tree = outer.isSelection ? undefined : await outer.contents()
   return Array.from(tree?.folders ?? [], ([local, folder]) => subdirectoryOf(outer, local, folder))
 }
@@ -242,7 +242,7 @@ async function siblingSubdirectories(
     tree = tree?.folders.get(name)
     parent = subdirectoryOf(parent, name, tree)
   }
-  return isListed ? await partsOf(parent) : [subdirectoryOf(parent, basename(target), undefined)]
+  return isListed ? await subdirectoriesOf(parent) : [subdirectoryOf(parent, basename(target), undefined)]
 }
 
 function subdirectoryOf(

@@ -24,7 +24,7 @@ import { IdleReaderTimeout } from './idle-reader-timeout.ts'
 import { DownloadJob } from './jobs/download-job.ts'
 import { FolderJob } from './jobs/folder-job.ts'
 import { followConflictError } from './owners.ts'
-import { keepOrigin } from './placing/local-copies.ts'
+import { recordOrigin } from './placing/local-copies.ts'
 import { RemotePathResolver } from './remote-path-resolver.ts'
 import { servedFrom } from './sources/fetched-file.ts'
 import type { FollowedDownloads, PieceLog } from './sources/piece-log.ts'
@@ -77,7 +77,7 @@ export class Downloads implements BlockSource, FollowedDownloads {
   }
 
   async *get(request: DownloadRequest, options: { signal: AbortSignal }): AsyncGenerator<GetEvent> {
-    const { item, isReused } = await this.#requests.answer(request)
+    const { item, isReused } = await this.#requests.findOrCreate(request)
     const { timeoutMs = DEFAULT_TIMEOUT_MS } = request
     try {
       for await (const event of this.#waitFor(item, options.signal, timeoutMs))
@@ -97,7 +97,7 @@ export class Downloads implements BlockSource, FollowedDownloads {
    * @returns the download's id
    */
   async add(request: DownloadRequest): Promise<string> {
-    const { item } = await this.#requests.answer(request)
+    const { item } = await this.#requests.findOrCreate(request)
     this.#runner.scheduling.onRequested(item)
     return item.record.id
   }
@@ -113,7 +113,7 @@ export class Downloads implements BlockSource, FollowedDownloads {
   }
 
   async *#waitFor(item: DownloadItem, signal: AbortSignal, timeoutMs?: number): AsyncGenerator<GetEvent> {
-    using _awaited = timeoutMs === undefined ? undefined : item.awaited()
+    using _awaited = timeoutMs === undefined ? undefined : item.addWaiter()
     if (item.state.status === 'waiting') this.#runner.scheduling.onRequested(item)
     yield* waitFor(item, this.#list.viewOf(item), {
       timeoutMs,
@@ -131,7 +131,7 @@ export class Downloads implements BlockSource, FollowedDownloads {
   /** Whether a download is waiting, has a disk fault, or has received nothing from its sources for `ms`. */
   isStalled(id: string, ms: number): boolean {
     const status = this.#list.find(id)?.state.status
-    return status === 'waiting' || status === 'disk-fault' || this.starvedMs(id) >= ms
+    return status === 'waiting' || status === 'disk-fault' || this.stalledMs(id) >= ms
   }
 
   /** Whether a download is paused, or only waits for large files and can afford to be interrupted. */
@@ -141,9 +141,9 @@ export class Downloads implements BlockSource, FollowedDownloads {
   }
 
   /** Returns how long a running download has received nothing from its sources, in ms; 0 if it is not running. */
-  starvedMs(id: string): number {
+  stalledMs(id: string): number {
     const job = this.#list.find(id)?.job
-    return job === undefined || job.isEnding ? 0 : this.#options.clock.steadyNow() - job.fedAt
+    return job === undefined || job.isEnding ? 0 : this.#options.clock.steadyNow() - job.lastProgressAt
   }
 
   /** Returns the records of the listed downloads whose destination is `target`. */
@@ -168,7 +168,7 @@ export class Downloads implements BlockSource, FollowedDownloads {
    *
    * @throws NodeError `not-found`
    */
-  written(id: string): { record: Readonly<DownloadRecord>; copy: LocalCopy | undefined } {
+  finishedDownload(id: string): { record: Readonly<DownloadRecord>; copy: LocalCopy | undefined } {
     const { record, isListed } = this.#list.item(id)
     if (!isListed || record.state !== 'done' || record.path === null)
       throw new NodeError({ code: 'not-found', message: `download ${id} has not finished` })
@@ -197,16 +197,16 @@ export class Downloads implements BlockSource, FollowedDownloads {
       options.id === undefined
         ? (folder ?? (await this.#requests.itemToRead(of)))
         : this.#list.item(options.id)
-    this.#idleReaders.onBack(item)
+    this.#idleReaders.cancelTimers(item)
     if (item.isForReaders) item.resumeForReader()
     const { stopped } = this.#runner
     const opening = DownloadReading.open(
       item,
       of.cid,
-      { files, store, clock, stopped, onClose: () => this.#idleReaders.onLeft(item) },
+      { files, store, clock, stopped, onClose: () => this.#idleReaders.onReaderClosed(item) },
       { ...options, timeoutMs: options.timeoutMs ?? DEFAULT_TIMEOUT_MS }
     )
-    this.#runner.scheduling.now()
+    this.#runner.scheduling.scheduleNow()
     return await opening
   }
 
@@ -218,8 +218,8 @@ export class Downloads implements BlockSource, FollowedDownloads {
   }
 
   warnings(): Warning[] {
-    if (this.#runner.folderAway === undefined) return []
-    return [{ reason: 'downloads-on-hold', message: `downloads are on hold: ${this.#runner.folderAway}` }]
+    if (this.#runner.folderProblem === undefined) return []
+    return [{ reason: 'downloads-on-hold', message: `downloads are on hold: ${this.#runner.folderProblem}` }]
   }
 
   /** Returns the downloads that recover a share's files from its followers. */
@@ -232,9 +232,7 @@ export class Downloads implements BlockSource, FollowedDownloads {
     return this.#list.records().filter(({ code }) => code !== undefined)
   }
 
-  /**
-   * Discards the code of a send that has ended. An unfinished download fails with `error`, and keeps its blocks for a new code.
-   */
+  /** Discards the code of a send that has ended. An unfinished download fails with `error`, and keeps its blocks for a new code. */
   async endSend(id: string, code: string, error: NodeError): Promise<void> {
     const item = this.#list.find(id)
     if (item?.record.code !== code) return
@@ -278,7 +276,7 @@ export class Downloads implements BlockSource, FollowedDownloads {
       const isMissing = (await files.lstat(path ?? target)) === undefined
       const isChecked = !isMissing && isFolder && placed.totals(copy).files <= MAX_RECHECKED_FILES
       const isIncomplete = isChecked && !(await this.#requests.isIntact(item.record))
-      if (item.setLack(isMissing ? 'missing' : isIncomplete ? 'incomplete' : undefined))
+      if (item.setMissingState(isMissing ? 'missing' : isIncomplete ? 'incomplete' : undefined))
         this.#list.report(item)
     }
     for (const item of this.#list.items())
@@ -319,7 +317,7 @@ export class Downloads implements BlockSource, FollowedDownloads {
     const item = this.#unfinished(id)
     if (first) this.#list.moveToFront(item, among)
     item.resume()
-    this.#runner.scheduling.now()
+    this.#runner.scheduling.scheduleNow()
     this.#list.report(item)
     await this.#options.store.save(item.record)
     return this.#render(item)
@@ -335,7 +333,7 @@ export class Downloads implements BlockSource, FollowedDownloads {
     const partial = state !== 'done' && item.record.place ? this.#options.placed.copy(copy ?? id) : undefined
     this.#list.dropUnused([copy])
     try {
-      if (partial?.isFolder && item.record.bytesDone > 0) keepOrigin(partial, this.#options)
+      if (partial?.isFolder && item.record.bytesDone > 0) recordOrigin(partial, this.#options)
     } catch (error) {
       // The cancellation succeeds even if a full disk prevents recording the origin.
       this.#options.onError?.(error)

@@ -36,7 +36,7 @@ interface AuthorList {
   author: PeerKey
   namesakes: Namesake[]
   /** The entries of `namesakes` that may be the update's target. */
-  meant: Namesake[]
+  candidates: Namesake[]
 }
 
 /**
@@ -127,13 +127,14 @@ function classifyByList(
   { target, isOnly }: { target: DownloadTarget; isOnly: boolean },
   placed: PlacedIndex
 ): Verdict {
-  const { namesakes, meant } = list
-  if (meant.length === 0) return 'unknown'
+  const { namesakes, candidates } = list
+  if (candidates.length === 0) return 'unknown'
   const paths = pathsOf(record, list, placed)
   // Equal identities were matched earlier, so if both have an identity, they belong to different shares.
-  const isCertain = isUnique(meant) && (record.identity === undefined || identityOf(target) === undefined)
+  const isCertain =
+    isUnique(candidates) && (record.identity === undefined || identityOf(target) === undefined)
   if (paths === undefined) return isOnly && namesakes.length === 1 && isCertain ? 'same' : 'unknown'
-  if (!meant.some(({ path }) => paths.includes(path))) return 'other'
+  if (!candidates.some(({ path }) => paths.includes(path))) return 'other'
   return isCertain && paths.length === 1 ? 'same' : 'unknown'
 }
 
@@ -178,8 +179,8 @@ async function listOf(
   }
   for (let attempt = 0; ; attempt++) {
     const namesakes = await namesakesAt(author, within, request)
-    const meant = namesakes.filter(isTarget)
-    if (meant.length > 0 || attempt === RELIST_DELAYS_MS.length) return { author, namesakes, meant }
+    const candidates = namesakes.filter(isTarget)
+    if (candidates.length > 0 || attempt === RELIST_DELAYS_MS.length) return { author, namesakes, candidates }
     await sleep(clock, RELIST_DELAYS_MS[attempt] as number)
   }
 }

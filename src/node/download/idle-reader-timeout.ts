@@ -25,12 +25,12 @@ export class IdleReaderTimeout {
   }
 
   /** Called when a reader closes. Starts the timers if it was the last reader. */
-  onLeft(item: DownloadItem): void {
-    this.onBack(item)
-    if (item.isRead || !item.isForReaders) return
+  onReaderClosed(item: DownloadItem): void {
+    this.cancelTimers(item)
+    if (item.hasReaders || !item.isForReaders) return
     const end = (): void => {
       this.#timers.delete(item)
-      if (!item.isRead && item.isForReaders && item.record.state !== 'done') this.#onEnd(item)
+      if (!item.hasReaders && item.isForReaders && item.record.state !== 'done') this.#onEnd(item)
     }
     const { timers } = this.#clock
     this.#timers.set(item, [
@@ -39,12 +39,12 @@ export class IdleReaderTimeout {
     ])
   }
 
-  onBack(item: DownloadItem): void {
+  cancelTimers(item: DownloadItem): void {
     for (const cancel of this.#timers.get(item) ?? []) cancel()
     this.#timers.delete(item)
   }
 
   stop(): void {
-    for (const item of this.#timers.keys()) this.onBack(item)
+    for (const item of this.#timers.keys()) this.cancelTimers(item)
   }
 }

@@ -47,11 +47,11 @@ export interface DownloadAdmission {
 }
 
 export interface JobPorts extends SourcePorts, DownloadAdmission {
-  progress: { note(fields: DiscoveredFields): void }
+  progress: { updateRecord(fields: DiscoveredFields): void }
   candidates: Pick<SourceCandidates, 'holders' | 'mayHave'>
   /** Returns the connected peers that may have some of the content. */
   expected(): readonly PeerKey[]
-  hasTurn(peer: PeerKey): boolean
+  hasSlot(peer: PeerKey): boolean
   /** The listing cached by an earlier run. */
   listed: ListingCache
   /** Finds a block of local public content by its sha2-256. The bytes are not verified. */
@@ -83,7 +83,7 @@ export async function localPorts(
   const ports = { ...options, files: { ...options.files, manifestOf }, earlier }
   const open = (folder?: string, isNew?: boolean): LocalCopy => {
     const opened = openCopy(record, ports, folder, isNew)
-    options.progress.note({ copy: opened.id })
+    options.progress.updateRecord({ copy: opened.id })
     return opened
   }
   const planFolder = async ({ path, isNew, listing }: PlannedFolder): Promise<Placement> => {

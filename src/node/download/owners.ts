@@ -32,10 +32,10 @@ export async function freeDestination(
   if (request.offer !== undefined) return await unusedDestination(request.target.cid, named, records, ports)
   const own = request.output === undefined ? await separateFolder(request, named, records, ports) : named
   const destination = request.update && !request.parents ? earlierFolder(request, own, records) : own
-  if (!(await ports.destinations.isFollowedPlace(destination.target))) return destination
+  if (!(await ports.destinations.isFollowedPath(destination.target))) return destination
   const replaces = request.update || request.onExists === 'overwrite'
   for (const target of numberedPaths(destination.target, ports.files)) {
-    if (await ports.destinations.isFollowedPlace(target)) continue
+    if (await ports.destinations.isFollowedPath(target)) continue
     const isEarlier = records.some(record => record.target === target && record.name === destination.name)
     if (!isEarlier && (await ports.files.lstat(target)) !== undefined) continue
     if (replaces && !isEarlier) break
@@ -55,7 +55,7 @@ async function unusedDestination(
   { files, destinations }: Ports
 ): Promise<Destination> {
   const isUsable = async (target: string): Promise<boolean> => {
-    if (await destinations.isFollowedPlace(target)) return false
+    if (await destinations.isFollowedPath(target)) return false
     const atTarget = records.filter(record => record.target === target)
     if (atTarget.at(-1)?.cid === cid) return true
     return atTarget.every(({ state }) => state === 'done') && (await files.lstat(target)) === undefined
@@ -99,9 +99,7 @@ export function followConflictError(path: string, alternative = 'choose another 
   })
 }
 
-/**
- * If an update repeats the `output` of a folder's first download, returns that folder itself instead of a new folder inside it.
- */
+/** If an update repeats the `output` of a folder's first download, returns that folder itself instead of a new folder inside it. */
 function earlierFolder(
   { output }: DownloadRequest,
   destination: Destination,

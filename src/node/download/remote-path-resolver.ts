@@ -32,7 +32,7 @@ export class RemotePathResolver {
     this.#options = options
   }
 
-  inTurn<T>(request: DownloadRequest, work: () => Promise<T>): Promise<T> {
+  runExclusive<T>(request: DownloadRequest, work: () => Promise<T>): Promise<T> {
     const { name, cid } = request.target
     const [top = name ?? cid] = request.parents ? parentsOf(request) : []
     return this.#names.run(this.#options.files.safeName(top).toLowerCase(), work)
@@ -69,7 +69,7 @@ export class RemotePathResolver {
       .filter(item =>
         item.isUnresolved
           ? item.state.status === 'waiting'
-          : item.job?.state === 'finding' && now - item.job.fedAt >= FRESH_MS && this.#isDue(item)
+          : item.job?.state === 'finding' && now - item.job.lastProgressAt >= FRESH_MS && this.#isDue(item)
       )
     const byOwner = Map.groupBy(waiting, ({ record }) => (record.place as RemotePath).peer)
     await Promise.all(
@@ -116,9 +116,7 @@ export class RemotePathResolver {
     }
   }
 
-  /**
-   * Switches a download to the resolved version. Saved files are kept, but a single file's part file is useless and is deleted.
-   */
+  /** Switches a download to the resolved version. Saved files are kept, but a single file's part file is useless and is deleted. */
   async #adopt(item: DownloadItem, target: DownloadTarget): Promise<void> {
     const { files, store, finder } = this.#options
     const { record } = item
@@ -134,7 +132,7 @@ export class RemotePathResolver {
       parents: record.tree !== undefined,
       names: record.names
     }
-    await this.inTurn(request, async () => {
+    await this.runExclusive(request, async () => {
       if (record.place?.isDefault && (item.isUnresolved || target.place?.isFolder))
         item.adoptDestination(await freeDestination(request, this.#list.records(), this.#options))
       item.adoptVersion(target, known)
@@ -145,7 +143,7 @@ export class RemotePathResolver {
   #isDue(item: DownloadItem): boolean {
     const { place, owner, update } = item.record
     // An update was validated against its version, and a reader has already read part of its version, so neither may switch.
-    if (place === undefined || owner !== 'user' || update !== undefined || item.isRead) return false
+    if (place === undefined || owner !== 'user' || update !== undefined || item.hasReaders) return false
     return this.#isConnected(place.peer) && this.#ageOf(item) >= FRESH_MS
   }
 

@@ -21,8 +21,8 @@ import {
   type DownloadedDirectoryPorts,
   entryName,
   type FolderContents,
-  partsOf,
   type SourceFolder,
+  subdirectoriesOf,
   subfolderOf
 } from './downloaded-directories.ts'
 
@@ -130,7 +130,7 @@ class Separation {
     const tree = (await wanted.contents()) ?? (await here.findLast(other => isOwn(wanted, other))?.contents())
     if (tree === undefined || tree.folders.size === 0) return []
     const parts: DownloadedDirectory[][] = []
-    for (const other of here) parts.push(await partsOf(other))
+    for (const other of here) parts.push(await subdirectoriesOf(other))
     const neighbours = byPlainName(target, [...below, ...parts.flat()])
     const subfolders = Array.from(tree.folders.values(), folder => ({
       folder,
@@ -159,8 +159,7 @@ class Separation {
   ): Promise<Choice | undefined> {
     const { destinations } = this.#ports
     const isPlain = target === context.plain
-    if (!isPlain && (context.isTaken(target) || (await destinations.isFollowedPlace(target))))
-      return undefined
+    if (!isPlain && (context.isTaken(target) || (await destinations.isFollowedPath(target)))) return undefined
     // Anyone can forge a link that names a folder, so a link must not be redirected into a share.
     if (!isPlain && wanted.place === undefined && (await destinations.overlapsShare(target))) return undefined
     const choice = await this.#inspect(target, context)
@@ -241,9 +240,7 @@ function byPlainName(
   return groups
 }
 
-/**
- * Whether two folders of the same name belong in one directory, such as two copies of an album, or two collections of one artist.
- */
+/** Whether two folders of the same name belong in one directory, such as two copies of an album, or two collections of one artist. */
 async function areRelated(wanted: SourceFolder, other: DownloadedDirectory): Promise<boolean> {
   const theirs = await other.contents()
   const ours = theirs && (await wanted.contents())

@@ -32,7 +32,7 @@ export async function* waitFor(
       seen = item.changes.count
       const isWaiting =
         item.job?.pool.awaitsPath === true && clock.steadyNow() - since >= UNDIALABLE_TIMEOUT_MS
-      const waiting = isWaiting ? `${item.job?.trouble.message}; retrying until the timeout` : undefined
+      const waiting = isWaiting ? `${item.job?.problem.message}; retrying until the timeout` : undefined
       yield { type: 'progress', ...view.render(), ...(waiting !== undefined && { waiting }) }
       await Promise.race([item.ended, sleep(clock, view.progressMs)])
     } else if (timeoutMs === undefined || (stalledSince(item) === Infinity && item.run === undefined))
@@ -43,7 +43,7 @@ export async function* waitFor(
     }
     if (timeoutMs === undefined) continue
     const effectiveTimeoutMs =
-      item.job?.pool.isCutOff === true ? Math.min(timeoutMs, UNDIALABLE_TIMEOUT_MS) : timeoutMs
+      item.job?.pool.isUnreachable === true ? Math.min(timeoutMs, UNDIALABLE_TIMEOUT_MS) : timeoutMs
     const stuck = stallError(
       item,
       view,
@@ -76,7 +76,7 @@ export function diskFaultOf({ problem }: DownloadItem): NodeError {
  */
 function stalledSince({ isUnresolved, job, state, wait, hasSearched }: DownloadItem): number {
   if (isUnresolved) return -Infinity
-  if (state.status === 'searching' || state.status === 'running') return job?.fedAt ?? Infinity
+  if (state.status === 'searching' || state.status === 'running') return job?.lastProgressAt ?? Infinity
   return wait?.reason === 'no-source' && (hasSearched || wait.peers.length > 0) ? wait.since : Infinity
 }
 
@@ -93,5 +93,5 @@ function stallError(item: DownloadItem, view: DownloadView, hasTimedOut: boolean
     const message = `${view.render().waitingFor?.[0]?.nickname || record.place?.peer} cannot be reached`
     return new NodeError({ code: 'unreachable', reason: 'peer-unreachable', message })
   }
-  return job?.trouble ?? noSource(record.name, 'unreachable', undefined)
+  return job?.problem ?? noSource(record.name, 'unreachable', undefined)
 }

@@ -244,7 +244,7 @@ async function verifiedRows(
       rows.push(newRow(path + posix.sep, path))
       continue
     }
-    const found = await inspectPath(join(saved.path, path), { isAny: true }, ports, signal).catch(
+    const found = await inspectPath(join(saved.path, path), { hashesAnySize: true }, ports, signal).catch(
       ports.onError
     )
     if (typeof found !== 'object' || found.content === undefined) return []

@@ -51,7 +51,7 @@ export class FollowedCopy implements CopyObserver {
   checkAt = 0
   /** Whether every file has been checked since the node started. */
   isChecked = false
-  readonly onNews: () => void
+  readonly onBackgroundCheck: () => void
   readonly backup: TreeBackup
   readonly versions: KeptVersions
   /** The number of kept files beyond those listed in `differences`. */
@@ -70,16 +70,16 @@ export class FollowedCopy implements CopyObserver {
   #conflictCopies: string[] = []
   #needsRun = false
 
-  constructor(saved: SavedFollow, ports: CopyPorts, onNews: () => void) {
+  constructor(saved: SavedFollow, ports: CopyPorts, onBackgroundCheck: () => void) {
     this.#saved = saved
     this.#ports = ports
-    this.onNews = onNews
+    this.onBackgroundCheck = onBackgroundCheck
     this.backup = new TreeBackup(saved, ports)
     this.versions = new KeptVersions(saved, ports, () => this.#copy())
   }
 
   /** Whether an update to this version would have nothing to do. */
-  has({ root, unreadable }: SignedVersion): boolean {
+  isUpToDate({ root, unreadable }: SignedVersion): boolean {
     const copy = this.#copy()
     if (copy?.cid !== root || !copy.hasFinished || this.#needsRun) return false
     const isSame = copy.follow?.cid === root && String(copy.follow.marks) === String(unreadable)
@@ -122,8 +122,9 @@ export class FollowedCopy implements CopyObserver {
   }
 
   /**
-   * Prepares the local copy. Must be called before each update. @param isDeclined - whether the user has declined the update's
-   * deletions @returns the id of the local copy
+   * Prepares the local copy. Must be called before each update.
+   * @param isDeclined - whether the user has declined the update's deletions
+   * @returns the id of the local copy
    */
   async prepare(version: SignedVersion, isDeclined: boolean, signal: AbortSignal): Promise<string> {
     const { placed } = this.#ports
@@ -192,11 +193,11 @@ export class FollowedCopy implements CopyObserver {
       this.isChecked = true
       this.checkAt = endedAt + Math.max(MIN_CHECK_INTERVAL_MS, CHECK_INTERVAL_FACTOR * (endedAt - startedAt))
     }
-    this.list()
+    this.refreshDifferences()
   }
 
   /** Reads the differences from the index. */
-  list(): void {
+  refreshDifferences(): void {
     const { placed } = this.#ports
     const copy = this.#copy()
     if (copy === undefined) return
@@ -278,7 +279,7 @@ export class FollowedCopy implements CopyObserver {
       ...(row.wanted === null ? { dropped: [row.source] } : { rows: [next] }),
       isDurable: true
     })
-    this.list()
+    this.refreshDifferences()
     this.#monitor?.changed([row.path])
   }
 
@@ -294,8 +295,8 @@ export class FollowedCopy implements CopyObserver {
       if (old === undefined || (await files.trash.add(copy.root, path, old)))
         placed.write(copy.id, { dropped: [row.source] })
     }
-    this.list()
-    this.onNews()
+    this.refreshDifferences()
+    this.onBackgroundCheck()
   }
 
   async #prepareTrash({ root }: LocalCopy, path: string): Promise<OldFile | undefined> {

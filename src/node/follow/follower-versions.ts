@@ -40,7 +40,7 @@ export async function fetchFollowerVersions(
   const listCids = async (): Promise<string[] | undefined> => {
     const cids: string[] = []
     for (let keptPage = 1; keptPage <= MAX_PAGES; keptPage++) {
-      const page = await links.ask(peer, { ...request, keptPage }, limit.signal)
+      const page = await links.request(peer, { ...request, keptPage }, limit.signal)
       if (page.type === 'newer') return undefined
       if (page.type !== 'kept') break
       cids.push(...page.cids)
@@ -50,7 +50,7 @@ export async function fetchFollowerVersions(
   }
   const found: FollowerVersion[] = []
   for (let count = 0; count <= MAX_FORGOTTEN_VERSIONS; count++) {
-    const response = await links.ask(peer, request, limit.signal)
+    const response = await links.request(peer, request, limit.signal)
     if (response.type !== 'newer') break
     const opened = await seal.open(response.envelope)
     const version = opened?.signer === self ? decodeVersion(opened.payload) : undefined

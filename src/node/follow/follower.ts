@@ -6,7 +6,7 @@ import { backoffMs } from '../../base/backoff.ts'
 import type { PeerKey } from '../../base/ports.ts'
 import { reasonOf, withReason } from '../../base/reasons.ts'
 import type { Download, Follow } from '../api/api.ts'
-import { isDiskPause, NodeError } from '../api/errors.ts'
+import { isTemporaryDiskError, NodeError } from '../api/errors.ts'
 import type { Downloads } from '../download/downloads.ts'
 import { NeedsConfirmation } from '../download/placing/deletion-guard.ts'
 import type { ProviderFinder } from '../download/sources/provider-finder.ts'
@@ -33,9 +33,9 @@ const MAX_PEERS = 8
 export interface FollowerPorts extends WatchPorts, Pick<LoopGuardPorts, 'loops'>, Omit<CopyPorts, 'onError'> {
   downloads: Pick<
     Downloads,
-    'add' | 'watch' | 'isStalled' | 'isHeldUp' | 'starvedMs' | 'recordsAt' | 'cancelUnfinished'
+    'add' | 'watch' | 'isStalled' | 'isHeldUp' | 'stalledMs' | 'recordsAt' | 'cancelUnfinished'
   >
-  finder: Pick<ProviderFinder, 'name' | 'known'>
+  finder: Pick<ProviderFinder, 'addHints' | 'known'>
   nicknameOf(peer: PeerKey): string | undefined
   onUpdated(follow: Follow): void
 }
@@ -95,7 +95,8 @@ export class Follower {
 
   /**
    * Applies the user's answer to the pending confirmation request. A confirmation applies only to the version that the user was
-   * asked about. @throws NodeError `conflict`
+   * asked about.
+   * @throws NodeError `conflict`
    */
   answer(choice: Choice): void {
     if (this.#pendingConfirmation() === undefined)
@@ -156,7 +157,7 @@ export class Follower {
     if (this.watch.obstacle === 'other-network' || this.#download?.state === 'paused') return 'paused'
     if (this.#pendingConfirmation() !== undefined) return 'needs-confirmation'
     if (this.#download !== undefined) return 'updating'
-    if (isDiskPause(this.#failure?.error)) return 'paused'
+    if (isTemporaryDiskError(this.#failure?.error)) return 'paused'
     if (this.#failure !== undefined) return 'failed'
     const { latest } = this.watch
     if (latest === undefined) return 'waiting'
@@ -264,12 +265,12 @@ export class Follower {
     this.copy.versions.onVersion(version)
     saved.mark = historyPointOf(version)
     // Apply a new version before checking, because checking all files takes longer than most updates.
-    if (this.copy.has(version) || saved.applied === version.root) await this.copy.check(signal)
-    if (!this.copy.has(version) || this.#hasUnfinishedUpdate()) {
+    if (this.copy.isUpToDate(version) || saved.applied === version.root) await this.copy.check(signal)
+    if (!this.copy.isUpToDate(version) || this.#hasUnfinishedUpdate()) {
       this.#currentVersion = undefined
       if (!(await this.#update(version, signal))) return
       isUpdated = true
-      if (saved.applied === undefined && this.copy.has(version)) {
+      if (saved.applied === undefined && this.copy.isUpToDate(version)) {
         saved.applied = version.root
         if (!(await this.#checkUnlessOutdated(version, signal))) return
       } else await this.copy.check(signal)
@@ -278,7 +279,7 @@ export class Follower {
     this.#earlierConfirmation = undefined
     this.#answer = undefined
     // Local files changed during the update.
-    if (!this.copy.has(version) || !this.copy.isChecked)
+    if (!this.copy.isUpToDate(version) || !this.copy.isChecked)
       return void this.#ports.clock.timers.after(STALL_CHECK_MS, () => this.#changes.notify())
     this.#currentVersion = version
     this.watch.reportKept(this.copy.versions.lostFiles().length)
@@ -298,8 +299,8 @@ export class Follower {
   }
 
   /**
-   * Runs the first check, which examines and reshares every file, and aborts it if a newer version arrives. @returns false if
-   * there is a newer version
+   * Runs the first check, which examines and reshares every file, and aborts it if a newer version arrives.
+   * @returns false if there is a newer version
    */
   async #checkUnlessOutdated({ root }: SignedVersion, signal: AbortSignal): Promise<boolean> {
     if (this.watch.latest?.root !== root) return false
@@ -337,7 +338,7 @@ export class Follower {
     // Save first, so that an older version is not applied over this one after a crash.
     await save()
     if (outdated.signal.aborted) return false
-    finder.name(root, [this.watch.source ?? signer, signer])
+    finder.addHints(root, [this.watch.source ?? signer, signer])
     const id = await downloads.add({
       target: { cid: root, name: saved.name, restricted, from: signer, folder: { share, path } },
       destination: { name: saved.name, target: saved.path },
@@ -363,7 +364,7 @@ export class Follower {
     )
     try {
       for await (const event of downloads.watch(id, AbortSignal.any([signal, outdated.signal]))) {
-        if (event.state === 'paused' && this.#download?.state !== 'paused') this.copy.list()
+        if (event.state === 'paused' && this.#download?.state !== 'paused') this.copy.refreshDifferences()
         this.#download = event
         if (event.type === 'done') this.#onApplied(event)
         else this.#report()
@@ -375,12 +376,12 @@ export class Follower {
     } finally {
       this.#download = undefined
       this.#isStalled = false
-      if (!signal.aborted) this.copy.list()
+      if (!signal.aborted) this.copy.refreshDifferences()
     }
   }
 
   #checkStall(id: string): void {
-    const isStalled = this.#ports.downloads.starvedMs(id) >= SHOWN_STALL_MS
+    const isStalled = this.#ports.downloads.stalledMs(id) >= SHOWN_STALL_MS
     if (isStalled === this.#isStalled) return
     this.#isStalled = isStalled
     this.#report()

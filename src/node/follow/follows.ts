@@ -120,7 +120,7 @@ export class Follows implements FollowsApi {
    * Returns the requested version if this node may forward it: this node must serve its folder publicly, and the author must not
    * have withdrawn it.
    */
-  forwarded({ author, folder }: VersionRequest): SignedVersion | undefined {
+  forwardableVersion({ author, folder }: VersionRequest): SignedVersion | undefined {
     const { self, holdings } = this.#ports
     for (const { watch } of this.#followers.values()) {
       const { latest, obstacle } = watch
@@ -141,13 +141,13 @@ export class Follows implements FollowsApi {
   }
 
   /** Responds to an author's request for its own folder. */
-  async answerAuthor(request: VersionRequest, signal: AbortSignal): Promise<VersionResponse | KeptPage> {
+  async respondToAuthor(request: VersionRequest, signal: AbortSignal): Promise<VersionResponse | KeptPage> {
     const { author, folder } = request
     const follower = this.#followers.values().find(({ watch: { latest, exclusion, obstacle } }) => {
       const isActive = exclusion === undefined && obstacle !== 'other-network'
       return isActive && latest?.signer === author && 'share' in folder && isSameFolder(folder, latest)
     })
-    return (await follower?.copy.versions.answer(request, signal)) ?? { type: 'no-newer', reason: 'unknown' }
+    return (await follower?.copy.versions.respond(request, signal)) ?? { type: 'no-newer', reason: 'unknown' }
   }
 
   async add(request: FollowRequest, options: Partial<AskOptions> = {}): Promise<Follow> {
@@ -184,7 +184,7 @@ export class Follows implements FollowsApi {
     return await this.#changes.run('all', () => this.#add(saved))
   }
 
-  ofGroupFolders(): Array<MemberFollow & { id: string }> {
+  memberFollows(): Array<MemberFollow & { id: string }> {
     return [...this.#followers.values()].flatMap(({ saved: { groupFolder, folder, ...saved } }) =>
       groupFolder === undefined || folder === undefined ? [] : { ...saved, groupFolder, share: folder.share }
     )
@@ -363,8 +363,8 @@ export class Follows implements FollowsApi {
   }
 
   /**
-   * Returns the existing follow that is identical to `next`, if any. @throws NodeError `conflict` when another follow's folder
-   * overlaps its path
+   * Returns the existing follow that is identical to `next`, if any.
+   * @throws NodeError `conflict` when another follow's folder overlaps its path
    */
   async #findIdentical(next: SavedFollow): Promise<Follower | undefined> {
     const real = await this.#ports.destinations.realPath(next.path)

@@ -14,8 +14,8 @@ const REQUEST_TIMEOUT_MS = 3_000
 type Ports = Pick<WatchPorts, 'links' | 'seal' | 'clock' | 'onError'>
 
 /**
- * Returns the folder's id, or undefined if the peer cannot identify it now or is itself a follower. @throws NodeError `bad-input`
- * when several folders match
+ * Returns the folder's id, or undefined if the peer cannot identify it now or is itself a follower.
+ * @throws NodeError `bad-input` when several folders match
  */
 export async function identifyFolder(
   author: PeerKey,
@@ -45,7 +45,7 @@ async function requestFolderId(
 ): Promise<FolderId | 'ambiguous' | undefined> {
   using limit = timeLimit(clock, REQUEST_TIMEOUT_MS, signal)
   const request = { author, folder, after: 0, wait: false, maxUnreadable: MAX_UNREADABLE_PATHS }
-  const response = await links.ask(author, request, limit.signal)
+  const response = await links.request(author, request, limit.signal)
   if (response.type === 'no-newer' && response.reason === 'ambiguous') return 'ambiguous'
   const opened = response.type === 'newer' ? await seal.open(response.envelope) : undefined
   if (opened?.signer !== author) return undefined

@@ -9,7 +9,7 @@ import {
   type VersionRequest,
   type VersionResponse
 } from '../../wire/follow-message.ts'
-import { factsOf } from '../download/placing/local-changes.ts'
+import { writtenFileMetadata } from '../download/placing/local-changes.ts'
 import { type DiskPorts, inspectPath, isIntact } from '../download/placing/on-disk.ts'
 import type { Holdings } from '../holdings/holdings.ts'
 import type { FolderStore, HeldFile } from '../holdings/ports.ts'
@@ -57,9 +57,7 @@ export class KeptVersions {
     this.#applying = version
   }
 
-  /**
-   * Retains the current version. Must be called before applying a version that does not descend from it. @throws NodeError `disk`
-   */
+  /** Retains the current version. Must be called before applying a version that does not descend from it. @throws NodeError `disk` */
   async onForgotten(): Promise<void> {
     const { folders, placed } = this.#ports
     const [copy, listed, { forgotten = [] }] = [this.#copy(), this.#indexedVersion(), this.#saved]
@@ -81,7 +79,7 @@ export class KeptVersions {
   }
 
   /** Responds to the author with the oldest version after `after`, or with a page of that version's locally available cids. */
-  async answer(
+  async respond(
     { after, keptPage }: VersionRequest,
     signal: AbortSignal
   ): Promise<VersionResponse | KeptPage> {
@@ -121,7 +119,8 @@ export class KeptVersions {
         if (isFolderRow(row) || !signed.has(row.written?.cid ?? '')) return
         const path = join(copy.root, savedPathOf(row))
         const found = await inspectPath(path, row, this.#ports, signal).catch(error => void onError?.(error))
-        const file = isIntact(found, row.written) && factsOf(path, found.content, found.facts.stamp)
+        const file =
+          isIntact(found, row.written) && writtenFileMetadata(path, found.content, found.stats.stamp)
         if (file) files.push({ cid: file.written.cid, file })
       }
     )

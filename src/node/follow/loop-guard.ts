@@ -15,7 +15,7 @@ const SAMPLED_CONFLICTS = 100
 const NUMBER = / \(\d+\)/g
 
 export interface LoopGuardPorts {
-  loops: Pick<Loops, 'trace' | 'servedAround'>
+  loops: Pick<Loops, 'trace' | 'servedRootsAbove'>
   placed: PlacedIndex
   clock: Clock
   /** Saves the follow, and resolves once it is durable. */
@@ -65,7 +65,7 @@ export class LoopGuard {
     }
     // A trace omits other restricted follows, so it cannot rule out a loop for a restricted follow.
     if (trace === 'none' && !restricted) return undefined
-    const roots = await this.#ports.loops.servedAround(path)
+    const roots = await this.#ports.loops.servedRootsAbove(path)
     const before = this.#echoes
     this.#echoes = new Set(this.#findEchoes(roots ?? []))
     if (loop === 'echo')

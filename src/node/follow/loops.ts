@@ -38,9 +38,7 @@ export interface LoopPorts extends Pick<WatchPorts, 'links' | 'clock' | 'onError
   realPath(path: string): Promise<string>
 }
 
-/**
- * The result of a trace. `incomplete`: some node did not report its sources. `unreachable`: the author itself did not respond.
- */
+/** The result of a trace. `incomplete`: some node did not report its sources. `unreachable`: the author itself did not respond. */
 export type LoopTrace = 'loop' | 'none' | 'incomplete' | 'unreachable'
 
 export function followLoop(name: string): NodeError {
@@ -57,7 +55,7 @@ export class Loops {
   }
 
   /** Responds to a trace request with the folder's upstream follows. A restricted follow is revealed only to its own author. */
-  async answer(folder: FolderId, requester: PeerKey): Promise<VersionResponse> {
+  async respond(folder: FolderId, requester: PeerKey): Promise<VersionResponse> {
     const isAllowed = this.#ports.shares.folders.folderFor(requester, folder) !== undefined
     const feeds = (isAllowed ? await this.#feedsOf(folder) : [])
       .filter(({ from, isRestricted }) => !isRestricted || from.author === requester)
@@ -101,7 +99,7 @@ export class Loops {
   }
 
   /** Records that a follower has requested a folder of this node. */
-  onAsked({ share, path }: FolderId, root: string | undefined): void {
+  onRequested({ share, path }: FolderId, root: string | undefined): void {
     const key = `${share}/${path}`
     const roots = this.#served.get(key)?.roots ?? new Map<string, true>()
     if (root !== undefined) setMostRecent(roots, root, true, MAX_SERVED_ROOTS)
@@ -113,7 +111,7 @@ export class Loops {
    * Returns the recently served root cids of this node's followed folders that contain `path`. Undefined if no peer follows any
    * files at that path.
    */
-  async servedAround(path: string): Promise<string[] | undefined> {
+  async servedRootsAbove(path: string): Promise<string[] | undefined> {
     const { realPath, clock } = this.#ports
     const real = await realPath(path)
     const followed = [...this.#served.values()].flatMap(({ folder, askedAt, roots }) => {
@@ -126,14 +124,14 @@ export class Loops {
   async #requestUpstream(
     { author, ...folder }: AuthorFolder,
     signal: AbortSignal
-  ): ReturnType<LoopPorts['links']['ask']> {
+  ): ReturnType<LoopPorts['links']['request']> {
     const { self, links } = this.#ports
     if (author === self) {
       const folders = (await this.#feedsOf(folder)).map(({ from }) => from)
       return { type: 'no-newer', reason: 'current', upstream: { folders, isComplete: true } }
     }
     using limit = timeLimit(this.#ports.clock, REQUEST_TIMEOUT_MS, signal)
-    return await links.ask(
+    return await links.request(
       author,
       { author, folder, after: Number.MAX_SAFE_INTEGER, wait: false, trace: true },
       limit.signal

@@ -40,7 +40,7 @@ export class OwnHistory {
 
   /** Stores and returns the history for version `seq` of a share. Calls must not overlap. @throws NodeError `disk` */
   async record(id: string, state: string | undefined, seq: number): Promise<HistoryPoint[]> {
-    const known = await this.of(id)
+    const known = await this.get(id)
     if (state !== undefined && known.state === state) return known.runs
     const run =
       (known.runs.length > 0 && this.#runs.get(id)) ||
@@ -53,12 +53,12 @@ export class OwnHistory {
 
   /** @throws NodeError `disk` */
   async rewrite(id: string, change: (runs: HistoryPoint[]) => HistoryPoint[]): Promise<void> {
-    const { path, runs } = await this.of(id)
+    const { path, runs } = await this.get(id)
     await this.#store({ id, path, runs: change(runs) })
     this.#runs.delete(id)
   }
 
-  async of(id: string): Promise<ShareHistory> {
+  async get(id: string): Promise<ShareHistory> {
     const path = this.#ports.pathOf(id)
     const { firstRunSeq, shares } = await this.#load()
     const known = shares.find(share => share.id === id)

@@ -41,11 +41,11 @@ export interface OwnVersionPorts {
   seal: HeadSeal
   /** Stores the last sequence number, which all folders share. `save` is durable. */
   seqStore: { load(): Promise<number>; save(seq: number): Promise<void> }
-  history: Pick<OwnHistory, 'record' | 'of' | 'rewrite'>
+  history: Pick<OwnHistory, 'record' | 'get' | 'rewrite'>
   /** Returns a version of a folder that this node follows and may forward. */
-  forwarded(request: VersionRequest): SignedVersion | undefined
+  forwardableVersion(request: VersionRequest): SignedVersion | undefined
   /** Called when a peer in a folder's audience has requested the folder. */
-  onAsked?(folder: SharedFolder): void
+  onRequested?(folder: SharedFolder): void
   /** Whether versions of the share are temporarily withheld. */
   isDelayed?(share: string): boolean
   safeName(name: string): string
@@ -67,7 +67,7 @@ export class OwnVersions {
     this.#ports = ports
   }
 
-  async answer(request: VersionRequest, requester: PeerKey, signal: AbortSignal): Promise<VersionResponse> {
+  async respond(request: VersionRequest, requester: PeerKey, signal: AbortSignal): Promise<VersionResponse> {
     try {
       return await this.#longPoll(request, requester, signal)
     } catch (error) {
@@ -79,12 +79,12 @@ export class OwnVersions {
 
   /** Whether a version that this node has signed is missing from its history. */
   async hasForgotten(version: FolderVersion): Promise<boolean> {
-    const { runs } = await this.#signing.run('all', () => this.#ports.history.of(version.share))
+    const { runs } = await this.#signing.run('all', () => this.#ports.history.get(version.share))
     return !continuesHistory({ history: runs }, historyPointOf(version))
   }
 
   /** Clears the share's history, so that followers treat its next version as a restore. @throws NodeError `disk` */
-  forget(share: string): Promise<void> {
+  clearHistory(share: string): Promise<void> {
     return this.#rewrite(share, () => [])
   }
 
@@ -92,7 +92,7 @@ export class OwnVersions {
    * Adds a lost version back to the history once all its files are recovered, so that followers apply deletions again. @throws
    * NodeError `disk`
    */
-  remember(version: FolderVersion): Promise<void> {
+  restoreToHistory(version: FolderVersion): Promise<void> {
     return this.#rewrite(version.share, runs => [...runs, ...(version.history ?? [historyPointOf(version)])])
   }
 
@@ -120,21 +120,21 @@ export class OwnVersions {
   }
 
   async #respondNow(request: VersionRequest, requester: PeerKey): Promise<VersionResponse> {
-    const { self, shares, forwarded } = this.#ports
+    const { self, shares, forwardableVersion } = this.#ports
     // Sign serially, so that sequence numbers follow the order in which the folder was read.
     const version = await this.#signing.run('all', async () => {
       const { author, folder } = request
       const id =
         'share' in folder ? folder : author === self ? shares.findFolder(requester, folder) : 'unknown'
       const own = author === self && typeof id !== 'string' ? shares.folderFor(requester, id) : undefined
-      if (own !== undefined) this.#ports.onAsked?.(own)
+      if (own !== undefined) this.#ports.onRequested?.(own)
       if (author === self && typeof id !== 'string' && this.#ports.isDelayed?.(id.share)) return 'unavailable'
       if (own !== undefined)
         return (
           (await this.#versionOf(own, shares.folderFor(requester, { ...own, path: '' }), request.held)) ??
           'unavailable'
         )
-      return forwarded(request) ?? (typeof id === 'string' ? id : 'unknown')
+      return forwardableVersion(request) ?? (typeof id === 'string' ? id : 'unknown')
     })
     // Version 0.2.0, which sends no `maxUnreadable`, does not support the reason `ambiguous`.
     if (version === 'ambiguous' && request.maxUnreadable === undefined)

@@ -73,7 +73,7 @@ export interface FollowStore {
 
 export interface VersionLinks {
   /** Sends a version request, dialling the peer if necessary. Rejects if the peer is unreachable. */
-  ask(
+  request(
     peer: PeerKey,
     request: VersionRequest,
     signal: AbortSignal

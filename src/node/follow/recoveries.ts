@@ -34,7 +34,7 @@ export interface SavedRecovery {
 
 export interface RecoveriesPorts extends RecoveryPorts {
   shares: Pick<Shares, 'folders' | 'scan' | 'hasId' | 'find'>
-  versions: Pick<OwnVersions, 'hasForgotten' | 'forget' | 'remember' | 'changes'>
+  versions: Pick<OwnVersions, 'hasForgotten' | 'clearHistory' | 'restoreToHistory' | 'changes'>
   destinations: Pick<Destinations, 'groupFolderName'>
   /** `save` is durable. */
   store: { load(): Promise<SavedRecovery[]>; save(all: readonly SavedRecovery[]): Promise<void> }
@@ -49,9 +49,9 @@ interface ShareState {
   path?: string | undefined
   running?: { recovery: Recovery; outdated: AbortController; ended: Promise<void> } | undefined
   /** Cancels the retry timer, which runs after a failed attempt. */
-  cancelPause?: (() => void) | undefined
+  cancelRetry?: (() => void) | undefined
   /** Whether a follower has sent a request since the last attempt began. */
-  hasNews?: boolean
+  hasNewRequest?: boolean
   /** Whether the last recovery since the node started was incomplete. */
   isPartial?: boolean
 }
@@ -85,7 +85,7 @@ export class Recoveries {
     return this.forgottenShares.has(share) || this.#states.get(share)?.running?.recovery.isPaused === false
   }
 
-  onAsked({ author, folder, after, kept = 0 }: VersionRequest, peer: PeerKey): void {
+  onRequested({ author, folder, after, kept = 0 }: VersionRequest, peer: PeerKey): void {
     const { self, shares } = this.#ports
     if (author !== self || !('share' in folder) || !shares.folders.folderFor(peer, folder)) return
     const { share, path } = folder
@@ -96,8 +96,8 @@ export class Recoveries {
       delete state.saved.settled[key]
       this.#save().catch(this.#ports.onError)
     }
-    state.hasNews = true
-    if (state.cancelPause === undefined) this.#attempt(state)
+    state.hasNewRequest = true
+    if (state.cancelRetry === undefined) this.#attempt(state)
     this.#updateStatus(state)
   }
 
@@ -112,8 +112,8 @@ export class Recoveries {
   }
 
   /**
-   * Starts a recovery, and resolves once the request is stored; the recovery continues in the background. @throws NodeError
-   * `not-found`, `conflict` or `disk`
+   * Starts a recovery, and resolves once the request is stored; the recovery continues in the background.
+   * @throws NodeError `not-found`, `conflict` or `disk`
    */
   async recover(target: string): Promise<Share> {
     const { shares, files, destinations } = this.#ports
@@ -136,15 +136,15 @@ export class Recoveries {
       throw conflict(
         `no follower has reported files missing from ${path} after a restore; files that you deleted are not recovered`
       )
-    await this.want(id, isMissing ? 'folder' : 'files')
+    await this.requestRecovery(id, isMissing ? 'folder' : 'files')
     return await shares.find(id)
   }
 
   /** Stores a recovery request, and starts an attempt. @throws NodeError `disk` */
-  async want(share: string, wanted: 'files' | 'folder'): Promise<void> {
+  async requestRecovery(share: string, wanted: 'files' | 'folder'): Promise<void> {
     const state = this.#stateOf(share)
     // Clearing the history makes followers keep every file that is not recovered.
-    if (wanted === 'folder') await this.#ports.versions.forget(share)
+    if (wanted === 'folder') await this.#ports.versions.clearHistory(share)
     if (state.saved.wanted !== 'folder') state.saved.wanted = wanted
     await this.#save()
     this.#attempt(state)
@@ -154,15 +154,15 @@ export class Recoveries {
   #attempt(state: ShareState): void {
     if (state.saved.wanted === undefined || state.running !== undefined || this.#stopped.signal.aborted)
       return
-    state.hasNews = false
+    state.hasNewRequest = false
     const recovery = new Recovery(this.#ports)
     const outdated = new AbortController()
     const ended = this.#run(state, recovery, AbortSignal.any([this.#stopped.signal, outdated.signal]))
       .catch(error => {
         this.#ports.onError(error)
-        state.cancelPause ??= this.#ports.clock.timers.after(RETRY_MS, () => {
-          state.cancelPause = undefined
-          if (state.hasNews) this.#attempt(state)
+        state.cancelRetry ??= this.#ports.clock.timers.after(RETRY_MS, () => {
+          state.cancelRetry = undefined
+          if (state.hasNewRequest) this.#attempt(state)
         })
       })
       .finally(() => {
@@ -190,17 +190,17 @@ export class Recoveries {
     state.path = view.path
     await recovery.run(view, candidates, signal)
     signal.throwIfAborted()
-    const responders = followers.filter(({ peer }) => recovery.answered.has(peer))
-    if (!recovery.hasOffers && responders.length === 0) {
+    const responders = followers.filter(({ peer }) => recovery.responders.has(peer))
+    if (!recovery.hasVersions && responders.length === 0) {
       if (followers.length === 0) return
       throw new Error(`no follower of the share ${share} is reachable`)
     }
     const [scanned] = await shares.scan(share, this.#stopped)
     // A file that is recovered but not yet published would appear deleted.
     if (scanned?.state === 'ready' && scanned.pending + scanned.errors.length === 0)
-      for (const version of recovery.complete) await this.#ports.versions.remember(version)
+      for (const version of recovery.complete) await this.#ports.versions.restoreToHistory(version)
     if (!recovery.isCancelled) {
-      if (saved.wanted === 'folder' && recovery.hasOffers) shares.folders.confirmLacking(share)
+      if (saved.wanted === 'folder' && recovery.hasVersions) shares.folders.confirmMissingAsDeleted(share)
       for (const keeper of responders) if (keeper.kept > 0) saved.settled[keyOf(keeper)] = keeper.kept
     }
     state.isPartial = recovery.isPartial
@@ -216,7 +216,7 @@ export class Recoveries {
     )
     const isFetching = wanted !== undefined
     const isElsewhere = folders.isMissing(share) && keepers.values().some(({ hasCopy }) => hasCopy)
-    folders.showKept(
+    folders.setRecoveryStatus(
       share,
       files > 0 || isFetching || isElsewhere ? { files: files || null, isFetching } : undefined,
       isPartial ? PARTIAL_WARNING : undefined

@@ -23,7 +23,7 @@ const STALLED_MS = 10_000
 const STALL_CHECK_MS = 500
 
 export interface RecoveryPorts extends FollowerVersionPorts {
-  downloads: Pick<Downloads, 'add' | 'watch' | 'starvedMs' | 'recoveries' | 'cancel'>
+  downloads: Pick<Downloads, 'add' | 'watch' | 'stalledMs' | 'recoveries' | 'cancel'>
   files: Pick<PartFiles, 'stat' | 'removeIn'>
   onError(error: unknown): void
 }
@@ -37,10 +37,10 @@ export interface PossibleFollower {
 /** One attempt to recover a share. */
 export class Recovery {
   /** The peers that have reported which versions they have. */
-  readonly answered = new Set<PeerKey>()
+  readonly responders = new Set<PeerKey>()
   /** The versions of the entire share whose files have all been recovered. */
   readonly complete: FolderVersion[] = []
-  hasOffers = false
+  hasVersions = false
   /** Whether some files of a version were not available. */
   isPartial = false
   isPaused = false
@@ -58,13 +58,13 @@ export class Recovery {
     await forEachLimit(followers, CONCURRENT_PEERS, async ({ peer, path }) => {
       try {
         available.push(...(await fetchFollowerVersions(peer, { share: share.id, path }, this.#ports, signal)))
-        this.answered.add(peer)
+        this.responders.add(peer)
       } catch (error) {
         signal.throwIfAborted()
         this.#ports.onError(error)
       }
     })
-    this.hasOffers = available.length > 0
+    this.hasVersions = available.length > 0
     for (const step of planRecovery(available)) if (!this.isCancelled) await this.#fetch(share, step, signal)
   }
 
@@ -94,7 +94,7 @@ export class Recovery {
       this.#ports.clock.timers.every(
         STALL_CHECK_MS,
         () => {
-          if (downloads.starvedMs(id) >= STALLED_MS)
+          if (downloads.stalledMs(id) >= STALLED_MS)
             stall.abort(new Error(`the recovery of ${name} has stalled`))
         },
         KEEP_ALIVE
@@ -113,9 +113,7 @@ export class Recovery {
   }
 }
 
-/**
- * Removes the recovery downloads of a share. @param folder - the current path of the share, with which the part files have moved
- */
+/** Removes the recovery downloads of a share. @param folder - the current path of the share, with which the part files have moved */
 export async function cancelRecoveries(
   share: string,
   folder: string,

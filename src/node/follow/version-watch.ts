@@ -146,7 +146,7 @@ export class VersionWatch {
       maxUnreadable: MAX_UNREADABLE_PATHS
     }
     using limit = timeLimit(clock, REQUEST_TIMEOUT_MS + (wait ? LONG_POLL_MS : 0), signal)
-    const response = await links.ask(peer, request, limit.signal)
+    const response = await links.request(peer, request, limit.signal)
     if (response.type === 'unsupported') return 'unsupported'
     if (response.type === 'kept') throw new Error(`${peer} sent a list that was not requested`)
     if (response.type === 'no-newer') {

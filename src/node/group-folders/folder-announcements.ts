@@ -39,7 +39,7 @@ export class FolderAnnouncements {
   }
 
   /** Returns the folders listed in the devices' records, by id. Invalid announcements are skipped. */
-  async namedBy(devices: readonly RosterEntry[]): Promise<Map<string, KnownFolder>> {
+  async listedBy(devices: readonly RosterEntry[]): Promise<Map<string, KnownFolder>> {
     const folders = new Map<string, KnownFolder>()
     const used = new Map<string, Promise<AnnouncedGroupFolder | undefined>>()
     for (const { peer, record } of devices)

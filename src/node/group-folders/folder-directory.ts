@@ -48,7 +48,7 @@ export class FolderDirectories {
    *
    * @returns a real path
    */
-  async placeFor(
+  async choosePath(
     { id, name, isInbox, creator }: Pick<SavedGroupFolder, 'id' | 'name' | 'isInbox' | 'creator'>,
     output: string | undefined
   ): Promise<string> {
@@ -81,7 +81,7 @@ export class FolderDirectories {
    *
    * @throws NodeError `disk` if the path's disk is not mounted
    */
-  async canReturnTo(path: string): Promise<boolean> {
+  async canReuse(path: string): Promise<boolean> {
     const { files } = this.#ports
     if (await files.stat(path)) return true
     await files.checkMounted(dirname(path))
@@ -185,7 +185,7 @@ export class FolderDirectories {
       if (reasonOf(error) !== 'path-missing') throw error
     })
     const own = new Set(
-      follows.ofGroupFolders().flatMap(each => (each.groupFolder === folder.id ? each.id : []))
+      follows.memberFollows().flatMap(each => (each.groupFolder === folder.id ? each.id : []))
     )
     const used = others.filter(other => overlaps(other.path)).map(({ name }) => `the group folder ${name}`)
     if (isInside(path, downloads)) used.push('the downloads folder')

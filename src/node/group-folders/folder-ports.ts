@@ -49,7 +49,7 @@ export interface GroupFolderPorts {
   /** `save` is durable. */
   store: { load(): Promise<SavedGroupFolder[]>; save(folders: readonly SavedGroupFolder[]): Promise<void> }
   shares: Pick<Shares, 'share' | 'unshare' | 'setPath' | 'hasId' | 'list' | 'content'>
-  recoveries: Pick<Recoveries, 'want' | 'forgottenShares'>
+  recoveries: Pick<Recoveries, 'requestRecovery' | 'forgottenShares'>
   /**
    * Creates a directory. Unlike `files`, it also creates a missing root directory.
    *
@@ -57,7 +57,7 @@ export interface GroupFolderPorts {
    */
   recreate(path: string): Promise<void>
   destinations: Destinations
-  follows: Pick<Follows, 'addMember' | 'removeMember' | 'ofGroupFolders' | 'list'>
+  follows: Pick<Follows, 'addMember' | 'removeMember' | 'memberFollows' | 'list'>
   files: Pick<
     PartFiles,
     | 'stat'

@@ -69,7 +69,7 @@ export class GroupFolders implements GroupFoldersApi {
     this.#isRunning = true
     for (const folder of this.#joined())
       void this.#queue.run('all', () => this.#reconcileMarker(folder.id)).catch(this.#ports.onError)
-    this.wake()
+    this.scheduleSync()
   }
 
   async stop(): Promise<void> {
@@ -79,7 +79,7 @@ export class GroupFolders implements GroupFoldersApi {
   }
 
   /** Schedules a sync, because a record, a removal or a share may have changed. */
-  wake(): void {
+  scheduleSync(): void {
     if (this.#isRunning && this.#ports.membership !== undefined) this.#syncing.within(BATCH_MS)
   }
 
@@ -248,13 +248,13 @@ export class GroupFolders implements GroupFoldersApi {
         await this.#refuseFiles(folder, own)
       if (isMoved) await shares.setPath(folder.share, own)
       await this.#store(folder)
-      if (isLost) await recoveries.want(folder.share, 'folder')
+      if (isLost) await recoveries.requestRecovery(folder.share, 'folder')
     } else {
       if (yes !== true) await this.#refuseFiles(folder, own)
       // Store the path first, so that the next attempt after a crash uses the same directory.
       await this.#store({ ...folder, isJoined: false, share: undefined, forgottenShare })
       const share = await this.#shareOwn(folder, own, { id: forgottenShare, withPrivate: yes === true })
-      if (share === forgottenShare) await recoveries.want(share, 'folder')
+      if (share === forgottenShare) await recoveries.requestRecovery(share, 'folder')
     }
     await this.#directories.mark(folder)
     await this.#sync()
@@ -306,13 +306,13 @@ export class GroupFolders implements GroupFoldersApi {
   ): Promise<SavedGroupFolder> {
     const { membership, follows, files } = this.#ports
     // The follows still have the path if the stored folder list was damaged.
-    const followed = follows.ofGroupFolders().filter(({ groupFolder }) => groupFolder === id)
+    const followed = follows.memberFollows().filter(({ groupFolder }) => groupFolder === id)
     const earlier = before?.path ?? (followed[0] && dirname(followed[0].path))
     const reusesPath =
-      output === undefined && earlier !== undefined && (await this.#directories.canReturnTo(earlier))
+      output === undefined && earlier !== undefined && (await this.#directories.canReuse(earlier))
     const path = reusesPath
       ? earlier
-      : await this.#directories.placeFor({ id, name, isInbox, creator }, output)
+      : await this.#directories.choosePath({ id, name, isInbox, creator }, output)
     if (before?.isJoined && path !== before.path && (await files.stat(before.path)))
       throw conflict(
         `this device has already joined ${name} at ${before.path}; to use another location, move that directory first, or leave the group folder`,
@@ -341,7 +341,7 @@ export class GroupFolders implements GroupFoldersApi {
     const { follows, shares, self, onError, onChange } = this.#ports
     const problems = new Map<string, Problem>()
     const known = await this.#known()
-    for (const follow of follows.ofGroupFolders()) {
+    for (const follow of follows.memberFollows()) {
       const saved = this.#saved.find(({ id }) => id === follow.groupFolder)
       const share = known.find(({ id }) => id === saved?.id)?.shares.get(follow.author)
       const isOutdated =
@@ -362,7 +362,7 @@ export class GroupFolders implements GroupFoldersApi {
         await this.#store({ ...saved, share: undefined }).catch(onError)
       if (isInbox && creator !== self) continue
       const followed = new Set(
-        follows.ofGroupFolders().flatMap(each => (each.groupFolder === id ? each.author : []))
+        follows.memberFollows().flatMap(each => (each.groupFolder === id ? each.author : []))
       )
       for (const [peer, share] of pointed)
         if (share !== '' && !followed.has(peer))
@@ -433,7 +433,7 @@ export class GroupFolders implements GroupFoldersApi {
     const others = roster()
       .entries()
       .filter(({ peer }) => peer !== self && membership?.isMember(peer))
-    const known = await this.#announcements.namedBy(others)
+    const known = await this.#announcements.listedBy(others)
     for (const folder of this.#joined())
       if (!known.has(folder.id)) known.set(folder.id, { ...folder, shares: new Map() })
     // Omit inboxes that their creator has left, because no device would receive the submitted files.

@@ -26,7 +26,7 @@ export interface HandInShare {
 
 export interface ReceiptPorts {
   clock: Clock
-  follows: Pick<Follows, 'ofGroupFolders'>
+  follows: Pick<Follows, 'memberFollows'>
   placed: Pick<PlacedIndex, 'copies' | 'rows'>
   links: VersionLinks
   /** Returns the members' shares in inboxes that this device created after its restored backup was made, and has not rejoined. */
@@ -71,7 +71,7 @@ export class InboxReceipts {
 
   async #send(id: string): Promise<void> {
     const { follows, placed } = this.#ports
-    const follow = follows.ofGroupFolders().find(each => each.id === id)
+    const follow = follows.memberFollows().find(each => each.id === id)
     if (!follow?.restricted) return void this.#tasks.delete(id)
     const copy = placed.copies({ target: follow.path }).find(each => each.follow?.id === id)
     const hashes = Iterator.from(copy ? placed.rows(copy.id) : [])
@@ -82,14 +82,14 @@ export class InboxReceipts {
 
   async #withdraw(handIn: HandInShare): Promise<void> {
     // The inbox may have been joined meanwhile.
-    const isFollowed = this.#ports.follows.ofGroupFolders().some(({ share }) => share === handIn.share)
+    const isFollowed = this.#ports.follows.memberFollows().some(({ share }) => share === handIn.share)
     if (!isFollowed) await this.#sendReceipt(handIn, [])
   }
 
   async #sendReceipt({ author, share }: HandInShare, hashes: readonly string[]): Promise<void> {
     const stored = Buffer.from(hashes.join(''), 'hex')
     using limit = timeLimit(this.#ports.clock, SEND_MS, this.#stopping.signal)
-    await this.#ports.links.ask(
+    await this.#ports.links.request(
       author,
       { author, folder: { share, path: '' }, after: Number.MAX_SAFE_INTEGER, wait: false, stored },
       limit.signal

@@ -67,7 +67,7 @@ export interface GroupRequestPorts {
   clock: Clock
   isAddress(text: string): boolean
   /** Returns the state that the data folder has archived from an earlier membership of this group. */
-  earlier(group: PeerKey): Promise<GroupState | undefined>
+  archivedState(group: PeerKey): Promise<GroupState | undefined>
   /** Presents the ticket at these addresses, from a host that serves no content. Returns true if a member accepted it. */
   probe(membership: Membership, addresses: string[], usesDht: boolean): Promise<boolean>
   /** @throws NodeError `disk` if there is too little free space to restart the node after a network switch */
@@ -227,7 +227,7 @@ export class GroupRequests implements GroupApi {
       const { group: id, name, ...link } = await statements.readLink(text)
       this.#refuseOtherGroup(id)
       if (membership === undefined) await this.#refuseStranding(options)
-      const earlier = membership?.state ?? (await this.#ports.earlier(id))
+      const earlier = membership?.state ?? (await this.#ports.archivedState(id))
       const addresses = link.addresses.filter(each => this.#ports.isAddress(each) && !each.endsWith(self))
       const ticket = await statements.ticket(id, link, self)
       const internet = stateAfterInvitation(link.rendezvous, earlier?.internet, membership !== undefined)

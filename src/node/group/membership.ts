@@ -124,7 +124,7 @@ export class Membership {
   }
 
   /** Records the removal digest that a device has reported. */
-  noteDigest(peer: PeerKey, digest: string): void {
+  recordDigest(peer: PeerKey, digest: string): void {
     const size = this.#sizes.get(digest) ?? 0
     if (!this.#devices.has(peer) || size <= (this.#confirmed.get(peer) ?? 0)) return
     this.#confirmed.set(peer, size)

@@ -28,7 +28,7 @@ export interface RosterSyncPorts {
   seals: Pick<GroupSeals, 'open'>
   /** Signs a `device` statement with this node's key. */
   seal(payload: Uint8Array): Promise<Uint8Array>
-  own(): Omit<DeviceRecord, 'seq' | 'ticket'>
+  ownRecord(): Omit<DeviceRecord, 'seq' | 'ticket'>
   connected(): PeerKey[]
   neighbours(): PeerKey[]
   /** Sends a message and returns the response. Undefined if the peer does not support the protocol. */
@@ -72,7 +72,7 @@ export class RosterSync {
   async start(signal: AbortSignal): Promise<void> {
     this.#ports.roster.restore(await this.#ports.store.load())
     this.#running = signal
-    this.wake()
+    this.scheduleSync()
   }
 
   async stop(): Promise<void> {
@@ -83,22 +83,22 @@ export class RosterSync {
   }
 
   /** Schedules a sync, because the state may have changed. */
-  wake(): void {
+  scheduleSync(): void {
     if (!this.#running.aborted) this.#syncing.within(BATCH_MS)
   }
 
   onNeighbour(peer: PeerKey): void {
-    this.#ports.roster.retell(peer)
+    this.#ports.roster.resendAll(peer)
     this.#sentOption.delete(peer)
     this.#unsupported.delete(peer)
-    this.wake()
+    this.scheduleSync()
   }
 
   onDisconnected(peer: PeerKey): void {
     this.#ports.roster.onDisconnected(peer)
     this.#sentOption.delete(peer)
     this.#unsupported.delete(peer)
-    this.wake()
+    this.scheduleSync()
   }
 
   /** Brings the online states up to date, without waiting for the next batch. */
@@ -125,7 +125,7 @@ export class RosterSync {
    *
    * @throws WireError for a record that is signed but malformed
    */
-  async answer(from: PeerKey, { states, records, internet }: MembersMessage): Promise<MembersMessage> {
+  async respond(from: PeerKey, { states, records, internet }: MembersMessage): Promise<MembersMessage> {
     const { self, roster, membership, clock } = this.#ports
     const received: Array<PeerKey | undefined> = []
     for (const envelope of records) received.push(await this.#onRecord(from, envelope))
@@ -137,7 +137,7 @@ export class RosterSync {
       this.#signed = undefined
     }
     if (internet !== undefined) await membership.mergeInternet(internet)
-    this.wake()
+    this.scheduleSync()
     return { states: [], records: [], wanted }
   }
 
@@ -191,8 +191,8 @@ export class RosterSync {
   }
 
   async #signOwnRecord(): Promise<void> {
-    const { self, roster, membership, own, seal, clock } = this.#ports
-    const content = own()
+    const { self, roster, membership, ownRecord, seal, clock } = this.#ports
+    const content = ownRecord()
     if (JSON.stringify(content) === this.#signed) return
     this.#signed = JSON.stringify(content)
     // After a restore, a clock-based sequence number would replace the last record before this device has read it.
@@ -206,7 +206,7 @@ export class RosterSync {
     const { roster, membership, push, clock, onError } = this.#ports
     try {
       for (;;) {
-        const updates = roster.newsFor(peer, clock.now())
+        const updates = roster.updatesFor(peer, clock.now())
         const statement = membership.internet?.statement
         const internet = statement === this.#sentOption.get(peer) ? undefined : statement
         if (updates.states.length + updates.records.length === 0 && internet === undefined) return
@@ -218,7 +218,7 @@ export class RosterSync {
       }
     } catch (error) {
       onError(error)
-      roster.retell(peer)
+      roster.resendAll(peer)
       this.#sentOption.delete(peer)
       if (!this.#running.aborted) this.#syncing.within(RETRY_MS)
     }

@@ -43,7 +43,7 @@ interface Neighbour {
   /** The hop count that the neighbour has reported for each device. */
   hops: Map<PeerKey, number>
   /** The sequence number and hop count last sent to the neighbour for each device. */
-  told: Map<PeerKey, string>
+  sent: Map<PeerKey, string>
   /** The devices whose records the neighbour has requested. */
   wanted: Set<PeerKey>
 }
@@ -123,8 +123,8 @@ export class Roster {
   }
 
   /** Marks all states for resending to a neighbour that may have missed a message. */
-  retell(neighbour: PeerKey): void {
-    this.#neighbours.get(neighbour)?.told.clear()
+  resendAll(neighbour: PeerKey): void {
+    this.#neighbours.get(neighbour)?.sent.clear()
   }
 
   onDisconnected(peer: PeerKey): void {
@@ -164,8 +164,8 @@ export class Roster {
   }
 
   /** Returns the next message for a neighbour and marks it as delivered. Both lists are empty if the neighbour is up to date. */
-  newsFor(neighbour: PeerKey, now: number): { states: DeviceState[]; records: Uint8Array[] } {
-    const { told, wanted } = this.#neighbour(neighbour)
+  updatesFor(neighbour: PeerKey, now: number): { states: DeviceState[]; records: Uint8Array[] } {
+    const { sent, wanted } = this.#neighbour(neighbour)
     const records: Uint8Array[] = []
     let bytes = 0
     for (const peer of [...wanted].slice(0, MAX_DEVICE_RECORDS)) {
@@ -175,7 +175,7 @@ export class Roster {
       if (record !== undefined) records.push(record.envelope)
       wanted.delete(peer)
       // Resend the state, because the neighbour could not store the last-seen time before it had the record.
-      told.delete(peer)
+      sent.delete(peer)
     }
     const states: DeviceState[] = []
     for (const { peer, record, seenAt } of this.#entries.values()) {
@@ -186,12 +186,12 @@ export class Roster {
         route === undefined || route.via === neighbour || route.hops >= MAX_HOPS ? 0 : route.hops + 1
       const seq = record?.seq ?? 0
       const summary = `${seq} ${hops}`
-      if (told.get(peer) === summary || wanted.has(peer)) continue
-      told.set(peer, summary)
+      if (sent.get(peer) === summary || wanted.has(peer)) continue
+      sent.set(peer, summary)
       const seenS = route !== undefined || seenAt === undefined ? 0 : Math.ceil((now - seenAt) / 1_000)
       states.push({ peer, seq, hops, seenS: Math.min(MAX_SEEN_S, Math.max(0, seenS)) })
     }
-    if (told.size > MAX_ROSTER) told.clear()
+    if (sent.size > MAX_ROSTER) sent.clear()
     return { states, records }
   }
 
@@ -201,7 +201,7 @@ export class Roster {
   }
 
   #neighbour(peer: PeerKey): Neighbour {
-    const neighbour = this.#neighbours.get(peer) ?? { hops: new Map(), told: new Map(), wanted: new Set() }
+    const neighbour = this.#neighbours.get(peer) ?? { hops: new Map(), sent: new Map(), wanted: new Set() }
     this.#neighbours.set(peer, neighbour)
     return neighbour
   }

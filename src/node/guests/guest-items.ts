@@ -48,7 +48,7 @@ export class GuestItems {
    * @throws NodeError `disk`
    */
   async add(item: GuestItem): Promise<void> {
-    if (this.note(item)) await this.save()
+    if (this.addUnsaved(item)) await this.save()
   }
 
   /**
@@ -56,7 +56,7 @@ export class GuestItems {
    *
    * @returns whether the record is new
    */
-  note(item: GuestItem): boolean {
+  addUnsaved(item: GuestItem): boolean {
     if (this.#items.has(keyOf(item))) return false
     setMostRecent(this.#items, keyOf(item), item, MAX_DOWNLOADS)
     return true

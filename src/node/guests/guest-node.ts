@@ -152,7 +152,8 @@ export class GuestNode implements GuestApi {
     const node: BatchNode = {
       rows: this.#rows,
       list: (request, requestOptions) => this.list(request, requestOptions),
-      get: (request, requestOptions) => this.#get(request, requestOptions, item => guestItems.note(item))
+      get: (request, requestOptions) =>
+        this.#get(request, requestOptions, item => guestItems.addUnsaved(item))
     }
     try {
       return await new DownloadBatch(node, batch, options).queue(items)

@@ -11,9 +11,7 @@ import { timeLimit } from '../timing/time-limit.ts'
 import type { FileMetadata } from './ports.ts'
 import { stampOf } from './stamp.ts'
 
-/**
- * How long a request waits for hashing. Manifests are served one at a time, so a slower request is refused, and the peer retries.
- */
+/** How long a request waits for hashing. Manifests are served one at a time, so a slower request is refused, and the peer retries. */
 const MAX_WAIT_MS = 2_000
 /** The maximum number of rehashed files whose digests are cached in memory, at 32 bytes per block. */
 const MAX_REHASHED = 1_000

@@ -26,7 +26,7 @@ export interface HoldOptions {
 
 export interface Holding {
   content: HeldFile | ServedFile
-  terms: HoldOptions
+  options: HoldOptions
 }
 
 export interface SharedHoldings {
@@ -53,8 +53,8 @@ export class Holdings implements BlockSource {
   }
 
   /** Serves content from now until the result is disposed. Other holdings of the same content are unaffected. */
-  hold({ files = [], folders = [] }: HeldTree, terms: HoldOptions): Disposable {
-    const held = [...files, ...folders].map(content => ({ content, terms }))
+  hold({ files = [], folders = [] }: HeldTree, options: HoldOptions): Disposable {
+    const held = [...files, ...folders].map(content => ({ content, options }))
     for (const holding of held) this.#index('add', holding)
     return {
       [Symbol.dispose]: () => {
@@ -77,8 +77,8 @@ export class Holdings implements BlockSource {
    */
   async find(cid: string, requester: PeerKey): Promise<ServedFile | undefined> {
     const all = [...this.#visible(requester === this.#self ? 'owner' : { peer: requester }, cid)]
-    const { open = [], closed = [] } = Object.groupBy(all, ({ terms }) =>
-      terms.audience === 'all' ? 'open' : 'closed'
+    const { open = [], closed = [] } = Object.groupBy(all, ({ options }) =>
+      options.audience === 'all' ? 'open' : 'closed'
     )
     const served = await this.#openFirst([...closed, ...open])
     return served && { ...served, restricted: open.length === 0 }
@@ -115,7 +115,7 @@ export class Holdings implements BlockSource {
 
   /** Whether a share serves this cid, to any audience. */
   isInShare(cid: string): boolean {
-    return this.#visible('owner', cid).some(({ terms }) => terms.isShare)
+    return this.#visible('owner', cid).some(({ options }) => options.isShare)
   }
 
   /** Whether a share serves this content from this path. */
@@ -129,13 +129,13 @@ export class Holdings implements BlockSource {
   }
 
   *#visible(viewer: Viewer, cid: string): Generator<Holding> {
-    for (const holding of this.#byCid.get(cid).reverse()) if (mayRead(viewer, holding.terms)) yield holding
+    for (const holding of this.#byCid.get(cid).reverse()) if (mayRead(viewer, holding.options)) yield holding
     yield* this.#shared?.find(viewer, cid) ?? []
   }
 
   async #openFirst(holdings: Iterable<Holding>): Promise<ServedFile | undefined> {
-    for (const { content, terms } of holdings) {
-      const served = 'file' in content ? await this.#reader.open(content, terms.onStale) : content
+    for (const { content, options } of holdings) {
+      const served = 'file' in content ? await this.#reader.open(content, options.onStale) : content
       if (served !== undefined) return served
     }
     return undefined

@@ -31,9 +31,7 @@ export interface FileMetadata {
   written?: { cid: string; stamp: string; digests: Uint8Array | null }
 }
 
-/**
- * The reader of some content: this node's user, one of its accounts without administrator rights, the public, or a specific peer.
- */
+/** The reader of some content: this node's user, one of its accounts without administrator rights, the public, or a specific peer. */
 export type Viewer = 'owner' | 'account' | 'public' | { peer: PeerKey }
 
 /** A file on disk whose cid is known. */

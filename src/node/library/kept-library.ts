@@ -58,7 +58,7 @@ export class KeptLibrary {
   }
 
   /** Returns the kept entries with this cid from online members, whose lists may be too large for the catalog cache. */
-  onlineOffers(cid: string): ProviderEntry[] {
+  onlineEntries(cid: string): ProviderEntry[] {
     return this.#shownWith(cid).filter(({ provider }) => !this.#ports.isOffline(provider))
   }
 

@@ -8,10 +8,10 @@ import {
   type FoundEntries,
   leadingEntries,
   matches,
-  nearEntries,
   type ParsedQuery,
   type ProviderEntry,
-  type SearchRange
+  type SearchRange,
+  similarEntries
 } from '../../catalog/index.ts'
 import { ContentError } from '../../content/index.ts'
 import type { ServedFile } from '../../swarm/index.ts'
@@ -115,7 +115,7 @@ export class Library {
    *
    * @param isUnannounced - return only the restricted ones
    */
-  shelves(viewer: Viewer, isUnannounced = false): Collection[] {
+  collections(viewer: Viewer, isUnannounced = false): Collection[] {
     const filter = filterFor(viewer, 'name')
     return [...this.#collections.values()].filter(collection =>
       isIncluded(filter(collection, false), isUnannounced)
@@ -124,7 +124,7 @@ export class Library {
 
   /** Returns whether the viewer's collections have a row for each of their files. */
   listing(viewer: Viewer, isUnannounced = false): ListingState {
-    const states = new Set(this.shelves(viewer, isUnannounced).map(({ listing }) => listing))
+    const states = new Set(this.collections(viewer, isUnannounced).map(({ listing }) => listing))
     return states.has('scanning') ? 'scanning' : states.has('partial') ? 'partial' : 'whole'
   }
 
@@ -146,7 +146,7 @@ export class Library {
       const next = index.search({
         query,
         cursor,
-        usesTags: usesTags && this.shelves(viewer, isUnannounced).some(({ hasTags }) => hasTags),
+        usesTags: usesTags && this.collections(viewer, isUnannounced).some(({ hasTags }) => hasTags),
         includes: section => isIncluded(this.#visibilityOf(filter, section)?.exposure, isUnannounced),
         take: row => {
           const visible = this.#visibilityOf(filter, row.section)
@@ -158,10 +158,10 @@ export class Library {
           return offers.push({ provider: self, entry }) > 0
         }
       })
-      return next === undefined ? { offers } : { offers, cursor: next }
+      return next === undefined ? { matches: offers } : { matches: offers, cursor: next }
     } catch (error) {
       onError(error)
-      return { offers: [], isFailed: true }
+      return { matches: [], isFailed: true }
     }
   }
 
@@ -181,21 +181,21 @@ export class Library {
       if (found.isFailed) throw new Error('the file index cannot be read')
       return found
     }
-    let { offers, cursor } = checked(bestMatches(store, query, range, () => false))
-    const first = new Set(offers.map(({ entry }) => entryId(entry)))
+    let { matches, cursor } = checked(bestMatches(store, query, range, () => false))
+    const first = new Set(matches.map(({ entry }) => entryId(entry)))
     yield query.pieces.length === 0
-      ? offers.map(({ entry }) => entry)
-      : leadingEntries(query, offers, STEP_MATCHES)
+      ? matches.map(({ entry }) => entry)
+      : leadingEntries(query, matches, STEP_MATCHES)
     while (cursor !== undefined) {
-      ;({ offers, cursor } = checked(store.search(query, { ...range, cursor })))
-      yield offers.flatMap(({ entry }) => (first.has(entryId(entry)) ? [] : entry))
+      ;({ matches, cursor } = checked(store.search(query, { ...range, cursor })))
+      yield matches.flatMap(({ entry }) => (first.has(entryId(entry)) ? [] : entry))
     }
   }
 
   /** Entries from which the viewer can derive suggestions for a query that has no match. */
-  near(viewer: Viewer, query: ParsedQuery, now: number, isUnannounced = false): TaggedEntry[] {
-    if (this.shelves(viewer, isUnannounced).length === 0) return []
-    return nearEntries(this.#storeFor(viewer, { usesTags: true, isUnannounced }), query, {}, now)
+  suggestionEntries(viewer: Viewer, query: ParsedQuery, now: number, isUnannounced = false): TaggedEntry[] {
+    if (this.collections(viewer, isUnannounced).length === 0) return []
+    return similarEntries(this.#storeFor(viewer, { usesTags: true, isUnannounced }), query, {}, now)
   }
 
   #storeFor(
@@ -208,7 +208,7 @@ export class Library {
   /** Lists a folder. This node's own users also see blocked files, so that they can find and remove them. */
   list(viewer: Viewer, request: FolderRequest): FolderPage {
     const filter = filterFor(viewer, 'name')
-    const shares = this.shelves(viewer).flatMap(collection =>
+    const shares = this.collections(viewer).flatMap(collection =>
       collection.listed(viewer).map(share => ({
         ...share,
         ...(!collection.isShown && NO_CONTENT),
@@ -227,13 +227,13 @@ export class Library {
     const filter = filterFor(viewer, 'cid')
     try {
       for (const { section, file } of index.withCid(cid)) {
-        const terms = this.#visibilityOf(filter, section)?.shelf.terms
-        if (terms !== undefined && file !== undefined)
-          yield { content: new IndexedFile(index, cid, file), terms }
+        const options = this.#visibilityOf(filter, section)?.shelf.holdOptions
+        if (options !== undefined && file !== undefined)
+          yield { content: new IndexedFile(index, cid, file), options }
       }
       for (const folder of index.foldersWithCid(cid)) {
-        const terms = this.#visibilityOf(filter, folder.section)?.shelf.terms
-        if (terms !== undefined) yield { content: this.#served(folder, cid), terms }
+        const options = this.#visibilityOf(filter, folder.section)?.shelf.holdOptions
+        if (options !== undefined) yield { content: this.#served(folder, cid), options }
       }
     } catch (error) {
       onError(error)

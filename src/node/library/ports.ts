@@ -103,7 +103,7 @@ export interface CachedHash extends Pick<NewRow, 'cid' | 'tags'> {
 
 /** The hashes of the rows, of files whose rows were removed, and of files that are in no share. */
 export interface HashCache {
-  recall(file: FileMetadata): CachedHash | undefined
+  lookup(file: FileMetadata): CachedHash | undefined
   /** The cid of a file, if it is certain. */
   find(file: FileMetadata): string | undefined
   /** Returns the block digests of a file, if its cached hash is certain. */

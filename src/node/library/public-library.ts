@@ -75,12 +75,12 @@ export class PublicLibrary implements OwnPages {
 
   /** Ids of the shares that have tags. */
   taggedShares(): string[] {
-    return this.#ports.library.shelves('public').flatMap(({ id, hasTags }) => (hasTags ? id : []))
+    return this.#ports.library.collections('public').flatMap(({ id, hasTags }) => (hasTags ? id : []))
   }
 
   /** Whether any share has yet to decide whether to serve its rows from an earlier run. */
   isUndecided(): boolean {
-    return this.#ports.library.shelves('public').some(({ isUndecided }) => isUndecided)
+    return this.#ports.library.collections('public').some(({ isUndecided }) => isUndecided)
   }
 
   onBlocksChanged(): void {

@@ -10,7 +10,7 @@ import type { ListedShare } from './folder-pages.ts'
 export interface Collection {
   /** The id of the section that holds its files. `entriesSection` returns the section of its other entries. */
   readonly id: string
-  readonly terms: HoldOptions
+  readonly holdOptions: HoldOptions
   /** False while the collection's rows from an earlier run are unconfirmed, or its disk has been missing for too long. */
   readonly isShown: boolean
   /** Whether the collection has yet to decide whether to show its rows from an earlier run. */
@@ -51,9 +51,9 @@ export function collectionOf(section: string): [shelf: string, isFile: boolean] 
 export function filterFor(viewer: Viewer, by: 'name' | 'cid'): VisibilityFilter {
   const isLocal = viewer === 'owner' || viewer === 'account'
   const reader = viewer === 'account' && by === 'name' ? 'public' : viewer
-  return ({ terms, isUnlisted }, isFile) => {
+  return ({ holdOptions, isUnlisted }, isFile) => {
     const isHidden = isFile && isUnlisted === true
-    if (!mayRead(reader, terms) || (isHidden && by === 'name' && !isLocal)) return undefined
-    return terms.audience !== 'all' ? 'restricted' : isHidden ? 'unlisted' : 'announced'
+    if (!mayRead(reader, holdOptions) || (isHidden && by === 'name' && !isLocal)) return undefined
+    return holdOptions.audience !== 'all' ? 'restricted' : isHidden ? 'unlisted' : 'announced'
   }
 }

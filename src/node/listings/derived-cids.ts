@@ -16,7 +16,7 @@ import { ambiguousPath } from './listing-errors.ts'
  */
 export function announcedCid(root: TreeFolder, item: TreeItem): string | undefined {
   if (!(item instanceof TreeFolder)) {
-    const conflicting = root.rivalOf(item)
+    const conflicting = root.conflictOf(item)
     if (conflicting !== undefined) throw ambiguous('files', item.path, [item, conflicting])
     return item.cid
   }

@@ -20,7 +20,7 @@ import { forEachLimit } from '../timing/for-each-limit.ts'
 const CONCURRENT_STATS = 16
 
 export interface DownloadedPorts {
-  downloads: Pick<Downloads, 'written' | 'list'>
+  downloads: Pick<Downloads, 'finishedDownload' | 'list'>
   reshares: Pick<Reshares, 'isPublic'>
   placed: PlacedIndex
   files: Pick<PartFiles, 'lstat' | 'manifestOf' | 'readBlock'>
@@ -113,7 +113,7 @@ export class DownloadedFiles {
   ): Promise<Pick<ListedEntry, 'cid' | 'size' | 'modified'> | undefined> {
     const found = await inspectPath(path, row, this.#ports, this.#ports.stopped)
     if (found === undefined || found === 'other') return undefined
-    const { size, mtimeMs } = found.facts
+    const { size, mtimeMs } = found.stats
     const isUnedited = isIntact(found, row.written)
     // Cache the result, because the file is checked again for each block.
     if (isUnedited) row.written = found.content
@@ -123,7 +123,7 @@ export class DownloadedFiles {
 
   /** @param isGuest - omit later updates and pre-existing files, which may be private */
   #filesOf(id: string, isGuest: boolean, rowsOf: (copy: string) => Iterable<PlacedRow>): DownloadedFile[] {
-    const { record, copy } = this.#ports.downloads.written(id)
+    const { record, copy } = this.#ports.downloads.finishedDownload(id)
     if (copy === undefined || (isGuest && copy.cid !== record.cid)) return []
     const origin = originOf(record)
     return [...rowsOf(copy.id)]

@@ -57,7 +57,7 @@ export class FolderInspector {
   }
 
   /** Inspects the folders, omitting those that no longer exist. */
-  async of(folders: readonly HitFolder[], given: InspectOptions): Promise<RemoteFolder[]> {
+  async inspect(folders: readonly HitFolder[], given: InspectOptions): Promise<RemoteFolder[]> {
     const { signal, publicOnly, offline, absent, isOwn } = given
     const { census, restrictedProviders, clock, onError } = this.#ports
     using limit = timeLimit(clock, WAIT_MS + folders.length, signal)
@@ -124,11 +124,11 @@ export class FolderInspector {
    * check.
    */
   #duplicateNamesOf(provider: PeerKey): Set<string> | undefined {
-    const { offers, cursor } = this.#ports.cache.search(
+    const { matches, cursor } = this.#ports.cache.search(
       { ...EVERYTHING, mimes: [FOLDER_MIME] },
       { provider, limit: MAX_SHARES }
     )
-    const byName = Map.groupBy(offers, ({ entry }) => entry.path)
+    const byName = Map.groupBy(matches, ({ entry }) => entry.path)
     return cursor === undefined ? new Set(byName.keys().filter(name => byName.get(name)?.[1])) : undefined
   }
 

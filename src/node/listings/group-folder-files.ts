@@ -12,7 +12,7 @@ import type { Content } from '../api/api.ts'
 import { NodeError } from '../api/errors.ts'
 import type { GroupFolder } from '../api/group-folder-shapes.ts'
 import type { ListingItem } from '../api/listing-shapes.ts'
-import { factsOf } from '../download/placing/local-changes.ts'
+import { writtenFileMetadata } from '../download/placing/local-changes.ts'
 import { FOLDER_MIME } from '../library/folder-pages.ts'
 import { isFolderRow, type PlacedIndex, savedPathOf } from '../placed/placed-index.ts'
 import type { FileMetadata, FoundFile, ShareScanner } from '../share/share-ports.ts'
@@ -27,7 +27,7 @@ const MAX_CACHED_DATES = 100_000
 export interface GroupFolderFilePorts {
   self: NonNullable<ListingItem['author']>
   folders(): Promise<GroupFolder[]>
-  scanner: Pick<ShareScanner, 'scan' | 'facts'>
+  scanner: Pick<ShareScanner, 'scan' | 'metadata'>
   placed: PlacedIndex
   shared: Pick<SharedContent, 'filesAt'>
   /** Reads part of a file. Returns fewer than `length` bytes at the end of the file. */
@@ -116,7 +116,7 @@ export class GroupFolderFiles {
       async *read({ start = 0, end = size } = {}) {
         for (let at = start; at < Math.min(end, size); at += BLOCK_BYTES) {
           const bytes = await read(absolute, at, Math.min(BLOCK_BYTES, end - at))
-          const current = await scanner.facts(absolute)
+          const current = await scanner.metadata(absolute)
           if (current === undefined || versionOf(current) !== cid) throw missingError
           yield bytes
         }
@@ -148,9 +148,7 @@ export class GroupFolderFiles {
     })
   }
 
-  /**
-   * Returns the files in a subfolder. Scans it only if it is in no index, e.g. for a former member whose downloads were cleared.
-   */
+  /** Returns the files in a subfolder. Scans it only if it is in no index, e.g. for a former member whose downloads were cleared. */
   async #filesIn(root: string): Promise<MemberFile[]> {
     const { placed, shared, scanner } = this.#ports
     const copies = placed.copies().filter(copy => copy.isFolder && copy.root === root)
@@ -167,7 +165,7 @@ export class GroupFolderFiles {
         const stamp = copy === current && state === null && written?.stamp
         for (const path of (written ?? placing) ? new Set([row.path, savedPathOf(row)]) : []) {
           const at = join(root, path)
-          const file = stamp ? factsOf(at, written, stamp) : await scanner.facts(at)
+          const file = stamp ? writtenFileMetadata(at, written, stamp) : await scanner.metadata(at)
           const isAsWritten =
             path === savedPathOf(row) &&
             state !== 'edited' &&

@@ -95,7 +95,7 @@ export class TreeFolder {
   }
 
   /** Returns a different file with the same path, if any; call it on the root. */
-  rivalOf({ path }: TreeEntry): TreeEntry | undefined {
+  conflictOf({ path }: TreeEntry): TreeEntry | undefined {
     return this.#conflicts.get(path)
   }
 

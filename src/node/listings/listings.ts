@@ -42,16 +42,16 @@ export interface ListingPorts {
   self: PeerKey
   /** @throws NodeError `not-found` */
   peerNamed(text: string): PeerKey
-  folders: Pick<PeerFolders, 'pages' | 'wholeList'> & Partial<Pick<PeerFolders, 'offlineOwner'>>
+  folders: Pick<PeerFolders, 'pages' | 'completeList'> & Partial<Pick<PeerFolders, 'offlineOwner'>>
   /** Whether the peer serves a cid. Null if the peer does not respond. */
   serves(peer: PeerKey, cid: string, signal: AbortSignal): Promise<boolean | null>
   /** Returns the subset of `cids` whose content this node has. */
   held(cids: readonly string[], isGuest: boolean): ReadonlySet<string>
   clock: Clock
   /** @throws NodeError `not-found` */
-  ofDownload(id: string, uneditedOnly: boolean): Promise<ListedEntry[]>
+  downloadEntries(id: string, uneditedOnly: boolean): Promise<ListedEntry[]>
   /** @throws NodeError `not-found`, or `forbidden` for a guest */
-  ofGroupFolder(id: string, isGuest: boolean): Promise<TreeEntry[]>
+  groupFolderEntries(id: string, isGuest: boolean): Promise<TreeEntry[]>
 }
 
 /** A download target, with its path in the peer's catalog as `listed`. */
@@ -67,11 +67,11 @@ export class Listings {
   }
 
   /** Invalidates the cached listings of a peer, or of this node, after its entries have changed. */
-  forget(peer: PeerKey): void {
+  invalidate(peer: PeerKey): void {
     this.#invalidateAll(`${peer === this.#ports.self ? OWN_SOURCE : peer} `)
   }
 
-  forgetGroupFolders(): void {
+  invalidateGroupFolders(): void {
     this.#invalidateAll('group-folder:')
   }
 
@@ -84,7 +84,7 @@ export class Listings {
   async list(request: ListingRequest, given: AskOptions): Promise<Listing> {
     const options = { ...given, offline: request.offline }
     const { offset = 0, limit = DEFAULT_LIMIT } = request
-    const source = this.placeOf(request.place)
+    const source = this.sourceOf(request.place)
     const path = pathIn(source, request.path)
     const reading = await this.#read(source, path, request.album ? 'all' : 'children', options)
     const folder = folderIn(reading, path)
@@ -116,7 +116,7 @@ export class Listings {
    * @throws the same errors as `list`
    */
   async select(selection: Selection, options: AskOptions): Promise<SelectedFile[]> {
-    const source = this.placeOf(selection.place)
+    const source = this.sourceOf(selection.place)
     const path = pathIn(source, selection.path)
     const folder = folderIn(await this.#read(source, path, 'children', options), path)
     const files = new Map<string, ListedEntry>()
@@ -149,12 +149,12 @@ export class Listings {
     given: Partial<AskOptions> & { isFollow: boolean; isQueued?: boolean | undefined }
   ): Promise<ListedTarget> {
     const { signal = this.#stopped.signal, publicOnly, isFollow } = given
-    const [source, path] = [this.placeOf(peer), cleanPath(input)]
+    const [source, path] = [this.sourceOf(peer), cleanPath(input)]
     const giveUpAt = this.#ports.clock.steadyNow() + SETTLE_MS
     for (let attempts = 0; ; attempts++) {
       if (attempts > 0) {
         await sleep(this.#ports.clock, backoffMs(attempts - 1, FIRST_RELIST_MS, MAX_RELIST_MS), { signal })
-        this.forget(peer)
+        this.invalidate(peer)
       }
       const reading = await this.#read(source, path, 'item', { signal, publicOnly })
       const mayWait = this.#ports.clock.steadyNow() < giveUpAt
@@ -210,20 +210,20 @@ export class Listings {
    *
    * @throws NodeError `not-found`
    */
-  placeOf(text: string): string {
+  sourceOf(text: string): string {
     if (text === OWN_SOURCE || text === this.#ports.self) return OWN_SOURCE
     return parseDownloaded(text) !== undefined || isPeerId(text) ? text : this.#ports.peerNamed(text)
   }
 
   /** Reads a path from a source. The result may contain more than was requested. */
   async #read(source: string, path: string, depth: Depth, options: AskOptions): Promise<FolderReading> {
-    const { self, folders, ofDownload, ofGroupFolder } = this.#ports
+    const { self, folders, downloadEntries, groupFolderEntries } = this.#ports
     const { publicOnly = false } = options
     const offline = folders.offlineOwner?.(source, options) !== undefined
     const sourceKey = `${source} ${publicOnly} ${offline}`
     const local = parseDownloaded(source)
     if (local !== undefined) {
-      const entriesOf = local.isGroupFolder ? ofGroupFolder : ofDownload
+      const entriesOf = local.isGroupFolder ? groupFolderEntries : downloadEntries
       return await this.#cached(sourceKey, options, () =>
         entriesOf(local.id, publicOnly).then(readCompleteTree)
       )
@@ -238,7 +238,7 @@ export class Listings {
     } catch (error) {
       if (!(error instanceof ListUnsupported)) throw error
       return await this.#cached(sourceKey, options, signal =>
-        readCompleteTree(folders.wholeList(peer, { signal, publicOnly }))
+        readCompleteTree(folders.completeList(peer, { signal, publicOnly }))
       )
     }
   }

@@ -58,7 +58,7 @@ export class NewFolders {
   }
 
   /** Expires a peer's cached responses after its entries have changed. */
-  forget(peer: PeerKey): void {
+  invalidate(peer: PeerKey): void {
     for (const response of [this.#forOwner.get(peer), this.#forAccounts.get(peer)])
       if (response !== undefined) response.expiresAt = -Infinity
   }

@@ -53,10 +53,10 @@ export interface PeerFoldersPorts {
   /** Returns a peer's kept list. Undefined unless the peer is an offline member of the group and this node stores its list. */
   kept?(peer: PeerKey): { owner: OfflineMember; page(request: FolderRequest): FolderPage } | undefined
   /** Dials the peer if necessary, and keeps that connection open. @throws NodeError `unreachable` */
-  reach(peer: PeerKey, signal: AbortSignal): Promise<AsyncDisposable | undefined>
+  connect(peer: PeerKey, signal: AbortSignal): Promise<AsyncDisposable | undefined>
   request(peer: PeerKey, request: LibraryMessage, signal: AbortSignal): Promise<LibraryMessage>
   /** Reads the complete file list of a connected peer from its catalog. */
-  wholeList(peer: PeerKey, options: AskOptions): AsyncIterable<ListedEntry>
+  completeList(peer: PeerKey, options: AskOptions): AsyncIterable<ListedEntry>
   restrictedCids: Pick<RestrictedCids, 'add'>
   isBlocked(cid: string): boolean
   nameOf(peer: PeerKey): string
@@ -90,7 +90,7 @@ export class PeerFolders {
    * @throws ListUnsupported before the first page; NodeError `unreachable` or `bad-content`
    */
   async *pages(peer: PeerKey, path: string, depth: Depth, options: AskOptions): AsyncGenerator<FolderPage> {
-    const { self, reach } = this.#ports
+    const { self, connect } = this.#ports
     const { signal, publicOnly } = options
     const local = this.#localPages(peer, options)
     await using connections = new AsyncDisposableStack()
@@ -101,7 +101,7 @@ export class PeerFolders {
     let tops: Item[] | undefined
     let selectedShare: string | undefined
     for (let after: Item | undefined; ; await yieldTurn(undefined, { signal })) {
-      if (local === undefined) connections.use(await reach(peer, signal))
+      if (local === undefined) connections.use(await connect(peer, signal))
       const page = await pageOf({ path, depth, after })
       if (page.more)
         tops ??= path === '' ? await readTops() : page.items.filter(item => pathWithin(path, item) === path)
@@ -127,11 +127,11 @@ export class PeerFolders {
     paths: readonly string[],
     options: AskOptions
   ): AsyncGenerator<[path: string, items: Item[]]> {
-    const { self, reach } = this.#ports
+    const { self, connect } = this.#ports
     const { signal, publicOnly } = options
     const local = this.#localPages(peer, options)
     await using _connection =
-      local !== undefined || paths.length === 0 ? undefined : await reach(peer, signal)
+      local !== undefined || paths.length === 0 ? undefined : await connect(peer, signal)
     for (const remaining = new Set(paths); remaining.size > 0; await yieldTurn(undefined, { signal })) {
       let bytes = 0
       const [path = '', ...also] = [...remaining.values().take(MAX_ALSO_PATHS)].filter(each => {
@@ -174,7 +174,7 @@ export class PeerFolders {
     request: ThumbnailRequest,
     signal: AbortSignal
   ): Promise<Thumbnail | undefined> {
-    await using _connection = await this.#ports.reach(peer, signal)
+    await using _connection = await this.#ports.connect(peer, signal)
     const response = await this.#request(
       peer,
       { type: 'get-thumbnail', ...request },
@@ -184,9 +184,9 @@ export class PeerFolders {
     return response.type === 'thumbnail' ? { jpeg: response.jpeg, kind: response.kind } : undefined
   }
 
-  async *wholeList(peer: PeerKey, options: AskOptions): AsyncGenerator<ListedEntry> {
-    await using _connection = await this.#ports.reach(peer, options.signal)
-    yield* this.#ports.wholeList(peer, options)
+  async *completeList(peer: PeerKey, options: AskOptions): AsyncGenerator<ListedEntry> {
+    await using _connection = await this.#ports.connect(peer, options.signal)
+    yield* this.#ports.completeList(peer, options)
   }
 
   /**
@@ -214,7 +214,7 @@ export class PeerFolders {
       }
     } catch (error) {
       if (!(error instanceof ListUnsupported)) throw error
-      return yield* byPath(below(path, this.wholeList(peer, options)))
+      return yield* byPath(below(path, this.completeList(peer, options)))
     }
     if (!isFound) throw pathMissing(path, summary.incomplete)
   }

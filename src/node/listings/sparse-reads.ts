@@ -103,8 +103,8 @@ class SparseReader implements BlockReader {
   async #fetch(block: number, signal: AbortSignal): Promise<Uint8Array> {
     const { limit } = this.#ports
     const length = blockLength(this.manifest.size, block)
-    while (limit.mayAsk() === 0) await sleep(this.#ports.clock, LIMIT_POLL_MS, { signal })
-    limit.onAsked(length)
+    while (limit.allowedBlocks() === 0) await sleep(this.#ports.clock, LIMIT_POLL_MS, { signal })
+    limit.onRequested(length)
     const response = await this.#session.block(this.manifest.root, block, { length, signal, isPrompt: true })
     if (response.kind === 'refused') throw new SourceRefused(response)
     if (!verifyBlock(this.manifest, block, response.bytes))

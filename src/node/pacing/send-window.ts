@@ -80,7 +80,7 @@ export class SendWindow {
   }
 
   /** Handles the response to the oldest probe. */
-  onAnswer(now: number): void {
+  onResponse(now: number): void {
     const probe = this.#probes.shift()
     if (probe === undefined) return
     const { inFlight, isLimited } = probe

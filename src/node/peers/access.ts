@@ -48,7 +48,7 @@ export class Access {
   /** Peers that the owner named with `--bootstrap`, `--pledge-for` or `connect`. */
   readonly named = new Set<PeerKey>()
   /** Peers that the owner has disconnected and has not reconnected since. */
-  readonly shunned = new Set<PeerKey>()
+  readonly disconnected = new Set<PeerKey>()
   readonly #ports: AccessPorts
 
   constructor(ports: AccessPorts) {
@@ -57,7 +57,7 @@ export class Access {
     this.lan = ports.lan
   }
 
-  standing(peer: PeerKey): PeerTrust {
+  trustOf(peer: PeerKey): PeerTrust {
     const local = this.#ports
       .originsOf(peer)
       .filter(({ networks }) => networks === 'this-machine' || networks.length > 0)
@@ -73,7 +73,7 @@ export class Access {
   }
 
   allows(audience: Audience, peer: PeerKey): boolean {
-    return allows(audience, this.standing(peer))
+    return allows(audience, this.trustOf(peer))
   }
 
   /** @param id - a PeerId or a cid */
@@ -88,7 +88,7 @@ export class Access {
 
   mayConnect(peer: PeerKey, ip?: string): boolean {
     if (ip !== undefined && this.blocks.hasIp(ip)) return false
-    return !this.isBlocked(peer) && !this.strikes.isOut(peer, this.#ports.now())
+    return !this.isBlocked(peer) && !this.strikes.isBanned(peer, this.#ports.now())
   }
 
   /** Whether a peer is admitted to the network. A group admits only its members; the open network admits every peer. */
@@ -103,7 +103,7 @@ export class Access {
 
   /** Whether a peer may be chosen to hold replicas. */
   mayHold(peer: PeerKey): boolean {
-    const { isBlocked, lan } = this.standing(peer)
+    const { isBlocked, lan } = this.trustOf(peer)
     return !isBlocked && (lan !== 'untrusted' || this.#ports.group !== undefined || this.named.has(peer))
   }
 

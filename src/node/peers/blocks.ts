@@ -43,7 +43,7 @@ export class Blocks {
   }
 
   /** Records another IP address of a peer. If the address is blocked, the peer is blocked too until the node stops. */
-  locate(peer: PeerKey, ip: string): void {
+  recordAddress(peer: PeerKey, ip: string): void {
     if (this.has(peer) || !this.hasIp(ip)) return
     const block = this.#list.find(({ kind, target }) => kind === 'subnet' && inSubnets([target])(ip)) as Block
     setMostRecent(this.#located, peer, block, MAX_BLOCKS)

@@ -138,9 +138,7 @@ export class DialBook {
     }
   }
 
-  /**
-   * Evicts the candidate with the most failures among those of the lowest priority. Never evicts a candidate that the user named.
-   */
+  /** Evicts the candidate with the most failures among those of the lowest priority. Never evicts a candidate that the user named. */
   #evict(): void {
     let worst: DialCandidate | undefined
     for (const candidate of this.#candidates.values()) {

@@ -24,7 +24,7 @@ export function refusalOf(state: LinkRequestState): 'blocked' | 'full' | undefin
 /** The state of this node's outbound link to a peer when that peer sends Hello on another link. */
 export interface OwnLink {
   /** Whether this node has sent its Hello and is awaiting the response. */
-  isAsked: boolean
+  isHelloPending: boolean
   /** The time since the outbound link was accepted, in ms. */
   age: number | undefined
 }
@@ -33,6 +33,6 @@ export interface OwnLink {
  * Whether this node's link wins when both sides open one simultaneously. The link opened by the smaller PeerId wins. A link
  * counts as opened once its Hello is sent, so exactly one of the two is declined, regardless of message order.
  */
-export function keepsOwnLink(self: PeerKey, peer: PeerKey, { isAsked, age }: OwnLink): boolean {
-  return self < peer && (isAsked || (age !== undefined && age < CROSSING_MS))
+export function keepsOwnLink(self: PeerKey, peer: PeerKey, { isHelloPending, age }: OwnLink): boolean {
+  return self < peer && (isHelloPending || (age !== undefined && age < CROSSING_MS))
 }

@@ -34,7 +34,7 @@ export class ResponseCpuBudget {
   }
 
   /** Whether any budget is left for this peer. The cost of a response is known only afterwards. */
-  isLeft(peer: PeerKey, now: number, kind: ResponseKind = 'query'): boolean {
+  hasBudget(peer: PeerKey, now: number, kind: ResponseKind = 'query'): boolean {
     return this.#all.available(now) > 0 && this.#peers[kind].of(peer, now).available(now) > 0
   }
 
@@ -53,11 +53,11 @@ export class ResponseCpuBudget {
       return work()
     } finally {
       const { user, system } = process.threadCpuUsage(start)
-      this.spent(peer, (user + system) / 1_000, now(), kind)
+      this.recordUsage(peer, (user + system) / 1_000, now(), kind)
     }
   }
 
-  spent(peer: PeerKey, ms: number, now: number, kind: ResponseKind = 'query'): void {
+  recordUsage(peer: PeerKey, ms: number, now: number, kind: ResponseKind = 'query'): void {
     this.#all.charge(ms, now)
     this.#peers[kind].of(peer, now).charge(ms, now)
   }

@@ -23,7 +23,7 @@ export class StrikeList {
     return count === MAX_STRIKES
   }
 
-  isOut(peer: PeerKey, now: number): boolean {
+  isBanned(peer: PeerKey, now: number): boolean {
     return (this.#recent(peer, now)?.count ?? 0) >= MAX_STRIKES
   }
 

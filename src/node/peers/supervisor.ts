@@ -45,7 +45,7 @@ export interface SupervisorOptions {
   /** The maximum number of neighbours up to which this node opens links. Default: MAX_CHOSEN_NEIGHBOURS. */
   maxChosen?: number | undefined
   /** Records the peers that the owner has named or disconnected. */
-  access?: Pick<Access, 'named' | 'shunned'>
+  access?: Pick<Access, 'named' | 'disconnected'>
   contacts: Contacts
   links: SupervisedLinks
   clock: Clock
@@ -77,7 +77,7 @@ export class Supervisor {
 
   constructor(options: SupervisorOptions) {
     this.#options = options
-    this.#disconnected = options.access?.shunned ?? new Set()
+    this.#disconnected = options.access?.disconnected ?? new Set()
     this.#book = new DialBook(options.random)
   }
 
@@ -135,7 +135,7 @@ export class Supervisor {
   }
 
   /** Handles a peer that was discovered on the LAN, or referred by the peer `from`. */
-  async found(peer: PeerKey, addresses: string[], from: PeerKey | 'lan'): Promise<void> {
+  async onDiscovered(peer: PeerKey, addresses: string[], from: PeerKey | 'lan'): Promise<void> {
     if (!this.#options.dial || peer === this.#options.self) return
     if (!(await this.#options.contacts.learn(peer, addresses, from))) return
     const source = from === 'lan' ? 'lan' : 'referral'
@@ -306,7 +306,7 @@ export class Supervisor {
     this.#options.log(`${peer} refused to be a neighbour: ${reason}`)
     for (const address of addresses) {
       const other = this.#options.peerOf(address)
-      if (other !== undefined) await this.found(other, [address], peer)
+      if (other !== undefined) await this.onDiscovered(other, [address], peer)
     }
   }
 

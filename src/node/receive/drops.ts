@@ -40,7 +40,7 @@ export interface DropPorts {
   downloads: string
   /** A hidden folder on the disk of `downloads`. It exists only while a drop is open. */
   staging: string
-  shares: Pick<Shares, 'list' | 'around' | 'share' | 'lookAt' | 'settled' | 'locate'>
+  shares: Pick<Shares, 'list' | 'shareContaining' | 'share' | 'recheck' | 'settled' | 'locate'>
   holdings: Pick<Holdings, 'isPublic'>
   guestItems: {
     addUploads(account: string, paths: readonly string[]): Promise<void>
@@ -76,9 +76,7 @@ export class Drops implements DropsApi {
     await this.#remove(this.#ports.staging)
   }
 
-  /**
-   * Opens a drop. It outlives its stream until its uploads have ended, so the caller can `resume` it while an upload is paused.
-   */
+  /** Opens a drop. It outlives its stream until its uploads have ended, so the caller can `resume` it while an upload is paused. */
   async *open({ signal }: { signal: AbortSignal }, resume?: string): AsyncGenerator<DropEvent> {
     const { random, folders, staging } = this.#ports
     const id = resume ?? Buffer.from(random.bytes(ID_BYTES)).toString('hex')
@@ -125,7 +123,7 @@ export class Drops implements DropsApi {
         for (const item of items) {
           signal.throwIfAborted()
           const path = await folders.move(join(folder, item), destination, reserved)
-          if (joinsShare) shares.lookAt(path)
+          if (joinsShare) shares.recheck(path)
           else await shares.share(path, { to })
           moved.set(item, path)
         }
@@ -142,7 +140,7 @@ export class Drops implements DropsApi {
     const { guestItems, shares, scanner } = this.#ports
     const paths: string[] = []
     for (const path of guestItems.uploadsOf(account))
-      if ((await shares.around(path)) !== undefined && (await scanner.inspect(path)) !== 'missing')
+      if ((await shares.shareContaining(path)) !== undefined && (await scanner.inspect(path)) !== 'missing')
         paths.push(path)
     return paths
   }
@@ -153,7 +151,7 @@ export class Drops implements DropsApi {
    */
   async #joinsShare(to: Audience): Promise<boolean> {
     const { downloads, shares } = this.#ports
-    const enclosing = await shares.around(join(downloads, FOLDER))
+    const enclosing = await shares.shareContaining(join(downloads, FOLDER))
     if (enclosing === undefined) return false
     const advice = 'Stop sharing that folder, or send the files with a code.'
     if (!isDeepStrictEqual(enclosing.to, to))
@@ -161,7 +159,7 @@ export class Drops implements DropsApi {
         'to',
         `Nothing was shared. Dropped files are stored in your downloads folder, which is shared with another audience. ${advice}`
       )
-    if (to === 'all' && (await shares.around(downloads)) !== undefined) return true
+    if (to === 'all' && (await shares.shareContaining(downloads)) !== undefined) return true
     throw new NodeError({
       code: 'conflict',
       message: `Nothing was shared. Dropped files are stored in ${enclosing.path}, which is shared, so they cannot have their own audience. ${advice}`

@@ -50,12 +50,12 @@ export interface AddedFolders {
 
 export interface IncomingPorts {
   downloads: string
-  shares: Pick<Shares, 'around' | 'share' | 'lookAt' | 'paths'>
+  shares: Pick<Shares, 'shareContaining' | 'share' | 'recheck' | 'paths'>
   writer: FileWriter
   folders: Pick<AddedFolders, 'createEmpty'>
   files: ReceivedFiles
   scanner: Pick<ShareScanner, 'inspect'>
-  ledger: Pick<PrivateLedger, 'keep' | 'finish'>
+  ledger: Pick<PrivateLedger, 'markPrivate' | 'finish'>
   groupFolders(): Promise<GroupFolder[]>
   clock: Clock
   onError(error: unknown): void
@@ -76,8 +76,8 @@ export class IncomingFiles {
   }
 
   /**
-   * Saves and publishes the file. @throws NodeError `bad-input` for a missing name; `not-found` or `conflict` for a folder that
-   * is not shared; `disk`
+   * Saves and publishes the file.
+   * @throws NodeError `bad-input` for a missing name; `not-found` or `conflict` for a folder that is not shared; `disk`
    */
   async add(
     { groupFolder, modified, ...file }: FileToAdd & GroupFolderUpload,
@@ -87,7 +87,7 @@ export class IncomingFiles {
     const subfolders = namesOf(file.path).map(text => files.nameOf(text))
     if (groupFolder !== undefined) {
       const name = subfolders.pop() as string
-      return await this.keepPrivate({
+      return await this.savePrivate({
         ...file,
         folder: await this.#ownSubfolder(groupFolder),
         subfolders,
@@ -98,9 +98,9 @@ export class IncomingFiles {
     }
     const folder = await this.#lanes.run(SHARED_FOLDER, () => this.#sharedFolder())
     const added = await this.write(folder, file, signal)
-    if ((await shares.around(folder)) === undefined)
+    if ((await shares.shareContaining(folder)) === undefined)
       throw conflict(`${added.path} was saved, but its folder is no longer shared`)
-    shares.lookAt(added.path)
+    shares.recheck(added.path)
     return added
   }
 
@@ -116,7 +116,7 @@ export class IncomingFiles {
   }
 
   /** Saves an upload as a private download. Only a share with `includeReceived`, such as that of a group folder, includes it. */
-  async keepPrivate({
+  async savePrivate({
     modified,
     ...file
   }: Omit<ReceivedFile, 'beforePlacing'>): ReturnType<ReceivedFiles['write']> {
@@ -128,7 +128,7 @@ export class IncomingFiles {
       modified: modified !== undefined && modified < clock.now() ? modified : undefined,
       beforePlacing: async (part, cid) => {
         content = cid
-        await ledger.keep(part, cid)
+        await ledger.markPrivate(part, cid)
         // A share of a single file serves whatever is at its path, even after the file was deleted.
         return shares.paths()
       }
@@ -160,7 +160,7 @@ export class IncomingFiles {
     const { downloads, shares, folders } = this.#ports
     for (let number = 1; ; number++) {
       const folder = join(downloads, number === 1 ? SHARED_FOLDER : `${SHARED_FOLDER} (${number})`)
-      if ((await shares.around(folder)) !== undefined) return folder
+      if ((await shares.shareContaining(folder)) !== undefined) return folder
       if (!(await folders.createEmpty(folder))) continue
       await shares.share(folder, { to: 'all' })
       return folder

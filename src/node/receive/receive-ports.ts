@@ -70,8 +70,8 @@ export interface ReceivedFiles {
   /** Creates the folder if necessary. @throws NodeError `disk` when nothing can be saved there */
   prepare(folder: string): Promise<void>
   /**
-   * Writes a file atomically. Never overwrites, and does not duplicate an identical file of the same name. @throws NodeError
-   * `disk`; any error from `bytes`
+   * Writes a file atomically. Never overwrites, and does not duplicate an identical file of the same name.
+   * @throws NodeError `disk`; any error from `bytes`
    */
   write(file: ReceivedFile): Promise<{ path: string; size: number; duplicate?: true }>
   /** Deletes part files left by a crash. Never rejects. */

@@ -29,9 +29,7 @@ import { ResumableUploads, type UploadBytes } from './resumable-uploads.ts'
 
 /** Limited because each inbox has its own listener. */
 const MAX_INBOXES = 8
-/**
- * The limit per inbox. The upload page sends one file at a time, so this is the number of devices that can upload concurrently.
- */
+/** The limit per inbox. The upload page sends one file at a time, so this is the number of devices that can upload concurrently. */
 export const MAX_CONCURRENT_UPLOADS = 8
 /** How long an upload waits for a phone whose screen is locked, ms. */
 export const MAX_PAUSE_MS = 12 * 60 * 60_000
@@ -47,10 +45,10 @@ export interface ReceivesPorts {
   listener: InboxListener
   files: ReceivedFiles
   scanner: Pick<ShareScanner, 'inspect'>
-  shares: Pick<Shares, 'around'>
+  shares: Pick<Shares, 'shareContaining'>
   groupFolders(): Promise<GroupFolder[]>
   groupName(): string | undefined
-  incoming: Pick<IncomingFiles, 'keepPrivate'>
+  incoming: Pick<IncomingFiles, 'savePrivate'>
   clock: Clock
   onError(error: unknown): void
 }
@@ -238,7 +236,7 @@ class Inbox {
         const message = `an upload page accepts at most ${MAX_UPLOADS} files; open a new page`
         throw new NodeError({ code: 'forbidden', message })
       }
-      const saved = await incoming.keepPrivate({
+      const saved = await incoming.savePrivate({
         folder: this.#folder,
         subfolders,
         name: fileName,
@@ -258,7 +256,7 @@ class Inbox {
 }
 
 async function audienceOf(ports: ReceivesPorts, folder: string): Promise<UploadAudience | undefined> {
-  const share = await ports.shares.around(folder)
+  const share = await ports.shares.shareContaining(folder)
   if (!share?.includeReceived) return undefined
   const groupFolder = (await ports.groupFolders()).find(({ own }) => own?.share === share.id)
   if (groupFolder === undefined) return { kind: 'share' }

@@ -18,7 +18,7 @@ export type UploadState<Saved> = Saved | { offset: number } | undefined
 export type UploadBytes = AsyncIterable<Uint8Array> & { onPause?: (offset: number) => void }
 
 /** The body of one request. */
-export interface Piece {
+export interface UploadChunk {
   id: string
   /** The id of a paused upload that this one takes over. */
   from?: string | undefined
@@ -29,7 +29,7 @@ export interface Piece {
   offset: number
   bytes: AsyncIterable<Uint8Array>
   /** Aborts the request if its body is still arriving. */
-  cut(): void
+  abort(): void
 }
 
 interface Ports {
@@ -52,10 +52,10 @@ export class ResumableUploads<Saved> {
   }
 
   /** Starts or resumes an upload. @param save - called for the first chunk only @throws any error from `save` */
-  async put(chunk: Piece, save: (bytes: UploadBytes) => Promise<Saved>): Promise<UploadState<Saved>> {
+  async put(chunk: UploadChunk, save: (bytes: UploadBytes) => Promise<Saved>): Promise<UploadState<Saved>> {
     const { id, from = id } = chunk
     const known = this.#unfinished.get(from)
-    if (known?.bytes.piece.file === chunk.file) {
+    if (known?.bytes.chunk.file === chunk.file) {
       const state = await this.get(from)
       // The upload has ended, or another request has resumed it in the meantime.
       if (this.#unfinished.get(from) !== known) return await this.#results.get(from)
@@ -68,8 +68,8 @@ export class ResumableUploads<Saved> {
     const bytes = new JoinedBytes(chunk, this.#ports)
     const saved = save(bytes)
     const end = (): void => {
-      this.#unfinished.delete(bytes.piece.id)
-      void this.remember(bytes.piece.id, saved)
+      this.#unfinished.delete(bytes.chunk.id)
+      void this.remember(bytes.chunk.id, saved)
     }
     saved.then(end, end)
     return await this.#append(chunk, bytes, saved)
@@ -81,7 +81,7 @@ export class ResumableUploads<Saved> {
    */
   async get(id: string): Promise<UploadState<Saved>> {
     const known = this.#unfinished.get(id)
-    known?.bytes.piece.cut()
+    known?.bytes.chunk.abort()
     return await (known?.state ?? this.#results.get(id))
   }
 
@@ -109,7 +109,7 @@ export class ResumableUploads<Saved> {
       if (now >= deadlineOf(bytes.pausedAt ?? now) || age >= MAX_PAUSED_UPLOADS) bytes.abandon()
   }
 
-  #append(chunk: Piece, bytes: JoinedBytes, saved: Promise<Saved>): Promise<UploadState<Saved>> {
+  #append(chunk: UploadChunk, bytes: JoinedBytes, saved: Promise<Saved>): Promise<UploadState<Saved>> {
     const state = Promise.race([saved, bytes.append(chunk)])
     this.#unfinished.set(chunk.id, { bytes, saved, state })
     return state
@@ -118,7 +118,7 @@ export class ResumableUploads<Saved> {
 
 class JoinedBytes implements UploadBytes {
   /** The most recent chunk. */
-  piece: Piece
+  chunk: UploadChunk
   /** The count and the CRC-32 of the bytes that the reader has consumed. */
   offset = 0
   checksum = 0
@@ -129,14 +129,14 @@ class JoinedBytes implements UploadBytes {
   readonly #abandoned = new AbortController()
   #next = Promise.withResolvers<(state: { offset: number }) => void>()
 
-  constructor(chunk: Piece, ports: Ports) {
-    this.piece = chunk
+  constructor(chunk: UploadChunk, ports: Ports) {
+    this.chunk = chunk
     this.#ports = ports
   }
 
   /** Appends a chunk. Resolves only if the chunk ends before the end of the file. */
-  append(chunk: Piece): Promise<{ offset: number }> {
-    this.piece = chunk
+  append(chunk: UploadChunk): Promise<{ offset: number }> {
+    this.chunk = chunk
     this.pausedAt = undefined
     return new Promise(this.#next.resolve)
   }
@@ -153,7 +153,7 @@ class JoinedBytes implements UploadBytes {
       const reportPause = await abortable(this.#next.promise, signal)
       this.#next = Promise.withResolvers()
       try {
-        for await (const data of this.piece.bytes) {
+        for await (const data of this.chunk.bytes) {
           this.offset += data.byteLength
           this.checksum = crc32(data, this.checksum)
           yield data
@@ -162,7 +162,7 @@ class JoinedBytes implements UploadBytes {
         signal.throwIfAborted()
         onError(error)
       }
-      if (this.offset >= this.piece.size) return
+      if (this.offset >= this.chunk.size) return
       this.pausedAt = clock.now()
       this.onPause?.(this.offset)
       reportPause({ offset: this.offset })

@@ -59,7 +59,7 @@ export class Auditor {
    *
    * @param heldBytes - the total size of all replicas at that holder, which rehashes them sequentially
    */
-  onAnswer(
+  onResponse(
     replica: RemoteReplica,
     audit: Audit,
     { state, bytes, rehash }: KeptItem,
@@ -105,7 +105,11 @@ export class Auditor {
     if (!isCurrent()) return
     const sample =
       holder.isSampledOnly === true && audit.begunAt !== null ? AUDIT_SAMPLES.wide : AUDIT_SAMPLES.spot
-    const proof = await proofs.ask(holder.peer, file.order.cid, { sample, first: holder.badBlock, signal })
+    const proof = await proofs.request(holder.peer, file.order.cid, {
+      sample,
+      first: holder.badBlock,
+      signal
+    })
     if (!isCurrent()) return
     if (proof.verdict === 'passed') return this.conclude(replica, 'passed')
     if (proof.verdict !== 'failed') {
@@ -129,7 +133,7 @@ export class Auditor {
     const tried = this.#refetching.get(file) ?? new Set<PeerKey>()
     if (author !== self || tried.has(holder.peer)) return
     for (const source of [self, ...file.holders.filter(isVerified).map(({ peer }) => peer)]) {
-      if ((await proofs.ask(source, cid, { sample: AUDIT_SAMPLES.all, signal })).verdict !== 'passed')
+      if ((await proofs.request(source, cid, { sample: AUDIT_SAMPLES.all, signal })).verdict !== 'passed')
         continue
       this.#refetching.set(file, tried.add(holder.peer))
       const response = await client.request(holder.peer, { type: 'drop', items: [{ cid, author }] })

@@ -44,10 +44,10 @@ export class BlockProofs implements Proofs {
     this.#ports = ports
   }
 
-  async ask(
+  async request(
     peer: PeerKey,
     cid: string,
-    { sample, first, signal }: Parameters<Proofs['ask']>[2]
+    { sample, first, signal }: Parameters<Proofs['request']>[2]
   ): Promise<Proof> {
     const { client, self, clock, random, onDebug } = this.#ports
     let session: Session | undefined
@@ -84,9 +84,7 @@ export class BlockProofs implements Proofs {
   }
 }
 
-/**
- * Walks the DAG depth first, in random order, until the sample is complete. Throws ContentError for missing or corrupt content.
- */
+/** Walks the DAG depth first, in random order, until the sample is complete. Throws ContentError for missing or corrupt content. */
 class ProofWalk {
   /** The most recently requested block. */
   at: BlockRef | undefined

@@ -33,7 +33,7 @@ export interface PutKeyStore {
 export interface EncryptedCopiesPorts {
   added: Pick<IncomingFiles, 'add'>
   files: Pick<PartFiles, 'readBlock'>
-  scanner: Pick<ShareScanner, 'inspect' | 'facts'>
+  scanner: Pick<ShareScanner, 'inspect' | 'metadata'>
   keys: PutKeyStore
   random: Random
 }
@@ -78,7 +78,7 @@ export class EncryptedCopies {
         'path',
         `${path} is a folder; to encrypt it, first pack it into one file, such as a zip archive`
       )
-    const metadata = typeof root === 'string' ? undefined : await scanner.facts(root.real)
+    const metadata = typeof root === 'string' ? undefined : await scanner.metadata(root.real)
     if (metadata === undefined) throw badInput('path', `${path} is not a readable file`)
     return metadata
   }
@@ -89,7 +89,7 @@ export class EncryptedCopies {
     const cipher = ctrFrom(key)
     for (let block = 0; block * BLOCK_BYTES < size; block++) {
       const bytes = await files.readBlock(absolute, block)
-      const current = await scanner.facts(absolute)
+      const current = await scanner.metadata(absolute)
       if (current === undefined || stampOf(current) !== stampOf(file))
         throw conflict(`${absolute} changed while it was being encrypted; try again`)
       yield cipher(bytes)

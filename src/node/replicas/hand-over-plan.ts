@@ -117,7 +117,7 @@ export class HandOverPlan {
           throw conflict('it changed during the hand-over')
         if (
           provider !== undefined &&
-          (await proofs.ask(provider, cid, { sample: AUDIT_SAMPLES.spot, signal: deadline })).verdict !==
+          (await proofs.request(provider, cid, { sample: AUDIT_SAMPLES.spot, signal: deadline })).verdict !==
             'passed'
         )
           throw conflict('the other node that had it no longer serves it')
@@ -163,7 +163,7 @@ export class HandOverPlan {
     const { store, proofs, self } = this.#ports
     const providers = new Set(store.byCid(cid).flatMap(({ provider }) => (provider === self ? [] : provider)))
     for (const peer of providers.values().take(MAX_PROVIDERS))
-      if ((await proofs.ask(peer, cid, { sample: AUDIT_SAMPLES.all, signal })).verdict === 'passed')
+      if ((await proofs.request(peer, cid, { sample: AUDIT_SAMPLES.all, signal })).verdict === 'passed')
         return peer
     return undefined
   }

@@ -60,23 +60,23 @@ export class HeldReplicas {
     this.#ports = ports
     this.#jobs = new ReplicaJobs({
       ...ports,
-      onUnfetchable: file => void this.end(file).catch(ports.onError)
+      onUnfetchable: file => void this.remove(file).catch(ports.onError)
     })
   }
 
   get used(): number {
-    return sizeOf(this.#ports.files.copies().map(({ order }) => order))
+    return sizeOf(this.#ports.files.held().map(({ order }) => order))
   }
 
   /** Serves the replicas on disk, including any that are missing from a damaged replica list. */
   async start(): Promise<void> {
     const { files, disk, signers, self, signal } = this.#ports
-    for (const envelope of await disk.start(files.copies(), signal)) {
+    for (const envelope of await disk.start(files.held(), signal)) {
       const order = await signers.order.open(envelope)
       if (order !== undefined && order.author !== self && files.get(order) === undefined)
         this.#add({ order, envelope }, { isRepair: true })
     }
-    for (const file of files.copies()) {
+    for (const file of files.held()) {
       // The replica's completion may have been acknowledged, but not stored before a crash.
       if (!file.copy.hasAll && (await disk.has(file.order))) file.copy.isRepair = true
     }
@@ -90,18 +90,18 @@ export class HeldReplicas {
   /** Resumes unfinished fetches and failed repairs, and rehashes the replicas that no peer audits. */
   review(): void {
     const { files, clock, options } = this.#ports
-    const replicas = files.copies()
+    const replicas = files.held()
     for (const file of replicas) if (!file.copy.hasAll && !this.#removals.isBusy(file)) this.#resume(file)
     for (const file of unaudited(replicas, clock.now(), options.checkMs))
       if (this.#jobs.rehashState(file) !== 'running') this.#jobs.rehash(file)
   }
 
   /** Cancels the first fetch of each replica whose author is excluded. Complete replicas are retained. */
-  endExcluded(): void {
+  cancelExcluded(): void {
     const { files, isExcluded, onError } = this.#ports
-    for (const file of files.copies())
+    for (const file of files.held())
       if (!file.copy.hasAll && file.copy.isRepair !== true && isExcluded(file.order.author))
-        this.end(file).catch(onError)
+        this.remove(file).catch(onError)
   }
 
   async onOffer(
@@ -146,30 +146,30 @@ export class HeldReplicas {
       const file = this.#replicaOf(item)
       if (file === undefined) continue
       if (item.revocation !== undefined) await this.#ports.tombstones.receive(item.revocation)
-      else if (from === item.author) await this.end(file)
+      else if (from === item.author) await this.remove(file)
     }
   }
 
   /** @param elapsedMs - uptime since the last tick */
   tick(elapsedMs: number): void {
     const { files, options, clock, onError } = this.#ports
-    const isProgressing = this.#jobs.arrivals !== this.#progressCountAtTick
-    this.#progressCountAtTick = this.#jobs.arrivals
-    for (const file of files.copies()) {
+    const isProgressing = this.#jobs.progressCount !== this.#progressCountAtTick
+    this.#progressCountAtTick = this.#jobs.progressCount
+    for (const file of files.held()) {
       file.authorAwayMs += elapsedMs
       // A replica that is queued behind others is not stalled.
       const isQueued = isProgressing && file.copy.bytes === 0
       if (!file.copy.hasAll && !isQueued) file.copy.stillMs += elapsedMs
       if (expiryReasonOf(file, clock.now(), options) !== undefined && !this.#removals.isBusy(file))
-        this.end(file).catch(onError)
+        this.remove(file).catch(onError)
     }
   }
 
   /**
-   * Removes a file and any replica of it. @param isRefused - whether this node's owner dropped the replica, so that it is not
-   * accepted again
+   * Removes a file and any replica of it.
+   * @param isRefused - whether this node's owner dropped the replica, so that it is not accepted again
    */
-  async end(file: ReplicatedFile, isRefused = false): Promise<void> {
+  async remove(file: ReplicatedFile, isRefused = false): Promise<void> {
     const { files, disk } = this.#ports
     await this.#removals.run(file, async () => {
       if (!files.isActive(file)) return
@@ -215,7 +215,7 @@ export class HeldReplicas {
       return known.copy === undefined
         ? 'dropped'
         : await this.#acceptAgain(known as FileWithReplica, from, signed)
-    const trust = links.standing(from)
+    const trust = links.classify(from)
     const isKnown = trust.isNear || named.has(order.author)
     const group = isKnown ? undefined : trust.group
     const refusal = this.#checkOffer(order, { isKnown, group }, freeBytes)
@@ -225,7 +225,7 @@ export class HeldReplicas {
     this.#accepting.add(file)
     try {
       await files.save()
-      await tombstones.lift(order)
+      await tombstones.removeSuperseded(order)
     } catch (error) {
       // Refuse the offer, because an unsaved replica would be forgotten in a crash.
       onError(error)
@@ -258,7 +258,7 @@ export class HeldReplicas {
     freeBytes: number
   ): ReplicaRefusal | undefined {
     const { files, pledge, onError } = this.#ports
-    const replicas = files.copies()
+    const replicas = files.held()
     const claims = replicas.map(({ order, copy }) => ({
       author: order.author,
       size: order.size,
@@ -316,25 +316,25 @@ export class HeldReplicas {
   async #recordContacts(from: PeerKey, contacts: readonly HolderContact[]): Promise<void> {
     const { links, self } = this.#ports
     for (const contact of contacts)
-      if (contact.peer !== self && contact.addresses.length > 0) await links.learn(contact, from)
+      if (contact.peer !== self && contact.addresses.length > 0) await links.recordContact(contact, from)
   }
 
   /** Frees space by deleting replicas that enough other holders prove they have. */
   async #removeSurplus(bytes: number): Promise<void> {
     const { files, proofs, clock, signal } = this.#ports
     let freed = 0
-    for (const file of files.copies()) {
+    for (const file of files.held()) {
       if (freed >= bytes) return
       if (!isSurplus(file, clock.now())) continue
       const { order, holders } = file
       const results = await Promise.all(
         holders
           .filter(isVerified)
-          .map(({ peer }) => proofs.ask(peer, order.cid, { sample: AUDIT_SAMPLES.wide, signal }))
+          .map(({ peer }) => proofs.request(peer, order.cid, { sample: AUDIT_SAMPLES.wide, signal }))
       )
       if (results.filter(({ verdict }) => verdict === 'passed').length < order.copies) continue
       freed += order.size
-      await this.end(file)
+      await this.remove(file)
     }
   }
 }

@@ -117,7 +117,7 @@ export class HolderPolls {
       if (isExcluded(peer)) return false
       if (!replica.file.holders.includes(replica.holder)) continue
       this.#onResponse(replica, item)
-      if (audit !== undefined && item.state !== 'gone') auditor.onAnswer(replica, audit, item, heldBytes)
+      if (audit !== undefined && item.state !== 'gone') auditor.onResponse(replica, audit, item, heldBytes)
       await this.#checkSource(replica.file)
     }
     return true
@@ -142,13 +142,13 @@ export class HolderPolls {
   ): Promise<KeepItem> {
     const { placer, links } = this.#ports
     const { cid, author } = file.order
-    const { isMine, needed } = placer.duties(file)
+    const { isResponsible, needed } = placer.repairPlan(file)
     const others = file.holders
       .filter(each => each !== holder)
       .slice(-MAX_COPIES)
       .map(({ peer }) => peer)
     const holders: HolderContact[] = []
-    if (isMine && holder.told !== others.join()) {
+    if (isResponsible && holder.told !== others.join()) {
       holder.told = others.join()
       for (const peer of others) {
         const contact = contacts.get(peer) ?? (await links.contactOf(peer, holder.peer))
@@ -159,7 +159,7 @@ export class HolderPolls {
     return {
       cid,
       author,
-      renew: isMine && needed.has(holder.peer),
+      renew: isResponsible && needed.has(holder.peer),
       holders,
       rehash: holder.audit?.step === 'request-rehash'
     }

@@ -44,7 +44,7 @@ export class OrderLists {
   page(author: PeerKey, after = ''): ListedItem[] {
     const { files, tombstones } = this.#ports
     const orders = files
-      .copies()
+      .held()
       .filter(({ order, copy }) => order.author === author && (copy.hasAll || copy.isRepair === true))
       .map(({ order, envelope }) => ({ cid: order.cid, envelope, revoked: false }))
     const revocations = tombstones
@@ -62,7 +62,7 @@ export class OrderLists {
   }
 
   /** Records announced replicas of this node's puts. @returns whether `provider` announces any that it is not known to hold */
-  noteAnnounced(provider: PeerKey, entries: readonly Entry[]): boolean {
+  recordAnnounced(provider: PeerKey, entries: readonly Entry[]): boolean {
     const { files, self } = this.#ports
     const unknown = entries.filter(
       ({ cid, path }) =>
@@ -134,7 +134,7 @@ export class OrderLists {
     const order = isSame(known, envelope) ? known?.order : await signers.order.open(envelope)
     if (order?.author !== self || order.cid !== cid) return false
     if (tombstones.isRevoked(order)) {
-      await tombstones.recall(order, peer)
+      await tombstones.sendRevocation(order, peer)
       return true
     }
     let file = files.get(order)
@@ -144,7 +144,7 @@ export class OrderLists {
     if (count < MAX_HOLDERS)
       addHolder(file, peer, clock.now()).needsOrder = (order.issuedAt ?? 0) < (file.order.issuedAt ?? 0)
     if (file.holders.length > count) files.changed(file)
-    await tombstones.lift(order)
+    await tombstones.removeSuperseded(order)
     return true
   }
 }

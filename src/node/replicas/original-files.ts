@@ -30,9 +30,9 @@ export interface PutCoverage {
 export interface OriginalFilesPorts {
   self: PeerKey
   own: BlockSource
-  shares: Pick<Shares, 'share' | 'settled' | 'locate' | 'list' | 'around'>
+  shares: Pick<Shares, 'share' | 'settled' | 'locate' | 'list' | 'shareContaining'>
   ledger: Pick<PrivateLedger, 'isPrivate'>
-  scanner: Pick<ShareScanner, 'inspect' | 'preview' | 'facts'>
+  scanner: Pick<ShareScanner, 'inspect' | 'preview' | 'metadata'>
   /** Lists a folder, or returns undefined if it cannot be read. Symlinks do not count as folders. */
   readFolder(path: string): Promise<Array<{ name: string; isFolder: boolean }> | undefined>
 }
@@ -76,7 +76,7 @@ export class OriginalFiles {
 
   /** Whether a file was modified after `time`. Used for files that are not hashed, such as the original of an encrypted put. */
   async isModifiedSince(path: string, time: number): Promise<boolean> {
-    const metadata = await this.#ports.scanner.facts(path)
+    const metadata = await this.#ports.scanner.metadata(path)
     return metadata !== undefined && Number(metadata.mtimeNs) / 1e6 > time + 1
   }
 
@@ -92,7 +92,7 @@ export class OriginalFiles {
     const { shares, ledger } = this.#ports
     if (!isEncrypted)
       return (await ledger.isPrivate(path)) ? [`${path}: ${RECEIVED_PRIVATELY}, and is now public`] : []
-    const share = await shares.around(path)
+    const share = await shares.shareContaining(path)
     return share === undefined
       ? []
       : [
@@ -207,7 +207,7 @@ export class OriginalFiles {
   /** Returns the reason for each path in a folder that the scanner or a share skips, keyed by absolute path in NFC. */
   async #exclusions(folder: string, signal: AbortSignal): Promise<Map<string, string>> {
     const reasons = new Map<string, string>()
-    const share = await this.#ports.shares.around(folder)
+    const share = await this.#ports.shares.shareContaining(folder)
     if (share !== undefined)
       for (const { path, message } of share.errors)
         reasons.set(join(share.path, path).normalize('NFC'), message)

@@ -50,7 +50,7 @@ export class OwnOrders {
       for (const holder of file.holders) holder.needsOrder = true
       return Object.assign(file, { path: request.path })
     })
-    await Promise.all([tombstones.lift(file.order), files.save()])
+    await Promise.all([tombstones.removeSuperseded(file.order), files.save()])
     return file
   }
 
@@ -86,7 +86,7 @@ export class OwnOrders {
 }
 
 /** @throws NodeError `bad-input` */
-export function checkCopies(copies: number): void {
+export function checkReplicaCount(copies: number): void {
   if (!Number.isInteger(copies) || copies < 1 || copies > MAX_COPIES)
     throw badInput('replicas', `replicas: must be from 1 to ${MAX_COPIES}, got ${copies}; for example: 3`)
 }

@@ -19,16 +19,16 @@ export interface ReplicaLinks {
   onCandidate(listener: (peer: PeerKey) => void): Disposable
   isConnected(peer: PeerKey): boolean
   /** Returns whether a connected peer is trusted to store files on this node (`isNear`), and its subnet (`group`). */
-  standing(peer: PeerKey): { isNear: boolean; group: string | undefined }
+  classify(peer: PeerKey): { isNear: boolean; group: string | undefined }
   /** Returns the addresses at which `requester` can dial a peer. */
   contactOf(peer: PeerKey, requester: PeerKey): Promise<HolderContact>
   /** Records another holder's addresses, as reported by the peer `from`. */
-  learn(contact: HolderContact, from: PeerKey): Promise<void>
+  recordContact(contact: HolderContact, from: PeerKey): Promise<void>
 }
 
 export interface ReplicaServer {
   /** Handles a request. Returns undefined if there is no response to send. */
-  answer(from: PeerKey, request: ReplicaMessage): Promise<ReplicaMessage | undefined>
+  respond(from: PeerKey, request: ReplicaMessage): Promise<ReplicaMessage | undefined>
 }
 
 /** Signs this node's orders, and verifies those of other nodes. */
@@ -65,7 +65,7 @@ export interface Proofs {
    *
    * @param options.first - a block to read before the random ones
    */
-  ask(
+  request(
     peer: PeerKey,
     cid: string,
     options: { sample: AuditSample; first?: BlockRef | undefined; signal: AbortSignal }

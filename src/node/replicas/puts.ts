@@ -9,7 +9,7 @@ import { blockedContent, conflict } from '../api/errors.ts'
 import type { Access } from '../peers/access.ts'
 import type { EncryptedCopies } from './encrypted-copies.ts'
 import type { OriginalFiles } from './original-files.ts'
-import { checkCopies } from './own-orders.ts'
+import { checkReplicaCount } from './own-orders.ts'
 import type { ReplicaService } from './replica-service.ts'
 
 export const DEFAULT_REPLICAS = 3
@@ -32,11 +32,11 @@ export async function* put(
   { path: given, replicas: copies = DEFAULT_REPLICAS, encrypt = false }: PutRequest,
   signal: AbortSignal
 ): AsyncGenerator<PutEvent> {
-  const { orders, caretaker, files } = replicas
-  checkCopies(copies)
+  const { orders, maintainer, files } = replicas
+  checkReplicaCount(copies)
   const original = await originals.share(encrypt ? await encrypted.make(given, signal) : given, signal)
   if (access.isBlocked(original.cid)) throw blockedContent(original.name)
-  await access.lan.use()
+  await access.lan.markUsed()
   const { leftOut } = await originals.coverage(original, signal)
   const path = encrypt ? await originals.realPath(given) : original.path
   const isNew = orders.get(original.cid) === undefined
@@ -49,7 +49,7 @@ export async function* put(
   const warnings = await originals.warnings(original, encrypt)
   const outcome = { link: await linkOf(file), leftOut, ...(warnings.length > 0 && { warnings }) }
   let last: Replica | undefined
-  for await (const _ of caretaker.secure([file], 'put', signal)) {
+  for await (const _ of maintainer.ensureReplicated([file], 'put', signal)) {
     const view = await replicas.view(file)
     if (!isDeepStrictEqual(view, last))
       yield { type: 'progress', ...view, ...(last === undefined && outcome) }

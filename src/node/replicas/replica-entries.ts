@@ -20,7 +20,7 @@ const SECTION = entriesSection(REPLICAS)
 /** The collection of held replicas. The index stores only their entries, because `ReplicaStorage` serves their files. */
 export class ReplicaEntries implements Collection {
   readonly id = REPLICAS
-  readonly terms: HoldOptions = { audience: 'all' }
+  readonly holdOptions: HoldOptions = { audience: 'all' }
   readonly isShown = true
   readonly listing = 'whole'
   readonly #index: FileIndex
@@ -63,16 +63,16 @@ export class ReplicaEntries implements Collection {
   }
 
   /** Announces the intact files of a replica, and its folder if the replica is complete. */
-  async set(order: ReplicaOrder, { files, folders, isWhole }: StoredReplica): Promise<void> {
+  async set(order: ReplicaOrder, { files, folders, isComplete }: StoredReplica): Promise<void> {
     // Without the directory nodes, nothing proves that these files belong to the order.
-    const proven = isWhole || folders.length > 0 ? files : []
+    const proven = isComplete || folders.length > 0 ? files : []
     const entries = proven.map(({ cid, path: inside, file }): Entry => {
       const path = announcedPath(order, inside)
       const name = path.slice(path.lastIndexOf('/') + 1)
       const modified = Math.max(0, Number(file.mtimeNs / 1_000_000n))
       return { cid, name, path, size: file.size, mime: this.#mimeOf(name), modified }
     })
-    if (isWhole && folders.length > 0) {
+    if (isComplete && folders.length > 0) {
       const size = entries.reduce((sum, entry) => sum + entry.size, 0)
       const modified = entries.reduce((newest, entry) => Math.max(newest, entry.modified), 0)
       entries.push({

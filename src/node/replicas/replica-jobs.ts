@@ -43,7 +43,7 @@ export class ReplicaJobs {
     this.#ports = ports
   }
 
-  get arrivals(): number {
+  get progressCount(): number {
     return this.#progressCount
   }
 

@@ -76,7 +76,7 @@ export class ReplicaMaintainer {
     if (file.holders.some(({ polledAt }) => polledAt === undefined)) return 'waiting for holders to respond'
     if (inProgress.some(({ bytes }) => bytes < file.order.size)) return 'holders are fetching it'
     if (inProgress.length > 0) return 'verifying the copies'
-    if (this.#placer.isPlacing(file)) return 'looking for holders'
+    if (this.#placer.isFindingHolders(file)) return 'looking for holders'
     const noSpace = 'no other connected node has space (nodes offer space with: p2pnode start --pledge SIZE)'
     if (this.#placer.wasGivenUp(file) || file.holders.some(({ verdict }) => verdict === 'failed'))
       return `a holder could not store an intact copy, and ${noSpace}`
@@ -93,7 +93,7 @@ export class ReplicaMaintainer {
     if (remoteReplicaCount(file) >= file.order.copies) return unpolled.some(isVerified)
     return (
       unpolled.length > 0 ||
-      this.#placer.isPlacing(file) ||
+      this.#placer.isFindingHolders(file) ||
       (file.hasNoSource !== true && file.holders.some(isInProgress))
     )
   }
@@ -102,7 +102,7 @@ export class ReplicaMaintainer {
    * Re-audits all replicas of `wanted` and orders the missing ones, yielding on progress. It ends when nothing more can be done
    * for now. By then every verified replica has passed an audit since the call, and its holder has just responded.
    */
-  async *secure(
+  async *ensureReplicated(
     wanted: readonly ReplicatedFile[],
     urgency: PlacementTrigger,
     signal: AbortSignal
@@ -110,20 +110,20 @@ export class ReplicaMaintainer {
     using priorities = new DisposableStack()
     for (const file of wanted) {
       this.#restartAudits(file)
-      priorities.use(this.#placer.urge(file, urgency))
+      priorities.use(this.#placer.prioritise(file, urgency))
     }
     const verified = (): Set<Holder> => new Set(wanted.flatMap(({ holders }) => holders.filter(isVerified)))
     yield* this.#untilSettled(wanted, signal)
     // A holder that passed early may have gone offline while others were still fetching.
     for (let polled = new Set<Holder>(); !verified().isSubsetOf(polled); ) {
       polled = verified()
-      await this.rollCall(wanted, signal)
+      await this.pollVerified(wanted, signal)
       yield* this.#untilSettled(wanted, signal)
     }
   }
 
   /** Polls the holders of all verified replicas. If `signal` aborts first, it resolves with some holders still unpolled. */
-  async rollCall(wanted: readonly ReplicatedFile[], signal: AbortSignal): Promise<void> {
+  async pollVerified(wanted: readonly ReplicatedFile[], signal: AbortSignal): Promise<void> {
     for (const { holders } of wanted)
       for (const holder of holders) if (isVerified(holder)) holder.polledAt = undefined
     this.#ports.files.changes.notify()

@@ -43,7 +43,7 @@ export class ReplicaPlacer {
   }
 
   /** Whether holders are being sought for a waiting user. Periodic retries do not count. */
-  isPlacing(file: ReplicatedFile): boolean {
+  isFindingHolders(file: ReplicatedFile): boolean {
     return this.#queued.has(file) && this.#isUrgent(file)
   }
 
@@ -51,7 +51,7 @@ export class ReplicaPlacer {
     return this.#gaveUp.has(file)
   }
 
-  duties(file: ReplicatedFile): ReturnType<typeof repairPlanOf> {
+  repairPlan(file: ReplicatedFile): ReturnType<typeof repairPlanOf> {
     const { self, options } = this.#ports
     const urgencies = this.#urgent.get(file) ?? []
     return repairPlanOf(
@@ -66,7 +66,7 @@ export class ReplicaPlacer {
    * Prioritises a file until the result is disposed: an unresponsive holder is replaced immediately. Peers that refused earlier
    * are tried again.
    */
-  urge(file: ReplicatedFile, urgency: PlacementTrigger): Disposable {
+  prioritise(file: ReplicatedFile, urgency: PlacementTrigger): Disposable {
     const urgencies = this.#urgent.get(file) ?? []
     urgencies.push(urgency)
     this.#urgent.set(file, urgencies)
@@ -108,8 +108,8 @@ export class ReplicaPlacer {
     // A holder that was not polled yet may have the file, or its revocation.
     if (!this.#ports.files.isActive(file) || file.holders.some(({ polledAt }) => polledAt === undefined))
       return false
-    const { isMine, missing } = this.duties(file)
-    return isMine && missing > 0
+    const { isResponsible, missing } = this.repairPlan(file)
+    return isResponsible && missing > 0
   }
 
   async #work(file: ReplicatedFile): Promise<void> {
@@ -169,7 +169,8 @@ export class ReplicaPlacer {
       if (links.isConnected(peer)) this.avoid(peer, Math.min(UNRESPONSIVE_BACKOFF_MS, options.pollMs))
       return
     }
-    if (!files.isActive(file) || tombstones.isRevoked(file.order)) return await tombstones.recall(order, peer)
+    if (!files.isActive(file) || tombstones.isRevoked(file.order))
+      return await tombstones.sendRevocation(order, peer)
     const holder = addHolder(file, peer, begunAt)
     Object.assign(holder, { group, polledAt: uptime(), needsOrder: envelope !== file.envelope })
     // An accepted offer makes the holder verify every byte, whether it fetches the file or already has it.

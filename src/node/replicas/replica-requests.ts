@@ -66,7 +66,7 @@ export class ReplicaRequests implements ReplicasApi {
     request: HandOverRequest,
     { signal }: { signal: AbortSignal }
   ): AsyncIterable<HandOverEvent> {
-    if (request.allShares === true) await this.#ports.access.lan.use()
+    if (request.allShares === true) await this.#ports.access.lan.markUsed()
     yield* handOver(this.#ports, request, this.#untilStop(signal))
   }
 

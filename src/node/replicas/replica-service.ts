@@ -79,7 +79,7 @@ export class ReplicaService implements ReplicaServer {
   readonly files: ReplicatedFiles
   readonly orders: OwnOrders
   readonly lists: OrderLists
-  readonly caretaker: ReplicaMaintainer
+  readonly maintainer: ReplicaMaintainer
   readonly #ports: ReplicaServicePorts
   readonly #context: ReplicaContext
   readonly #viewPorts: ViewPorts
@@ -100,7 +100,7 @@ export class ReplicaService implements ReplicaServer {
     const tombstones = new Tombstones({
       ...context,
       store: ports.tombstoneStore,
-      end: file => this.#held.end(file)
+      remove: file => this.#held.remove(file)
     })
     const isServed = async ({ order, copy }: ReplicatedFile): Promise<boolean> => {
       if (copy !== undefined) return copy.hasAll
@@ -121,8 +121,8 @@ export class ReplicaService implements ReplicaServer {
     this.lists = new OrderLists({ ...context, tombstones })
     this.files = context.files
     this.orders = new OwnOrders({ ...context, tombstones, random, pathIdOf })
-    this.caretaker = new ReplicaMaintainer({ ...context, tombstones, isServed })
-    this.#viewPorts = { files: this.files, caretaker: this.caretaker, isServed, nicknameOf }
+    this.maintainer = new ReplicaMaintainer({ ...context, tombstones, isServed })
+    this.#viewPorts = { files: this.files, maintainer: this.maintainer, isServed, nicknameOf }
   }
 
   /** Aborts when the node stops. */
@@ -146,7 +146,7 @@ export class ReplicaService implements ReplicaServer {
     this.#stopping.abort(stoppingError())
     await this.#running
     await this.#ports.links.serve(undefined)
-    for (const part of [this.caretaker, this.lists, this.#tombstones, this.#held]) await part.idle()
+    for (const part of [this.maintainer, this.lists, this.#tombstones, this.#held]) await part.idle()
     await this.#ports.disk.stop()
     await this.files.close()
   }
@@ -167,7 +167,7 @@ export class ReplicaService implements ReplicaServer {
     return (await this.#ports.links.candidates()).length > 0
   }
 
-  async answer(from: PeerKey, request: ReplicaMessage): Promise<ReplicaMessage | undefined> {
+  async respond(from: PeerKey, request: ReplicaMessage): Promise<ReplicaMessage | undefined> {
     const now = this.#ports.clock.now()
     if (!this.#rates.of(from, now).take(1, now)) return { type: 'refused', reason: 'busy' }
     await this.ready(this.stopping)
@@ -192,14 +192,14 @@ export class ReplicaService implements ReplicaServer {
 
   /** Discovers holders from catalog entries, including holders that this node neither knows nor is connected to. */
   onEntries(provider: PeerKey, entries: readonly Entry[]): void {
-    if (this.lists.noteAnnounced(provider, entries)) this.#newCandidates.add(provider)
+    if (this.lists.recordAnnounced(provider, entries)) this.#newCandidates.add(provider)
   }
 
   /** Called when access rules change, since peers may have become eligible as holders or been excluded. */
   onAccessChanged(): void {
-    this.caretaker.discountExcluded()
-    this.#held.endExcluded()
-    this.caretaker.onConnected(new Set())
+    this.maintainer.discountExcluded()
+    this.#held.cancelExcluded()
+    this.maintainer.onConnected(new Set())
   }
 
   warnings(): Problem[] {
@@ -245,7 +245,7 @@ export class ReplicaService implements ReplicaServer {
       if (file.order.author === this.#ports.self) {
         const pending = await this.#tombstones.revoke(file)
         for (const holder of view.holders) if (pending.includes(holder.peerId)) holder.state = 'away'
-      } else await this.#held.end(file, true)
+      } else await this.#held.remove(file, true)
       views.push(view)
     }
     return views
@@ -253,8 +253,7 @@ export class ReplicaService implements ReplicaServer {
 
   /** Serves the replica protocol if this node has a pledge, or still holds replicas from an earlier run with one. */
   async #serveIfHolder(): Promise<void> {
-    if (this.#ports.pledge !== undefined || this.files.copies().length > 0)
-      await this.#ports.links.serve(this)
+    if (this.#ports.pledge !== undefined || this.files.held().length > 0) await this.#ports.links.serve(this)
   }
 
   async #run(): Promise<void> {
@@ -278,7 +277,7 @@ export class ReplicaService implements ReplicaServer {
       this.#handleNewCandidates()
       for (const task of tasks) await task().catch(onError)
       const startedAt = uptime()
-      const isBusy = this.caretaker.tick()
+      const isBusy = this.maintainer.tick()
       using idle = timeLimit(this.#ports.clock, idleMs, signal)
       const delayMs = Math.max(BUSY_TICK_MS, (uptime() - startedAt) * TICK_DELAY_FACTOR)
       await sleep(this.#ports.clock, Math.min(delayMs, idleMs), { signal })
@@ -290,23 +289,23 @@ export class ReplicaService implements ReplicaServer {
     await this.#held.start()
     // The node may have crashed between storing a revocation and applying it.
     for (const file of this.files.active())
-      if (this.#tombstones.isRevoked(file.order)) await this.#held.end(file)
+      if (this.#tombstones.isRevoked(file.order)) await this.#held.remove(file)
     await this.#serveIfHolder()
   }
 
   #handleNewCandidates(): void {
     if (this.#newCandidates.size === 0) return
     this.#tombstones.deliver(this.#newCandidates)
-    this.caretaker.onConnected(this.#newCandidates)
+    this.maintainer.onConnected(this.#newCandidates)
     for (const peer of this.#newCandidates) this.lists.readInBackground(peer)
     this.#newCandidates.clear()
   }
 
   async #review(): Promise<void> {
-    this.#held.endExcluded()
+    this.#held.cancelExcluded()
     this.#held.review()
     this.#tombstones.deliver()
-    this.caretaker.review()
+    this.maintainer.review()
     const lost: ReplicatedFile[] = []
     for (const file of this.files.active())
       if (file.holders.length > 0 && (await isLost(file, this.#viewPorts))) lost.push(file)

@@ -98,9 +98,9 @@ export class ReplicaStorage {
   /** Whether a replica is complete, judging by the sizes and timestamps of its files. */
   async has(key: OrderKey): Promise<boolean> {
     const replica = this.#replicas.get(replicaId(key))
-    let isComplete = replica?.isWhole === true
+    let isComplete = replica?.isComplete === true
     await forEachLimit(replica?.files ?? [], CONCURRENT_READS, async ({ file }) => {
-      const current = isComplete ? await this.#ports.scanner.facts(file.absolute) : undefined
+      const current = isComplete ? await this.#ports.scanner.metadata(file.absolute) : undefined
       isComplete &&= current !== undefined && isSameState(file, current)
     })
     return isComplete
@@ -191,7 +191,7 @@ export class ReplicaStorage {
       held: holdings.hold(replica, { audience: 'all' })
     })
     await entries.set(order, replica)
-    return replica.isWhole
+    return replica.isComplete
   }
 
   async #cancelDownload(key: OrderKey): Promise<void> {

@@ -19,18 +19,18 @@ export const LOST_REASON = 'this node no longer shares it, and no reachable hold
 
 export interface ViewPorts {
   files: ReplicatedFiles
-  caretaker: Pick<ReplicaMaintainer, 'reasonFor' | 'isUnsettled'>
+  maintainer: Pick<ReplicaMaintainer, 'reasonFor' | 'isUnsettled'>
   isServed(file: ReplicatedFile): Promise<boolean>
   nicknameOf(peer: PeerKey): string | undefined
 }
 
 export async function viewOf(file: ReplicatedFile, ports: ViewPorts): Promise<Replica> {
-  const { files, caretaker, nicknameOf } = ports
+  const { files, maintainer, nicknameOf } = ports
   const isFileLost = await isLost(file, ports)
   const { order, copy, holders } = file
   const { cid, size, author } = order
   const copies = remoteReplicaCount(file) + Number(copy?.hasAll === true)
-  const isCopying = copy?.hasAll === false || holders.some(isInProgress) || caretaker.isUnsettled(file)
+  const isCopying = copy?.hasAll === false || holders.some(isInProgress) || maintainer.isUnsettled(file)
   const shortState = isFileLost ? 'lost' : isCopying ? 'copying' : 'short'
   const state = copies >= order.copies ? 'safe' : shortState
   const versions = files.versionsOf(file)
@@ -59,7 +59,7 @@ export async function viewOf(file: ReplicatedFile, ports: ViewPorts): Promise<Re
     putAt,
     isOld,
     ...(state !== 'safe' &&
-      copy?.hasAll !== false && { reason: isFileLost ? LOST_REASON : caretaker.reasonFor(file) })
+      copy?.hasAll !== false && { reason: isFileLost ? LOST_REASON : maintainer.reasonFor(file) })
   }
 }
 

@@ -80,7 +80,7 @@ export class ReplicatedFiles {
   }
 
   /** Returns the replicas that this node holds for other nodes. */
-  copies(): FileWithReplica[] {
+  held(): FileWithReplica[] {
     return [...this.#files.values()].filter((file): file is FileWithReplica => file.copy !== undefined)
   }
 

@@ -32,7 +32,7 @@ export interface ReplicaFolders {
 export interface StoredReplicaPorts {
   disk: ReplicaFolders
   folders: FolderStore
-  scanner: Pick<ShareScanner, 'facts'>
+  scanner: Pick<ShareScanner, 'metadata'>
   hasher: Pick<FileHasher, 'hash'>
   cache: Pick<HashCache, 'find' | 'put'>
   onError(error: unknown): void
@@ -44,7 +44,7 @@ export interface StoredReplica {
   /** Intact files, with the author's paths. */
   files: ReplicaFile[]
   folders: ServedFile[]
-  isWhole: boolean
+  isComplete: boolean
 }
 
 export interface ReplicaReadOptions {
@@ -65,16 +65,16 @@ export async function readReplica(
 ): Promise<StoredReplica> {
   const found = await hashFiles(order, ports, options)
   const single = found.find(({ cid }) => cid === order.cid)
-  if (single !== undefined) return { files: [{ ...single, path: '' }], folders: [], isWhole: true }
+  if (single !== undefined) return { files: [{ ...single, path: '' }], folders: [], isComplete: true }
   const inside = found.filter(({ path }) => path !== '')
   const folder = (await storedFolder(order, ports)) ?? (await rebuiltFolder(order, inside, ports))
-  if (folder === undefined) return { files: inside, folders: [], isWhole: false }
+  if (folder === undefined) return { files: inside, folders: [], isComplete: false }
   const byCid = Map.groupBy(inside, ({ cid }) => cid)
   const files = folder.files.flatMap(({ cid, path }) => {
     const match = byCid.get(cid)?.pop()
     return match === undefined ? [] : { ...match, path }
   })
-  return { files, folders: folder.folders, isWhole: files.length === folder.files.length }
+  return { files, folders: folder.folders, isComplete: files.length === folder.files.length }
 }
 
 /** Hashes a replica's files, omitting unreadable ones. */
@@ -86,7 +86,7 @@ async function hashFiles(
   const found: ReplicaFile[] = []
   const changed: HashedFile[] = []
   await forEachLimit(await disk.files(order), CONCURRENT_HASHES, async ({ path, absolute }) => {
-    const file = await scanner.facts(absolute)
+    const file = await scanner.metadata(absolute)
     if (file === undefined) return
     const cached = cache.find(file)
     if (cached !== undefined && !rehash) return void found.push({ path, file, cid: cached })

@@ -19,7 +19,7 @@ export interface Tombstone extends Revocation {
 export interface TombstonesPorts extends ReplicaContext {
   store: ListStore<Tombstone>
   /** Deletes a revoked file from the list, and its replica from the disk. */
-  end(file: ReplicatedFile): Promise<void>
+  remove(file: ReplicatedFile): Promise<void>
 }
 
 export class Tombstones {
@@ -73,7 +73,7 @@ export class Tombstones {
   }
 
   /** Sends a file's revocation, if there is one, to a peer that turns out to hold a replica. */
-  async recall(key: OrderKey, peer: PeerKey): Promise<void> {
+  async sendRevocation(key: OrderKey, peer: PeerKey): Promise<void> {
     const tombstone = this.get(key)
     if (tombstone === undefined || tombstone.pending.includes(peer)) return
     tombstone.pending.push(peer)
@@ -82,7 +82,7 @@ export class Tombstones {
   }
 
   /** Removes a file's tombstone if the file has been put again since. */
-  async lift(order: ReplicaOrder): Promise<void> {
+  async removeSuperseded(order: ReplicaOrder): Promise<void> {
     const key = keyOf(order)
     if (this.isRevoked(order) || !this.#tombstones.delete(key)) return
     this.#foreign.delete(key)
@@ -104,14 +104,14 @@ export class Tombstones {
   }
 
   async #apply(revocation: Revocation, envelope: Uint8Array): Promise<void> {
-    const { files, store, end } = this.#ports
+    const { files, store, remove } = this.#ports
     const file = files.get(revocation)
     const known = this.get(revocation)
     if (revocation.issuedAt < Math.max(file?.order.issuedAt ?? 0, known?.issuedAt ?? 0)) return
     const pending = new Set([...(known?.pending ?? []), ...(file?.holders ?? []).map(({ peer }) => peer)])
     const tombstone = { ...revocation, envelope, pending: [...pending] }
     await store.update([tombstone], this.#remember(tombstone))
-    if (file !== undefined && files.isActive(file) && this.isRevoked(file.order)) await end(file)
+    if (file !== undefined && files.isActive(file) && this.isRevoked(file.order)) await remove(file)
   }
 
   /** Adds a tombstone to memory. @returns the keys that were evicted */

@@ -5,7 +5,7 @@
 import { setImmediate as yieldTurn } from 'node:timers/promises'
 import { stoppingError } from '../api/errors.ts'
 import type { Destinations } from '../destinations.ts'
-import { type CheckPorts, checkFiles, type SeenFile } from '../download/placing/local-changes.ts'
+import { type CheckedFile, type CheckPorts, checkFiles } from '../download/placing/local-changes.ts'
 import type { LocalCopy } from '../placed/placed-index.ts'
 import { ShareWatching } from '../share/scan/share-watching.ts'
 import { isUnderAny } from '../share/share-files.ts'
@@ -27,11 +27,11 @@ export interface CopyObserver {
   copies(): LocalCopy[]
   /** Called when a check begins. @returns whether to check `copies` */
   begin(root: InspectResult): Promise<boolean>
-  onSeen?(copy: LocalCopy, files: SeenFile[]): Promise<void>
+  onSeen?(copy: LocalCopy, files: CheckedFile[]): Promise<void>
   /** Called after a check. @param paths - relative to the root; the empty path means everything */
   onChecked(paths: ReadonlySet<string>): Promise<void> | void
   /** Called when a background check has finished or failed. */
-  onNews?(): void
+  onBackgroundCheck?(): void
 }
 
 export class CopyMonitors {
@@ -82,7 +82,7 @@ export class CopyMonitor {
 
   /** Checks paths in the background. The check is deferred during an update, because each replaced file would appear edited. */
   changed(paths: readonly string[] = ['']): void {
-    this.note(paths)
+    this.enqueue(paths)
     const copies = this.observers.values().flatMap(observer => observer.copies())
     if (
       copies.some(copy => this.#ports.destinations.isWriting(copy.id) && this.#pathsIn(copy, this.#changed))
@@ -91,19 +91,19 @@ export class CopyMonitor {
     void this.check([])
       .catch(this.#ports.onError)
       .then(() => {
-        for (const observer of paths.length > 0 ? this.observers : []) observer.onNews?.()
+        for (const observer of paths.length > 0 ? this.observers : []) observer.onBackgroundCheck?.()
       })
   }
 
   /** Queues paths for the next check. @param trusted - real paths of files that a download has just checked */
-  note(paths: readonly string[], trusted: readonly string[] = []): void {
+  enqueue(paths: readonly string[], trusted: readonly string[] = []): void {
     for (const path of paths) this.#changed.add(path)
     for (const path of trusted) this.#trusted.add(path)
   }
 
   /** Checks `paths` and all paths queued earlier. */
   check(paths: readonly string[]): Promise<void> {
-    this.note(paths)
+    this.enqueue(paths)
     this.#next ??= this.#lanes.run('all', () => this.#checkNext())
     return this.#next
   }
@@ -153,8 +153,8 @@ export class CopyMonitor {
     const begunAt = this.#ports.clock.timers.uptime()
     const root = await this.#ports.scanner.inspect(this.real)
     const inode = typeof root === 'string' ? undefined : root.inode
-    if (inode === undefined || inode !== this.#inode || (paths.has('') && !this.watching.isWhole)) {
-      await (inode === undefined ? this.watching.close() : this.watching.turnTo(this.real, this.#isTree))
+    if (inode === undefined || inode !== this.#inode || (paths.has('') && !this.watching.isComplete)) {
+      await (inode === undefined ? this.watching.close() : this.watching.switchTo(this.real, this.#isTree))
       paths.add('')
     }
     this.#inode = inode
@@ -164,13 +164,14 @@ export class CopyMonitor {
     const ready = observers.filter((_, i) => isReady[i])
     const copies = new Map(ready.flatMap(observer => observer.copies()).map(copy => [copy.id, copy]))
     for (const copy of copies.values()) {
-      const onSeen = (files: SeenFile[]) => Promise.all(ready.map(observer => observer.onSeen?.(copy, files)))
+      const onFilesChecked = (files: CheckedFile[]) =>
+        Promise.all(ready.map(observer => observer.onSeen?.(copy, files)))
       const inside = this.#pathsIn(copy, paths)
       if (inside === undefined) continue
       if (this.#isTree) await this.watching.include(copy.share?.branch?.split('/', 1)[0] ?? '')
-      await checkFiles(copy, inside, this.#ports, signal, { onSeen, trusted })
+      await checkFiles(copy, inside, this.#ports, signal, { onFilesChecked, trusted })
     }
     for (const observer of ready) await observer.onChecked(paths)
-    if (paths.has('')) this.watching.onLooked(begunAt, this.#ports.clock.timers.uptime())
+    if (paths.has('')) this.watching.onFullScan(begunAt, this.#ports.clock.timers.uptime())
   }
 }

@@ -39,7 +39,7 @@ export async function completeRows(
   for (const row of copy.cid === undefined ? placed.rows(copy.id) : []) {
     if (row.written?.stamp !== null || row.written.size > 0 || signal.aborted) continue
     const path = join(copy.root, row.path)
-    const [stats, file] = [await files.lstat(path).catch(ports.onCacheError), await scanner.facts(path)]
+    const [stats, file] = [await files.lstat(path).catch(ports.onCacheError), await scanner.metadata(path)]
     if (!stats || file === undefined) continue
     const { cid } = row.written
     const digests = cached(() => (cache.find(file) === cid ? cache.digests(file) : undefined), ports) ?? null

@@ -7,7 +7,7 @@ import { dirname, join } from 'node:path'
 import { problemOf } from '../../base/reasons.ts'
 import type { ListingState } from '../../wire/listing.ts'
 import type { Share, ShareError } from '../api/api.ts'
-import type { SeenFile } from '../download/placing/local-changes.ts'
+import type { CheckedFile } from '../download/placing/local-changes.ts'
 import { isPrivateCopy, isPublicFile, type LocalCopy, savedPathOf } from '../placed/placed-index.ts'
 import type { ActiveShare, FinishedDownload } from '../share/active-share.ts'
 import type { FolderEntry } from '../share/entries/fetched-folders.ts'
@@ -35,7 +35,7 @@ export interface ResharePorts
 
 type Ports = ResharePorts &
   EntriesPorts &
-  RootPorts & { news: ShareUpdates; isStarted(): boolean; onEnded(): void }
+  RootPorts & { updates: ShareUpdates; isStarted(): boolean; onEnded(): void }
 
 interface Check {
   merge: RowMerge
@@ -100,7 +100,7 @@ export class Reshare implements ActiveShare, CopyObserver {
     )
   }
 
-  get isKnown(): boolean {
+  get isFullyIndexed(): boolean {
     return !this.#root.isMissing && this.#isChecked
   }
 
@@ -125,7 +125,7 @@ export class Reshare implements ActiveShare, CopyObserver {
     if (this.entries.oldRows.isUndecided) this.#checkOldRows().catch(this.#ports.onError)
   }
 
-  startOver(): void {
+  reset(): void {
     this.entries.onLost()
     this.#isChecked = false
     queueMicrotask(() => this.changed())
@@ -144,8 +144,8 @@ export class Reshare implements ActiveShare, CopyObserver {
   }
 
   /**
-   * Adds a finished download, and resolves when its files are served. @param isNew - whether this reshare has never served the
-   * local copy's files
+   * Adds a finished download, and resolves when its files are served.
+   * @param isNew - whether this reshare has never served the local copy's files
    */
   async receive(arrival: FinishedDownload, isNew = false): Promise<void> {
     const { placed, withdrawn } = arrival
@@ -153,7 +153,10 @@ export class Reshare implements ActiveShare, CopyObserver {
     this.#arrivals.push(arrival)
     const paths = isNew ? [] : [...placed, ...withdrawn].map(path => pathInside(this.real, path))
     const downloadPath = this.isTree ? pathInside(this.real, arrival.real) : ''
-    this.#monitor.note(paths.length > 0 ? paths : [downloadPath], placed.length > MAX_RECHECKED ? placed : [])
+    this.#monitor.enqueue(
+      paths.length > 0 ? paths : [downloadPath],
+      placed.length > MAX_RECHECKED ? placed : []
+    )
     // A follow checks its first local copy itself, after applying the changes made in the meantime.
     if (!(isNew && arrival.isFollowed)) await this.#monitor.check([])
   }
@@ -199,9 +202,7 @@ export class Reshare implements ActiveShare, CopyObserver {
     await this.entries.close()
   }
 
-  /**
-   * Marks the download behind a migrated reshare as unshared. It has a separate local copy, whose updates must stay unshared too.
-   */
+  /** Marks the download behind a migrated reshare as unshared. It has a separate local copy, whose updates must stay unshared too. */
   onRemoved(): void {
     const { placed } = this.#ports
     if (!this.copies().some(({ cid }) => cid === undefined)) return
@@ -243,11 +244,11 @@ export class Reshare implements ActiveShare, CopyObserver {
     return true
   }
 
-  async onSeen(copy: LocalCopy, files: SeenFile[]): Promise<void> {
+  async onSeen(copy: LocalCopy, files: CheckedFile[]): Promise<void> {
     const { root, share } = copy
     const check = this.#check
     if (check === undefined) return
-    const consider = async (seen: SeenFile): Promise<void> => {
+    const consider = async (seen: CheckedFile): Promise<void> => {
       const absolute = join(root, savedPathOf(seen.row))
       if (!isPublicFile(seen.row) || !containsReal(this.real, absolute)) return
       const path = (root === this.real ? savedPathOf(seen.row) : pathInside(this.real, absolute)).normalize()
@@ -259,7 +260,7 @@ export class Reshare implements ActiveShare, CopyObserver {
       }
     }
     if (share?.id === this.saved.id && !isPrivateCopy(copy)) await Promise.all(files.map(consider))
-    await this.entries.rows.room()
+    await this.entries.rows.waitForCapacity()
   }
 
   async onChecked(checked: ReadonlySet<string>): Promise<void> {
@@ -315,7 +316,7 @@ export class Reshare implements ActiveShare, CopyObserver {
   #mergeFile(
     path: string,
     absolute: string,
-    { row, file, isEdited, error }: SeenFile,
+    { row, file, isEdited, error }: CheckedFile,
     { merge, errors }: Check
   ): void {
     const served = this.entries.rowInScan(path)
@@ -358,7 +359,11 @@ export class Reshare implements ActiveShare, CopyObserver {
   async #checkOldRows(): Promise<void> {
     const root = await this.#root.inspect()
     if (typeof root !== 'string')
-      await this.entries.oldRows.onRootFound(this.real, this.#root.isOther(root), this.#closed.signal)
+      await this.entries.oldRows.onRootFound(
+        this.real,
+        this.#root.isCertainReplacement(root),
+        this.#closed.signal
+      )
   }
 
   #isPublic(): boolean {
@@ -367,7 +372,7 @@ export class Reshare implements ActiveShare, CopyObserver {
   }
 
   async #serveFolder(arrivals: readonly FinishedDownload[]): Promise<void> {
-    const { holdings, placed, terms } = this.#ports
+    const { holdings, placed, holdOptions } = this.#ports
     await this.entries.folder.build(async () => {
       const builtAt = (path = ''): string | undefined => this.entries.folderAt(path.normalize())?.cid
       await this.#storeNodes(arrivals, builtAt)
@@ -380,7 +385,7 @@ export class Reshare implements ActiveShare, CopyObserver {
         )
         .flatMap(({ id }) => storedFolders(id, placed))
       using _before = this.#storedFolders
-      this.#storedFolders = holdings.hold({ folders: this.#files.size > 0 ? folders : [] }, terms)
+      this.#storedFolders = holdings.hold({ folders: this.#files.size > 0 ? folders : [] }, holdOptions)
     })
     await this.entries.announced()
   }
@@ -452,7 +457,7 @@ export class Reshare implements ActiveShare, CopyObserver {
   #report(): void {
     const text = JSON.stringify(this.view())
     if (text !== this.#reported && !this.#closed.signal.aborted)
-      this.#ports.news.update(this.saved.id, () => this.view())
+      this.#ports.updates.update(this.saved.id, () => this.view())
     this.#reported = text
   }
 }

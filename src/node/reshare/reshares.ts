@@ -58,8 +58,8 @@ export class Reshares {
   }
 
   /**
-   * Shares a finished download. If a reshare takes it, its files are served when this resolves. @throws ContentError `vanished`;
-   * NodeError `disk`
+   * Shares a finished download. If a reshare takes it, its files are served when this resolves.
+   * @throws ContentError `vanished`; NodeError `disk`
    */
   add(download: Reshared, signal: AbortSignal): Promise<void> {
     return this.#lanes.run(download.path, () => this.#add(download, signal))
@@ -94,7 +94,7 @@ export class Reshares {
     )
     await cacheHashes(cached, { scanner, cache: this.#ports.index })
     const top = tree === undefined ? 'missing' : await scanner.inspect(tree)
-    const share = this.#list.around(real).find(({ saved }) => saved.kind === 'share')
+    const share = this.#list.containing(real).find(({ saved }) => saved.kind === 'share')
     const link = async ({ saved: { id, isTree }, real: top }: ActiveShare): Promise<boolean> => {
       const next = {
         id,
@@ -152,7 +152,7 @@ export class Reshares {
   }
 
   #resharesContaining(real: string): Reshare[] {
-    return this.#list.around(real).filter(share => share instanceof Reshare)
+    return this.#list.containing(real).filter(share => share instanceof Reshare)
   }
 
   #hasFile(reshare: Reshare, real: string): boolean {
@@ -181,9 +181,7 @@ export class Reshares {
         await this.#retire(other.saved)
   }
 
-  /**
-   * Removes a reshare. Unlike after `unshare`, an update reshares its files again, unless the user had restricted its audience.
-   */
+  /** Removes a reshare. Unlike after `unshare`, an update reshares its files again, unless the user had restricted its audience. */
   async #retire(saved: SavedShare): Promise<void> {
     const { placed } = this.#ports
     for (const { id } of saved.to === 'all' ? placed.copies({ share: saved.id }) : [])

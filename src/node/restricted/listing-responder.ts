@@ -35,7 +35,7 @@ export class ListingResponder {
   }
 
   /** @throws QueryError */
-  async *answer(
+  async *respond(
     peer: PeerKey,
     { text, limit, tags }: ListRequest,
     signal: AbortSignal
@@ -47,7 +47,7 @@ export class ListingResponder {
     const steps = library.matching({ peer }, query ?? EVERYTHING, { usesTags: tags, isUnannounced: true })
     for (let left = limit, slice = workTime(); left > 0; ) {
       // A full listing is not charged to the CPU budget, because it is produced only as fast as the peer reads it.
-      while (query && !budget.isLeft(peer, now(), 'request'))
+      while (query && !budget.hasBudget(peer, now(), 'request'))
         await sleep(clock, budget.waitMs(peer, now()), { signal })
       const { done, value } = query ? budget.charge(peer, () => steps.next(), now, 'request') : steps.next()
       if (done) return

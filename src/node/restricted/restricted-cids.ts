@@ -16,7 +16,7 @@ const RETRY_MS = 10_000
 
 export interface RestrictedCidsPorts {
   store: RestrictedCidStore
-  released: LegacyCidList
+  legacyList: LegacyCidList
   catalog: Pick<EntryStore, 'byCid'>
   clock: Clock
   onError(error: unknown): void
@@ -36,11 +36,11 @@ export class RestrictedCids {
   }
 
   async start(): Promise<void> {
-    const { released, onError } = this.#ports
-    const cids = await released.load()
+    const { legacyList, onError } = this.#ports
+    const cids = await legacyList.load()
     for (const cid of cids) this.#record(cid)
     await this.#save()
-    if (cids.length > 0 && this.#unsaved.size === 0) await released.remove().catch(onError)
+    if (cids.length > 0 && this.#unsaved.size === 0) await legacyList.remove().catch(onError)
   }
 
   async stop(): Promise<void> {

@@ -32,8 +32,8 @@ export class Continuations<Search extends { progress: SearchProgress }> {
   }
 
   /**
-   * Returns a search without removing it, so that a page whose response was lost can be requested again. @throws NodeError
-   * `bad-input`
+   * Returns a search without removing it, so that a page whose response was lost can be requested again.
+   * @throws NodeError `bad-input`
    */
   get(token: string, now: number): Search {
     this.expire(now)

@@ -9,9 +9,7 @@ import type { FolderHolder, ResultRow } from '../../search/index.ts'
 export interface FolderCopy extends FolderHolder {
   /** The cids of the folder's known files. */
   cids: ReadonlySet<string>
-  /**
-   * The cids that identify the folder. An album's non-audio files are excluded, because different rips may have the same artwork.
-   */
+  /** The cids that identify the folder. An album's non-audio files are excluded, because different rips may have the same artwork. */
   content: ReadonlySet<string>
   /** The size of `content` if every file were known. */
   count: number
@@ -40,8 +38,8 @@ export function folderCopy(
 }
 
 /**
- * Groups folders that are copies of each other, with the largest copy first in each group. @param common - words that do not make
- * two names similar
+ * Groups folders that are copies of each other, with the largest copy first in each group.
+ * @param common - words that do not make two names similar
  */
 export function groupCopies<Copy extends FolderCopy>(
   copies: readonly Copy[],

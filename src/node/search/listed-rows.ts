@@ -53,7 +53,7 @@ export class ListedRows {
     /** Replaces all rows after `last`. */
     replace(last: number, results: readonly ResultRow[]): void
     /** Records that the list belongs to a search, which is still running or has finished with `end`. */
-    noteSearch(end?: { next?: string | undefined; truncated?: boolean }): void
+    recordSearch(end?: { next?: string | undefined; truncated?: boolean }): void
     saveSoon(): void
   } {
     const earlier = this.#searches.get(terminal)
@@ -87,13 +87,13 @@ export class ListedRows {
         for (const match of result.matches ?? []) if (match.row !== undefined) set(match.row, savedRow(match))
       }
     }
-    const noteSearch = (end?: { next?: string | undefined; truncated?: boolean }): void => {
+    const recordSearch = (end?: { next?: string | undefined; truncated?: boolean }): void => {
       // An interrupted later page can be requested again.
       if (terminal === UNLISTED || (end === undefined && after !== undefined)) return
       const search = { rows, next: end?.next, isOver: end !== undefined, hasGaps: end?.truncated === true }
       for (const key of [terminal, '']) setMostRecent(this.#searches, key, search, MAX_TERMINALS)
     }
-    return { set, replace, noteSearch, saveSoon: () => this.#saveSoon(rows) }
+    return { set, replace, recordSearch, saveSoon: () => this.#saveSoon(rows) }
   }
 
   /** The token that continues a terminal's last search. @throws NodeError when there is none */

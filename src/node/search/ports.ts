@@ -16,7 +16,7 @@ import type { Want } from '../api/api.ts'
 /** The operations on neighbour connections that searches need. */
 export interface SearchLinks {
   neighbours(): NeighbourView[]
-  factsOf(peer: PeerKey): NeighbourInfo | undefined
+  infoOf(peer: PeerKey): NeighbourInfo | undefined
   /** Returns false if the connection is closed or its send queue is full. */
   send(peer: PeerKey, message: SearchMessage): boolean
   strike(peer: PeerKey, reason: SearchStrike): void
@@ -33,7 +33,7 @@ export interface LibraryLinks {
   find(
     peer: PeerKey,
     request: FindRequest,
-    options: Omit<FindHandlers, 'onAnswered'> & { dialMs: number }
+    options: Omit<FindHandlers, 'onResponse'> & { dialMs: number }
   ): Promise<FindResponse>
   /** Sets the request handler. While it is undefined, every request gets the response `busy`. */
   serve(server: LibraryServer | undefined): void

@@ -41,13 +41,11 @@ export class ProviderFinds {
     this.#ports = ports
   }
 
-  /**
-   * Queries a provider. Never rejects. @param readsOldList - whether to read a legacy provider's entire list and match it locally
-   */
+  /** Queries a provider. Never rejects. @param readsOldList - whether to read a legacy provider's entire list and match it locally */
   async find(
     peer: PeerKey,
     request: FindRequest,
-    options: Omit<FindHandlers, 'onAnswered'>,
+    options: Omit<FindHandlers, 'onResponse'>,
     readsOldList = false
   ): Promise<FindResponse> {
     const { library, links } = this.#ports

@@ -38,7 +38,7 @@ export interface RowContext {
   ownPath(cid: string): string | undefined
   isConnected(peer: string): boolean
   /** Whether every match gets a row number. */
-  isWhole: boolean
+  numbersAllMatches: boolean
   earlier: Numbering
 }
 
@@ -49,12 +49,12 @@ export interface Numbering {
   folders: ReadonlyMap<string, number>
 }
 
-type Copy = FolderCopy & { place: RemoteFolder }
+type Copy = FolderCopy & { remote: RemoteFolder }
 
 interface Branch {
   result: Omit<ResultRow, 'row'>
   /** The `PEER/PATH` of each copy. */
-  places: string[]
+  targets: string[]
   /** The row of the branch's best hit. */
   rank: number
   below: Branch[]
@@ -82,23 +82,21 @@ export function resultRows(
 ): { rows: ResultRow[]; numbering: Numbering } {
   const copies = remoteFolders.map(copyOf)
   const groups = groupCopies(
-    copies.filter(({ place: remote }) => !isHeading(remote)),
+    copies.filter(({ remote }) => !isHeading(remote)),
     context.query.words
   )
-  const headings = copies.filter(({ place: remote }) => isHeading(remote))
+  const headings = copies.filter(({ remote }) => isHeading(remote))
   const claimed = new Set<Hit>()
   const branches = groups
-    .map(group => ({ group, own: deniedLast(new Set(group.flatMap(({ place: remote }) => hitsIn(remote)))) }))
-    .filter(
-      ({ group, own }) => own.length > 1 || group.some(({ place: remote }) => deservesResultRow(remote))
-    )
+    .map(group => ({ group, own: deniedLast(new Set(group.flatMap(({ remote }) => hitsIn(remote)))) }))
+    .filter(({ group, own }) => own.length > 1 || group.some(({ remote }) => deservesResultRow(remote)))
     .sort((a, b) => b.own.length - a.own.length)
     .flatMap(({ group, own }) => {
       // A hit names one path per peer, so a second copy of an artist's folder has only its own entry.
       const sameSizeHeading = own.length === 0 && headings.find(({ size }) => size && size === group[0].size)
       return sameSizeHeading ? [] : folderBranch(group, own, claimed, context)
     })
-  for (const hit of headings.flatMap(({ place: remote }) => artworkIn(remote))) claimed.add(hit)
+  for (const hit of headings.flatMap(({ remote }) => artworkIn(remote))) claimed.add(hit)
   for (const { hit, depth } of remoteFolders.flatMap(remote => remote.hits)) if (depth === 0) claimed.add(hit)
   branches.push(...hits.flatMap(hit => (claimed.has(hit) ? [] : fileBranch(hit, context))))
   return numbered(underHeadings(branches, headings, context), context)
@@ -110,7 +108,7 @@ function copyOf(remote: RemoteFolder): Copy {
     ({ hit, path, depth }) => depth === 0 && isFolder(hit) && albumOf(path) === path
   )
   const cid = entry?.hit.cid ?? remote.cid
-  return { ...folderCopy({ ...holderOf(remote), cid }, known, remote.cids), place: remote }
+  return { ...folderCopy({ ...holderOf(remote), cid }, known, remote.cids), remote }
 }
 
 function hitsIn({ hits }: RemoteFolder): Hit[] {
@@ -131,7 +129,7 @@ function artworkIn(remote: RemoteFolder): Hit[] {
 
 function branchOf(kind: ResultRow['kind'], group: readonly Copy[], context: RowContext): Branch {
   const { copies, have } = bestCopyFirst(group, cid => context.ownPath(cid) !== undefined)
-  const [{ place: remote, peerId, path, files, size, cid, content, count }] = copies
+  const [{ remote, peerId, path, files, size, cid, content, count }] = copies
   const fuller = copies.find(copy => !copy.isReachable && copy.count > count)
   const known = remote.hits.flatMap(({ hit }) => (isFolder(hit) ? [] : hit))
   const ownFile = have && content.values().map(context.ownPath).find(Boolean)
@@ -144,7 +142,7 @@ function branchOf(kind: ResultRow['kind'], group: readonly Copy[], context: RowC
     files,
     size,
     restricted: remote.restricted,
-    holders: copies.map(copy => holderOf(copy.place)),
+    holders: copies.map(copy => holderOf(copy.remote)),
     have,
     offlineFiles: kind === 'folder' && have !== 'all' ? fuller?.files : undefined,
     ownFolder: copies.find(({ isOwn }) => isOwn)?.path ?? (ownFile ? albumOf(folderOf(ownFile)) : undefined),
@@ -152,9 +150,9 @@ function branchOf(kind: ResultRow['kind'], group: readonly Copy[], context: RowC
     ...(kind === 'folder' && audioSummaryOf(known, known.length === files))
   }
   const rank = group
-    .flatMap(copy => copy.place.hits)
+    .flatMap(copy => copy.remote.hits)
     .reduce((best, { hit }) => Math.min(best, hit.row), Infinity)
-  return { result, places: copies.map(each => folderTarget(each.peerId, each.path)), rank, below: [] }
+  return { result, targets: copies.map(each => folderTarget(each.peerId, each.path)), rank, below: [] }
 }
 
 /** @param claimed - the hits that other folders show; this folder's hits are added to it */
@@ -222,7 +220,7 @@ function fileResult(hit: Hit, { ownPath, isConnected }: RowContext, folder?: Fol
 function fileBranch(hit: Hit, context: RowContext): Branch {
   return {
     result: { kind: 'file', ...fileResult(hit, context) },
-    places: locationsOf(hit).map(({ provider, path }) => folderTarget(provider.peerId, path)),
+    targets: locationsOf(hit).map(({ provider, path }) => folderTarget(provider.peerId, path)),
     rank: isDenied(hit) ? Number.MAX_SAFE_INTEGER : hit.row,
     below: []
   }
@@ -242,9 +240,7 @@ function underHeadings(results: Branch[], headings: readonly Copy[], context: Ro
   const inner = headings.filter(each => !outer.has(each))
   if (inner.length === 0) return results
   const groupOf = new Map(inner.map(each => [each, [each]]))
-  const parents = results.map(({ places: targets }) =>
-    targets.flatMap(above).filter(each => groupOf.has(each))
-  )
+  const parents = results.map(({ targets }) => targets.flatMap(above).filter(each => groupOf.has(each)))
   for (const [first, ...others] of parents)
     for (const other of others) {
       const [group = [], joined = []] = [first && groupOf.get(first), groupOf.get(other)]
@@ -261,20 +257,20 @@ function underHeadings(results: Branch[], headings: readonly Copy[], context: Ro
   return underHeadings(level, [...outer], context)
 }
 
-function numbered(top: Branch[], { earlier, isWhole }: RowContext): ReturnType<typeof resultRows> {
+function numbered(top: Branch[], { earlier, numbersAllMatches }: RowContext): ReturnType<typeof resultRows> {
   const rows: ResultRow[] = []
   const folders = new Map(earlier.folders)
   let { last } = earlier
-  const maxNumbered = isWhole
+  const maxNumbered = numbersAllMatches
     ? Infinity
     : Math.max(MIN_NUMBERED_MATCHES, Math.floor(NUMBERED_MATCHES / top.length))
   const isUnreachable = ({ result }: Branch): number => Number(!result.holders.some(each => each.isReachable))
-  const add = ({ result, places: targets, below }: Branch, parent?: number): void => {
+  const add = ({ result, targets, below }: Branch, parent?: number): void => {
     const known = targets.map(target => earlier.folders.get(target)).find(Boolean)
     const row = known ?? ++last
     if (result.kind !== 'file') for (const target of targets) folders.set(target, row)
     const all = result.matches?.length ?? 0
-    const count = !isWhole && !result.showsMatches ? 0 : all > maxNumbered + 1 ? maxNumbered : all
+    const count = !numbersAllMatches && !result.showsMatches ? 0 : all > maxNumbered + 1 ? maxNumbered : all
     const matches = result.matches?.map((match, i) => (i < count ? { ...match, row: ++last } : match))
     rows.push({ ...result, row, parent, matches, isRepeated: known === undefined ? undefined : true })
     // All rows under a heading match through its name, so reachable ones are listed first.

@@ -61,8 +61,8 @@ export function checkSearch(request: SearchQuery, now: number, frequency: WordFr
 }
 
 /**
- * Validates a request for the next page of a search. Only the page size, grouping and time limit may differ. @throws as
- * `checkSearch`
+ * Validates a request for the next page of a search. Only the page size, grouping and time limit may differ.
+ * @throws as `checkSearch`
  */
 export function checkContinuation(request: SearchQuery, earlier: CheckedSearch, now: number): CheckedSearch {
   if (request.text !== undefined && checkText(request.text, now).query.text !== earlier.query.text)

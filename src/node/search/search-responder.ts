@@ -22,7 +22,7 @@ const MAX_REQUESTERS = 512
 
 export interface SearchResponderPorts extends Pick<SuggestionPorts, 'near'> {
   self: PeerKey
-  store: Pick<StoreSearch, 'answer' | 'parse'>
+  store: Pick<StoreSearch, 'respond' | 'parse'>
   own: OwnResponses
   /** Returns the hit for a query about content that is being sent with a code, which is not listed in any catalog. */
   sent?: ((text: string) => WireHit | undefined) | undefined
@@ -44,7 +44,7 @@ export class SearchResponder {
   }
 
   /** Returns the hits for a query, or undefined if the peer's CPU budget is exhausted. */
-  toQuery(
+  respondToQuery(
     text: string,
     ownOnly: boolean,
     limit: number,
@@ -54,32 +54,32 @@ export class SearchResponder {
     const { store, sent, budget, counts, clock } = this.#ports
     const hit = sent?.(text)
     if (hit !== undefined) return [hit]
-    if (!budget.isLeft(from, clock.now())) return undefined
+    if (!budget.hasBudget(from, clock.now())) return undefined
     const hits = budget.charge(
       from,
-      () => store.answer(text, ownOnly, limit, onTruncated),
+      () => store.respond(text, ownOnly, limit, onTruncated),
       () => clock.now()
     )
     counts.add(hits === undefined ? 'query-unreadable' : 'query-answered')
     return hits ?? []
   }
 
-  withReceipt(query: ReceiptQuery, from: PeerKey): ReturnType<OwnResponses['flooded']> {
+  respondWithReceipt(query: ReceiptQuery, from: PeerKey): ReturnType<OwnResponses['respondToFlood']> {
     const { self, own, sent, budget, counts, clock } = this.#ports
     const hit = query.only === undefined ? sent?.(query.text) : undefined
     if (hit !== undefined) return { hits: [hit] }
     const kind = query.only === self ? 'request' : 'query'
-    const isBusy = !budget.isLeft(from, clock.now(), kind)
+    const isBusy = !budget.hasBudget(from, clock.now(), kind)
     counts.add(isBusy ? 'query-busy' : 'query-answered')
     return budget.charge(
       from,
-      () => own.flooded(query, isBusy),
+      () => own.respondToFlood(query, isBusy),
       () => clock.now(),
       kind
     )
   }
 
-  toRequest(from: PeerKey, request: LibraryMessage): LibraryMessage {
+  respondToRequest(from: PeerKey, request: LibraryMessage): LibraryMessage {
     if (request.type !== 'find' && request.type !== 'list') return { type: 'unsupported' }
     const { folderPage, budget, counts, clock } = this.#ports
     const now = clock.now()

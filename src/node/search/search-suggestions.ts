@@ -5,8 +5,8 @@ import type { Clock, PeerKey } from '../../base/ports.ts'
 import {
   canSuggest,
   type EntryStore,
-  nearEntries,
   type ParsedQuery,
+  similarEntries,
   suggestionsFrom
 } from '../../catalog/index.ts'
 import type { SearchProgress } from '../../search/index.ts'
@@ -60,13 +60,13 @@ export async function suggestionsFor(
   }
   const responders = progress.coverage
     .all()
-    .filter(({ answers, isReleased }) => answers > 0 && !isReleased)
+    .filter(({ answers, isLegacy }) => answers > 0 && !isLegacy)
     .sort((a, b) => Number(b.isRestricted) - Number(a.isRestricted) || b.files - a.files)
   const remote = Promise.all(
     [...new Set(responders.map(({ peer }) => peer))].slice(0, MAX_PROVIDERS).map(peer => requestFrom(peer))
   )
   const local = [
-    ...nearEntries(store, query, { provider: options.from, usesTags: true }, clock.now()),
+    ...similarEntries(store, query, { provider: options.from, usesTags: true }, clock.now()),
     ...((options.from ?? self) === self ? (near?.(publicOnly ? 'account' : 'owner', query, true) ?? []) : [])
   ]
   const entries = [...local, ...(await remote).flat()]

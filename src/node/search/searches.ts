@@ -85,7 +85,7 @@ export interface SearchesOptions extends Pick<SearchResponderPorts, 'folderPage'
   /** Returns how much longer a search should wait for the node's first neighbour, in ms. Default: 0. */
   joiningMs?: (() => number) | undefined
   /** The word index. Undefined if there is none to query. */
-  index?: (SearchIndex & Pick<IndexSearch, 'ask'>) | undefined
+  index?: (SearchIndex & Pick<IndexSearch, 'request'>) | undefined
   /** Confirms third-party hits with their providers. If undefined, hits are not confirmed. */
   providers?: ProviderCheck | undefined
   /** Returns the hit for a query about content that is being sent with a code, which is not listed in any catalog. */
@@ -93,7 +93,7 @@ export interface SearchesOptions extends Pick<SearchResponderPorts, 'folderPage'
   /** If undefined, only public shares are searched. */
   restricted?: RestrictedListings | undefined
   /** The CPU budget shared by all of this node's responses. If undefined, a separate budget is created. */
-  answerBudget?: ResponseCpuBudget | undefined
+  responseBudget?: ResponseCpuBudget | undefined
   clock: Clock
   random: Random
   emit?: (event: NodeEvent) => void
@@ -167,7 +167,7 @@ export class Searches {
       hasEntries: () => store.count(self) > 0,
       sign: payload => seal.sign(payload)
     })
-    const budget = options.answerBudget ?? new ResponseCpuBudget(clock.now())
+    const budget = options.responseBudget ?? new ResponseCpuBudget(clock.now())
     this.#responder = new SearchResponder({
       ...options,
       store: this.#store,
@@ -178,9 +178,9 @@ export class Searches {
     this.#engine = new SearchEngine(
       {
         self,
-        answer: (...query) => this.#responder.toQuery(...query),
-        answerWithReceipt: (...query) => this.#responder.withReceipt(...query),
-        linkOf: peer => links.factsOf(peer),
+        respond: (...query) => this.#responder.respondToQuery(...query),
+        respondWithReceipt: (...query) => this.#responder.respondWithReceipt(...query),
+        linkOf: peer => links.infoOf(peer),
         sizeOf,
         random
       },
@@ -220,7 +220,7 @@ export class Searches {
       if (this.#engine.isFrozen(peer)) this.finds.absences.forgetAll()
       this.#perform(this.#engine.onMessage(peer, message, this.#now()))
     })
-    library.serve((...request) => this.#responder.toRequest(...request))
+    library.serve((...request) => this.#responder.respondToRequest(...request))
     this.#cancelUpkeep = this.#options.clock.timers.every(UPKEEP_MS, () => {
       this.#continuations.expire(this.#options.clock.now())
       this.finds.retryAbsent(this.#now(), this.#ended.signal).catch(error => this.#options.onError?.(error))
@@ -491,17 +491,17 @@ export class Searches {
       canDial: library.canDial,
       isBackground,
       mayFlood: () => !isBackground || this.#backgroundFloods.take(1, this.#now()),
-      ask: (...query) => this.#prepareQuery(...query),
+      prepareQuery: (...query) => this.#prepareQuery(...query),
       cancel: id => this.#perform(this.#engine.cancel(id, this.#now())),
       find: (...request) =>
         void this.#request(
           () => this.#find(search, ...request),
-          response => request[2].onAnswered(response ?? { kind: 'unreachable' })
+          response => request[2].onResponse(response ?? { kind: 'unreachable' })
         ),
       verify: (...signed) => seal.verify(...signed),
       index: isPrivate ? undefined : index,
-      askServer: (peer, decoy, { onAnswered, ...options }) =>
-        void this.#request(async () => index?.ask(peer, decoy, options), onAnswered),
+      queryServer: (peer, decoy, { onResponse, ...options }) =>
+        void this.#request(async () => index?.request(peer, decoy, options), onResponse),
       confirm:
         providers &&
         (({ peer, cid }, signal, onAnswered) => void this.#request(() => has(peer, cid, signal), onAnswered))
@@ -530,9 +530,9 @@ export class Searches {
     return response
   }
 
-  #prepareQuery(...[query, isQueried]: Parameters<SearchPorts['ask']>): PreparedQuery {
+  #prepareQuery(...[query, isQueried]: Parameters<SearchPorts['prepareQuery']>): PreparedQuery {
     const exclude = this.#options.links.neighbours().flatMap(({ peer }) => (isQueried(peer) ? [] : [peer]))
-    const { actions, ...prepared } = this.#engine.ask({ ...query, exclude }, this.#now())
+    const { actions, ...prepared } = this.#engine.startFlood({ ...query, exclude }, this.#now())
     return { ...prepared, send: () => this.#perform(actions) }
   }
 
@@ -553,7 +553,7 @@ export class Searches {
     for (const action of actions) {
       if (action.kind === 'send') this.#send(action.to, action.message)
       else if (action.kind === 'strike') this.#options.links.strike(action.peer, action.reason)
-      else if (!this.#running.values().some(run => run.onNews(action)) && action.kind === 'ended')
+      else if (!this.#running.values().some(run => run.onFloodEvent(action)) && action.kind === 'ended')
         // This flood has outlasted its search.
         this.#perform(this.#engine.cancel(action.id, this.#now()))
     }
@@ -615,18 +615,18 @@ function sizeOf(message: SearchMessage): number {
 /** Runs `task` periodically, each time after pending I/O, so that responses received during a stall do not time out. */
 function everyAfterIo(clock: Clock, ms: number, task: () => void, stalls: StallAwareClock): () => void {
   let next: NodeJS.Immediate | undefined
-  stalls.expect(ms)
+  stalls.expectTick(ms)
   const cancelTimer = clock.timers.every(
     ms,
     () => {
-      stalls.expect(ms)
+      stalls.expectTick(ms)
       clearImmediate(next)
       next = setImmediate(task)
     },
     KEEP_ALIVE
   )
   return () => {
-    stalls.rest()
+    stalls.stopExpecting()
     cancelTimer()
     clearImmediate(next)
   }

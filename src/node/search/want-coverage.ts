@@ -24,9 +24,7 @@ export interface WantCoveragePorts {
 
 export class WantCoverage {
   readonly #ports: WantCoveragePorts
-  /**
-   * The providers that were uncached at the last check. A provider that is uncached at only one check is probably being pulled.
-   */
+  /** The providers that were uncached at the last check. A provider that is uncached at only one check is probably being pulled. */
   #uncached = new Set<PeerKey>()
   #cancelTimer: (() => void) | undefined
 
@@ -46,7 +44,7 @@ export class WantCoverage {
   async onAdded(want: SavedWant): Promise<void> {
     const { pages, searches } = this.#ports
     if (want.network) await searches.searchNow(want)
-    else pages.startOver()
+    else pages.reset()
   }
 
   gapsOf(want: SavedWant): Gap[] {

@@ -69,7 +69,7 @@ export class WantPages {
   }
 
   /** Forgets which pages were read, because a new want has not been matched against any of them. */
-  startOver(): void {
+  reset(): void {
     this.#read = new Map()
   }
 

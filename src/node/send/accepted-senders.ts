@@ -46,7 +46,7 @@ export class AcceptedSenders {
   }
 
   /** Decides whether an offer is accepted automatically. An accepted offer counts against the device's daily limit. */
-  judge(peer: PeerKey, size: number): 'accept' | 'ask' | 'over-limit' {
+  admit(peer: PeerKey, size: number): 'accept' | 'ask' | 'over-limit' {
     if (!this.#peers.has(peer)) return 'ask'
     const now = this.#clock.steadyNow()
     const last = this.#days.get(peer)

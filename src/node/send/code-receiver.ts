@@ -87,7 +87,7 @@ export class CodeReceiver {
     if (this.#ports.clock.now() > codeAt + CODE_MS)
       return await this.#ports.downloads.endSend(id, code, senderStopped())
     using lease = await this.#links.restore(code, sourcePolicy.only, record, isReserved)
-    this.#receipts.follow(id, lease)
+    this.#receipts.track(id, lease)
   }
 
   async stop(): Promise<void> {
@@ -106,7 +106,7 @@ export class CodeReceiver {
   async *getOffered(from: PeerKey, proposal: Proposal, signal: AbortSignal): AsyncGenerator<GetEvent> {
     const { code, size } = proposal
     using lease = await this.#links.restore(code, from, {}, false)
-    await lease.link.offer(OFFER_TIMEOUT_MS, signal)
+    await lease.link.waitForOffer(OFFER_TIMEOUT_MS, signal)
     yield* this.#receive({ target: code, item: proposal, offer: { from, size } }, lease, signal)
   }
 
@@ -136,7 +136,7 @@ export class CodeReceiver {
     const { timeoutMs = DEFAULT_TIMEOUT_MS } = request
     using opening = await this.#links.open(request.target, request, signal)
     const { link } = opening
-    const item = await link.offer(timeoutMs, signal)
+    const item = await link.waitForOffer(timeoutMs, signal)
     const { cid, name, size } = item
     const lease = opening.renew()
     const closed = new AbortController()
@@ -184,7 +184,11 @@ export class CodeReceiver {
     const { downloads, clock } = this.#ports
     const { link, code } = lease
     const { timeoutMs = DEFAULT_TIMEOUT_MS } = request
-    const wanted = { ...request, ...fromSender(item ?? (await link.offer(timeoutMs, signal)), link), code }
+    const wanted = {
+      ...request,
+      ...fromSender(item ?? (await link.waitForOffer(timeoutMs, signal)), link),
+      code
+    }
     let bytesDone = -1
     let progressedAt = clock.steadyNow()
     for (;;) {
@@ -192,7 +196,7 @@ export class CodeReceiver {
       try {
         for await (const event of downloads.get(wanted, { signal })) {
           if (event.bytesDone > bytesDone) [bytesDone, progressedAt] = [event.bytesDone, clock.steadyNow()]
-          if (event.type === 'progress') this.#receipts.follow(event.id, lease)
+          if (event.type === 'progress') this.#receipts.track(event.id, lease)
           else {
             // The caller may stop this node as soon as it sees `done`.
             link.report(receiptOf(event, link))
@@ -207,7 +211,7 @@ export class CodeReceiver {
         // The download continues without its caller, even if it has reported no progress yet.
         if (signal.aborted && bytesDone < 0)
           for (const each of downloads.withCode())
-            if (each.code === code) this.#receipts.follow(each.id, lease)
+            if (each.code === code) this.#receipts.track(each.id, lease)
         const remainingMs = progressedAt + timeoutMs - clock.steadyNow()
         // Retrying is futile if the sender stayed reachable and delivered nothing, because it was not asleep.
         const isFutile = bytesDone === before.bytesDone && link.outages === before.outages
@@ -226,7 +230,7 @@ export class CodeReceiver {
     const { downloads } = this.#ports
     signal.throwIfAborted()
     const id = await downloads.add({ ...fromSender(item, lease.link), output, sequential: true })
-    this.#receipts.follow(id, lease, true)
+    this.#receipts.track(id, lease, true)
     try {
       return contentOf(await downloads.read(item, { id, timeoutMs, signal }), item.cid, this.#ports, signal)
     } catch (error) {
@@ -259,5 +263,5 @@ async function waitForAcknowledgement(
   signal: AbortSignal
 ): Promise<void> {
   using limit = timeLimit(clock, withinMs, signal)
-  await link.acknowledged(limit.signal)
+  await link.waitForAcknowledgement(limit.signal)
 }

@@ -99,7 +99,7 @@ export class IncomingOffers implements OffersApi {
     return sender
   }
 
-  answer(peer: PeerKey, message: OfferMessage): Reply {
+  respond(peer: PeerKey, message: OfferMessage): Reply {
     if (!this.#isRunning) return { state: 'busy' }
     if (message.type === 'reply' || !this.#ports.mayOffer(peer)) return { state: 'declined' }
     const peerEntries = [...this.#entries].filter(entry => entry.peer === peer)
@@ -146,7 +146,7 @@ export class IncomingOffers implements OffersApi {
     const resumed = downloads
       .withCode()
       .find(each => each.code === formatCode(code) && each.offer?.from === peer)
-    const verdict = resumed ? 'accept' : senders.judge(peer, proposal.size)
+    const verdict = resumed ? 'accept' : senders.admit(peer, proposal.size)
     entry.isOverLimit = verdict === 'over-limit'
     if (verdict === 'accept') this.#receive(entry, resumed?.id).catch(onError)
     else onChange()
@@ -207,9 +207,7 @@ export class IncomingOffers implements OffersApi {
   }
 }
 
-/**
- * Waits until a download is saved. Throws if it pauses with an error, so that the sender does not wait for the disk indefinitely.
- */
+/** Waits until a download is saved. Throws if it pauses with an error, so that the sender does not wait for the disk indefinitely. */
 async function untilSaved(
   events: AsyncIterable<GetEvent>,
   onProgress: (download: Download) => void

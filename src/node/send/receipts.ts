@@ -33,7 +33,7 @@ export class Receipts {
    *
    * @param isSpool - whether the download only buffers the file for a reader, so that its completion does not prove delivery
    */
-  follow(id: string, { code, renew }: LinkLease, isSpool = false): void {
+  track(id: string, { code, renew }: LinkLease, isSpool = false): void {
     const key = `${code} ${id}`
     if (this.#reporting.has(key)) return
     const reporting = this.#report(id, renew, isSpool).catch(this.#ports.onError)
@@ -61,12 +61,12 @@ export class Receipts {
     } catch (error) {
       // The files have changed, so the requested version of the content no longer exists.
       if (error instanceof FilesChanged) await downloads.cancel(id)
-      else if (link.isOver) await downloads.endSend(id, lease.code, senderStopped())
+      else if (link.hasEnded) await downloads.endSend(id, lease.code, senderStopped())
       else link.reportFailure(error)
       throw error
     }
     if (isSpool) return
-    await link.acknowledged(link.failed)
+    await link.waitForAcknowledgement(link.failed)
     await this.settle(id, lease)
   }
 }

@@ -15,7 +15,7 @@ import type {
 } from '../share/share-ports.ts'
 import type { ChangeSignal } from '../timing/change-signal.ts'
 
-export interface SendScanner extends Pick<ShareScanner, 'inspect' | 'facts'> {
+export interface SendScanner extends Pick<ShareScanner, 'inspect' | 'metadata'> {
   /** Lists the files and folders at and below a real path, including the excluded ones. */
   inventory(
     root: string,

@@ -92,7 +92,7 @@ export class SendSession {
   /** Resolves when everything is hashed and served. */
   item(): Promise<SentItem> {
     this.#item ??= this.files
-      .serve(requester => this.guard.isFor(requester))
+      .serve(requester => this.guard.isAuthorised(requester))
       .then(item => {
         this.#isHashed = true
         this.changes.notify()
@@ -199,7 +199,7 @@ export class SendSession {
       ...(this.#options.to && { offer: { ...this.#options.to, state: this.#offerState } }),
       receivers,
       ...(this.#obstacle && { obstacle: this.#obstacle }),
-      wrongCodes: this.guard.wrong,
+      wrongCodes: this.guard.wrongTags,
       errors: leftOut.slice(0, MAX_REPEATED_ERRORS)
     }
   }

@@ -55,14 +55,14 @@ export class SenderLink {
   }
 
   /** Whether the sender has stopped or the code has expired. Stopping this node does not end the send. */
-  get isOver(): boolean {
+  get hasEnded(): boolean {
     const { aborted, reason } = this.#ended.signal
     return aborted && !hasFault(reason, 'stopping')
   }
 
   /** Whether the sender needs no further receipt, because it has acknowledged the last one or the send has ended. */
   get isSettled(): boolean {
-    return this.#isAcknowledged || this.isOver
+    return this.#isAcknowledged || this.hasEnded
   }
 
   /** The number of times that the sender was found unreachable. */
@@ -94,7 +94,7 @@ export class SenderLink {
    *
    * @throws NodeError if the sender stops, or is unreachable for `timeoutMs`
    */
-  async offer(timeoutMs: number, signal: AbortSignal): Promise<Offer> {
+  async waitForOffer(timeoutMs: number, signal: AbortSignal): Promise<Offer> {
     while (this.#offer === undefined) {
       await this.#waitForConnection(timeoutMs, signal)
       await this.#waitUntil(() => this.#offer !== undefined || this.#stream === undefined, signal)
@@ -126,7 +126,7 @@ export class SenderLink {
   }
 
   /** Waits until the sender has the final receipt, has stopped, or `signal` aborts. @throws FilesChanged */
-  async acknowledged(signal: AbortSignal): Promise<void> {
+  async waitForAcknowledgement(signal: AbortSignal): Promise<void> {
     try {
       await this.#waitUntil(() => this.#isAcknowledged, signal)
     } catch (error) {

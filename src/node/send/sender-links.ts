@@ -17,7 +17,7 @@ const LINGER_MS = 1_000
 
 export interface SenderLinksPorts extends SenderSearchPorts {
   /** Opens a DHT rendezvous for an Internet code. @throws NodeError `unreachable` if the DHT cannot be used */
-  meet(topic: Uint8Array, rendezvous: readonly string[] | undefined): Promise<CodeRendezvous>
+  openRendezvous(topic: Uint8Array, rendezvous: readonly string[] | undefined): Promise<CodeRendezvous>
 }
 
 export interface SenderLinkOptions {
@@ -81,7 +81,7 @@ export class SenderLinks {
     }
     using lease = this.#lease(known)
     known.reserved?.[Symbol.dispose]()
-    await known.link.offer(withinMs, signal)
+    await known.link.waitForOffer(withinMs, signal)
     return lease.renew()
   }
 
@@ -108,12 +108,10 @@ export class SenderLinks {
     rendezvous: readonly string[] | undefined
   ): Promise<CodeRendezvous | undefined> {
     const topic = topicOf(code)
-    return topic && (await this.#ports.meet(topic, rendezvous))
+    return topic && (await this.#ports.openRendezvous(topic, rendezvous))
   }
 
-  /**
-   * Creates the search for a sender. An Internet code is looked up only through its rendezvous, never among this node's peers.
-   */
+  /** Creates the search for a sender. An Internet code is looked up only through its rendezvous, never among this node's peers. */
   #createSearch(codeRendezvous: CodeRendezvous | undefined): SenderSearch {
     if (codeRendezvous === undefined) return new SenderSearch(this.#ports)
     return new SenderSearch({
@@ -139,7 +137,7 @@ export class SenderLinks {
     const search = this.#createSearch(codeRendezvous)
     const link = new SenderLink(peer, {
       clock: this.#ports.clock,
-      connect: signal => search.ask(peer, code, signal),
+      connect: signal => search.handshake(peer, code, signal),
       onError
     })
     const entry: Entry = { code: formatCode(code), link, closing: new AbortController(), leases: new Set() }

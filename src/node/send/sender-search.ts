@@ -81,7 +81,7 @@ export class SenderSearch {
         const seen = joins.count
         for await (const peer of contacts() === 0 ? [] : this.#claimants(addressCid(code), searchSignal)) {
           if (tried.has(peer) || tried.size >= MAX_RESPONDERS) continue
-          const response = await this.ask(peer, code, searchSignal, tried)
+          const response = await this.handshake(peer, code, searchSignal, tried)
           if (typeof response !== 'string') return { peer, stream: response }
           if (response !== 'unknown' && response !== 'unreachable') refusal = response
           else if (tried.has(peer)) refusal = 'wrong'
@@ -102,7 +102,7 @@ export class SenderSearch {
   }
 
   /** Runs the code handshake with a peer. @param tried - the peer is added to this set once it has been able to test a guess */
-  async ask(
+  async handshake(
     peer: PeerKey,
     code: SendCode,
     signal: AbortSignal,
@@ -115,8 +115,8 @@ export class SenderSearch {
     let isProved = false
     try {
       stream = await links.open(peer, signal)
-      const initiator = new ExchangeInitiator(code.secret, { asker: self, sender: peer }, random)
-      await stream.write({ type: 'ask', address: addressCid(code), ...initiator.ask })
+      const initiator = new ExchangeInitiator(code.secret, { initiator: self, sender: peer }, random)
+      await stream.write({ type: 'ask', address: addressCid(code), ...initiator.request })
       const response = await stream.read(readOptions)
       if (response?.type === 'refused') return response.reason
       const share = expected('share', response)

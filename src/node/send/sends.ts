@@ -48,7 +48,7 @@ export interface SendsPorts extends SelectionPorts, SentFilesPorts, OutgoingOffe
   links: SendLinks
   web: WebSendServer
   /** Opens a DHT announcer for an Internet code. @throws NodeError `unreachable`, with the reason why the DHT cannot be used */
-  openBoard(nodes: readonly string[] | undefined, signal: AbortSignal): Promise<CodeAnnouncer>
+  openAnnouncer(nodes: readonly string[] | undefined, signal: AbortSignal): Promise<CodeAnnouncer>
   /** Whether only receivers on this node's network can look up a code. */
   isLocalOnly(): boolean
   clock: Clock
@@ -98,7 +98,7 @@ export class Sends {
     }
     const to = this.#recipientOf(request)
     const announcer = request.internet
-      ? await this.#ports.openBoard(request.rendezvous, ended.signal)
+      ? await this.#ports.openAnnouncer(request.rendezvous, ended.signal)
       : undefined
     const sending = await this.#begin(request, to, ended)
     if (to !== undefined) void this.#track(this.#offer(sending, to, ended))
@@ -195,7 +195,7 @@ export class Sends {
     return {
       nickname,
       name: files.selection.name,
-      items: () => sending.item().then(() => files.offered()),
+      items: () => sending.item().then(() => files.webItems()),
       checkUnchanged: () => files.checkUnchanged(),
       onRequest: () => sending.onActivity(),
       onReceiver: address => sending.onReceiver(address, true),
@@ -206,7 +206,7 @@ export class Sends {
   }
 
   /** Returns the hit for a search for the address of an active code. The hit reveals nothing about the files. */
-  answer(text: string): WireHit | undefined {
+  hitFor(text: string): WireHit | undefined {
     const cid = text.replace(/^cid:/, '')
     if (!this.#open.has(cid)) return undefined
     const { self, nickname } = this.#ports
@@ -275,7 +275,7 @@ export class Sends {
     stream: SendStream
   ): Promise<boolean> {
     const { signal } = this.#stopping
-    const share = mapCpaceError(() => guard.onAsk(peer, ask, this.#ports.clock.now()))
+    const share = mapCpaceError(() => guard.onRequest(peer, ask, this.#ports.clock.now()))
     if (typeof share === 'string') {
       await stream.write({ type: 'refused', reason: share })
       return false
@@ -289,7 +289,7 @@ export class Sends {
       await stream.write(isProved ? { type: 'tag', tag } : { type: 'refused', reason: tag })
       return isProved
     } finally {
-      guard.onGone(peer)
+      guard.onAbort(peer)
       changes.notify()
     }
   }

@@ -109,7 +109,7 @@ export class SentFiles {
   /** Compares each file's size, date and inode with the selected state. @throws FilesChanged */
   checkUnchanged(): Promise<void> {
     this.#checking ??= this.#checkEach(async ({ file }) => {
-      const now = await this.#ports.scanner.facts(file.absolute)
+      const now = await this.#ports.scanner.metadata(file.absolute)
       return now !== undefined && isSameState(now, file)
     }).finally(() => {
       this.#checking = undefined
@@ -130,7 +130,7 @@ export class SentFiles {
   }
 
   /** Returns the items for a browser: all files, and the folders that are empty or private. Call it after `serve`. */
-  offered(): WebSendItem[] {
+  webItems(): WebSendItem[] {
     const { items } = this.selection
     const empty = new Set(emptyFolders(items))
     return items.flatMap((item): WebSendItem | [] => {

@@ -22,7 +22,7 @@ export interface ActiveShare {
   readonly entries: ShareEntries
   readonly listing: ListingState
   /** Whether the share's rows in the index are complete. */
-  readonly isKnown: boolean
+  readonly isFullyIndexed: boolean
   /** Whether peers see only the share's top folder. */
   readonly isUnlisted?: boolean
   view(): Share
@@ -34,7 +34,7 @@ export interface ActiveShare {
   /** Reports that a block of the file at `inside` does not match its digest, although the file appears unchanged. */
   distrust(inside: string): void
   /** Rebuilds the share's rows after the index has lost them. */
-  startOver(): void
+  reset(): void
   /** Checks the root, and rescans the whole share if the last full check is older than `rescanMs`. */
   check(rescanMs: number): Promise<void>
   /** Resolves when all known changes are handled. @param withBusy - also wait for files that are being written continuously */
@@ -44,7 +44,7 @@ export interface ActiveShare {
   /** Unshares the files at and below a real path. Only reshares implement it. @returns whether there were any such files */
   unshareBelow?(real: string): Promise<boolean>
   /** Returns the unavailable paths of a folder inside the share. Only shares that can be followed implement it. */
-  marksIn?(path: string): string[]
+  unavailablePathsIn?(path: string): string[]
   /** Stops the share's work. Its rows are retained for the next run. */
   close(): Promise<void>
   /** Called when the share has been permanently removed from the list. */

@@ -122,7 +122,7 @@ export class PublishedPaths {
   }
 
   /** Whether a path was last published with this content. */
-  had(path: string, cid: string): boolean {
+  wasPublishedWith(path: string, cid: string): boolean {
     return this.#lastCidAt(path) === cid
   }
 

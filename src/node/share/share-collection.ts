@@ -10,12 +10,12 @@ import { announcedName } from './share-name.ts'
 
 export class ShareCollection implements Collection {
   readonly id: string
-  readonly terms: HoldOptions
+  readonly holdOptions: HoldOptions
   readonly #share: ActiveShare
 
   constructor(share: ActiveShare, terms: HoldOptions) {
     this.id = share.saved.id
-    this.terms = terms
+    this.holdOptions = terms
     this.#share = share
   }
 
@@ -40,9 +40,9 @@ export class ShareCollection implements Collection {
   }
 
   listed(): ListedShare[] {
-    const { saved, entries, listing, marksIn } = this.#share
+    const { saved, entries, listing, unavailablePathsIn } = this.#share
     const { folders, fileAt, folderAt, namesIn, newestFolders } = entries
-    const isCopy = marksIn === undefined || undefined
+    const isCopy = unavailablePathsIn === undefined || undefined
     const musicAt = saved.tags ? (inside: string) => entries.row(inside)?.tags : undefined
     return [
       {

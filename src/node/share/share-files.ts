@@ -8,7 +8,7 @@ import { stampOf } from '../holdings/stamp.ts'
 import type { CachedHash, FileIndex, FileRow, SectionKey } from '../library/ports.ts'
 import { shareError } from './left-out.ts'
 import type { LedgerGap } from './privacy/ports.ts'
-import { withheldIn } from './privacy/verdicts.ts'
+import { withheldError } from './privacy/verdicts.ts'
 import { foldersAbove, type PublishedPaths, type UnavailableReason } from './published-paths.ts'
 import { announcedName } from './share-name.ts'
 import type { FileMetadata, FoundError, SavedShare } from './share-ports.ts'
@@ -49,7 +49,7 @@ export interface ShareState {
   /** Called when the state of the share may have changed. */
   onChange(): void
   /** Rescans a path inside the share. */
-  lookAgain(path: string): void
+  rescan(path: string): void
 }
 
 type KnownError = ShareError & Pick<FoundError, 'isUnreadable'>
@@ -129,7 +129,7 @@ export class ShareFiles {
     return this.#isTruncated || this.#refused.size + this.#unannounced.size > 0
   }
 
-  get isCut(): boolean {
+  get isTruncated(): boolean {
     return this.#isTruncated
   }
 
@@ -138,9 +138,7 @@ export class ShareFiles {
     return this.withheldAt('').some(({ withheld }) => withheld === 'restored')
   }
 
-  /**
-   * Excludes a file because the share is full. The error names the file's folder, because there may be millions of such files.
-   */
+  /** Excludes a file because the share is full. The error names the file's folder, because there may be millions of such files. */
   leaveOut(path: string, maxFiles: number): void {
     const folder = foldersAbove(path).at(-1)
     const subject = folder === undefined ? 'it is' : 'files in this folder are'
@@ -214,13 +212,13 @@ export class ShareFiles {
   }
 
   /** Marks a row as stale, so that it is no longer counted although it is still in the index. */
-  onRowGone({ path, size }: FileRow): void {
+  markRowStale({ path, size }: FileRow): void {
     if (this.#staleRows.has(path)) return
     this.#staleRows.set(path, size)
     this.#staleBytes += size
   }
 
-  isRowGone(path: string): boolean {
+  isRowStale(path: string): boolean {
     return this.#staleRows.has(path)
   }
 
@@ -256,7 +254,7 @@ export class ShareFiles {
    * Returns the reason why this exact path exists, or may exist, without an entry. For the empty path, a reason means that a
    * whole scan has failed.
    */
-  whyUnavailable(path: string): UnavailableReason | undefined {
+  unavailableReason(path: string): UnavailableReason | undefined {
     const errors = this.#errors.get(path) ?? []
     if (errors.some(({ isUnreadable }) => isUnreadable || path === '')) return 'unreadable'
     if (errors.some(({ reason }) => reason === 'possible-secret') || this.#isWithheld(path)) return 'withheld'
@@ -318,7 +316,7 @@ export class ShareFiles {
   *#withheldErrors(withRows: boolean, ledgerGap: LedgerGap | undefined): Generator<KnownError, undefined> {
     for (const path of this.#protected) if (path !== '') yield* this.#errors.get(path) ?? []
     for (const { path, withheld } of withRows ? this.withheldAt('') : [])
-      if (withheld) yield { path, ...withheldIn(this.#saved.id, ledgerGap ?? withheld) }
+      if (withheld) yield { path, ...withheldError(this.#saved.id, ledgerGap ?? withheld) }
   }
 
   #unannouncedRemarks(): string[] {

@@ -36,11 +36,11 @@ type Open<Opened = ActiveShare> = (saved: SavedShare) => Opened
 
 export class ShareList {
   readonly network: string
-  readonly news: ShareUpdates
+  readonly updates: ShareUpdates
   readonly #ports: SharePorts
   readonly #saved = new Map<string, SavedShare>()
   /** The shares that are served in this run, by id. */
-  readonly #active = new Map<string, { offer: ActiveShare; open: Open; shelf: Disposable }>()
+  readonly #active = new Map<string, { share: ActiveShare; open: Open; collection: Disposable }>()
   /** Removed shares. A scan may still report changes to them, and saving those changes would restore the shares. */
   readonly #removed = new WeakSet<SavedShare>()
   /** A share's second audience while its audience is being replaced. Only peers in both audiences have access. */
@@ -53,9 +53,9 @@ export class ShareList {
   constructor(ports: SharePorts, options: { group?: string | undefined }) {
     this.#ports = ports
     this.network = options.group ?? OPEN_NETWORK
-    this.news = new ShareUpdates(ports.clock, share => ports.emit({ type: 'share:updated', share }))
+    this.updates = new ShareUpdates(ports.clock, share => ports.emit({ type: 'share:updated', share }))
     ports.index.onLost(() => {
-      for (const share of this.all()) share.startOver()
+      for (const share of this.all()) share.reset()
     })
   }
 
@@ -71,9 +71,7 @@ export class ShareList {
     if (JSON.stringify(all) !== before) this.save(all).catch(this.#onError)
   }
 
-  /**
-   * Activates the dormant shares of a kind, except shares of another network and revoked shares that an old list has restored.
-   */
+  /** Activates the dormant shares of a kind, except shares of another network and revoked shares that an old list has restored. */
   activate(kind: Kind, open: Open): void {
     for (const saved of this.dormant(kind))
       if (saved.network === this.network && !this.#ports.store.isRevoked(saved)) this.#track(saved, open)
@@ -92,7 +90,7 @@ export class ShareList {
     this.#cancelTimer?.()
     this.#cancelTimer = undefined
     await Promise.all(this.all().map(share => share.close()))
-    this.news.flush()
+    this.updates.flush()
   }
 
   /** Returns the active shares, oldest first. */
@@ -106,12 +104,12 @@ export class ShareList {
   }
 
   /** Returns the active shares whose root is at or above a real path, oldest first. */
-  around(real: string): ActiveShare[] {
+  containing(real: string): ActiveShare[] {
     return this.all().filter(share => containsReal(share.real, real))
   }
 
   get(id: string): ActiveShare | undefined {
-    return this.#active.get(id)?.offer
+    return this.#active.get(id)?.share
   }
 
   /** Returns all saved shares, including dormant ones. */
@@ -130,7 +128,7 @@ export class ShareList {
   }
 
   /** Rechecks a file that may have changed without a watcher event, e.g. because it was written through another hard link. */
-  lookAt(absolute: string, cause?: 'content'): void {
+  recheck(absolute: string, cause?: 'content'): void {
     for (const share of this.all().filter(({ real }) => isInside(real, absolute))) {
       const inside = pathInside(share.real, absolute)
       if (cause === undefined) share.changed([inside])
@@ -140,22 +138,22 @@ export class ShareList {
 
   portsOf(
     saved: SavedShare
-  ): SharePorts & EntriesPorts & RootPorts & { news: ShareUpdates; isStarted(): boolean } {
+  ): SharePorts & EntriesPorts & RootPorts & { updates: ShareUpdates; isStarted(): boolean } {
     const { clock, allows } = this.#ports
     const audiences = (): Audience[] => [saved.to, this.#otherAudiences.get(saved) ?? saved.to]
     const isAllowed = (requester: PeerKey): boolean => audiences().every(to => allows(to, requester))
-    const terms: HoldOptions = {
+    const holdOptions: HoldOptions = {
       get audience() {
         return audiences().every(to => to === 'all') ? 'all' : isAllowed
       },
       isShare: true,
-      onStale: (path, cause) => this.lookAt(path, cause)
+      onStale: (path, cause) => this.recheck(path, cause)
     }
-    this.#terms.set(saved, terms)
+    this.#terms.set(saved, holdOptions)
     return {
       ...this.#ports,
-      news: this.news,
-      terms,
+      updates: this.updates,
+      holdOptions,
       now: () => clock.now(),
       uptime: () => clock.timers.uptime(),
       isStarted: () => this.#cancelTimer !== undefined,
@@ -297,7 +295,7 @@ export class ShareList {
     const collection = this.#ports.library.add(
       new ShareCollection(share, this.#terms.get(saved) as HoldOptions)
     )
-    this.#active.set(saved.id, { offer: share, open, shelf: collection })
+    this.#active.set(saved.id, { share, open, collection })
     return share
   }
 
@@ -317,10 +315,10 @@ export class ShareList {
   /** Closes a share. None of its content is served from the moment of the call. */
   async #withdraw(share: ActiveShare): Promise<void> {
     Object.assign(this.#terms.get(share.saved) ?? {}, { isOver: true })
-    this.#active.get(share.saved.id)?.shelf[Symbol.dispose]()
+    this.#active.get(share.saved.id)?.collection[Symbol.dispose]()
     await share.close()
     share.entries.fetched.release()
-    this.news.drop(share.saved.id)
+    this.updates.drop(share.saved.id)
   }
 
   /** Deletes the rows of shares that are no longer listed, as after leaving a group. */
@@ -343,7 +341,7 @@ export class ShareList {
   async #prune(): Promise<void> {
     const { index, holdings, clock } = this.#ports
     this.#prunedAt = clock.timers.uptime()
-    const waiting = [...this.#saved.values()].filter(({ id }) => !this.get(id)?.isKnown)
+    const waiting = [...this.#saved.values()].filter(({ id }) => !this.get(id)?.isFullyIndexed)
     await index.prune(
       absolute => holdings.hasPath(absolute) || waiting.some(({ path }) => containsReal(path, absolute))
     )

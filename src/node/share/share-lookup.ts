@@ -74,8 +74,9 @@ export async function entryAt(
     const found = share.entries.at(inside)
     if (found === undefined) continue
     const folder = { share: share.saved.id, path: inside.normalize('NFC') }
-    if (share.marksIn === undefined || share.entries.folderAt(folder.path)?.cid !== found.cid) return found
-    const unavailable = share.marksIn(folder.path).length
+    if (share.unavailablePathsIn === undefined || share.entries.folderAt(folder.path)?.cid !== found.cid)
+      return found
+    const unavailable = share.unavailablePathsIn(folder.path).length
     return { ...found, folder, ...(unavailable > 0 && { unavailable }) }
   }
   const isHashing = first.share.view().state === 'scanning'

@@ -10,7 +10,7 @@ export const MOVED_INTO_SHARE =
 /** The remark on a restricted share whose cid is public. */
 export const ALSO_PUBLIC = 'the same content is also shared with everyone; see: p2pnode shares'
 
-export function sumsOf(
+export function shareTotals(
   shares: readonly Share[]
 ): Record<'count' | 'files' | 'bytes' | 'hashed' | 'pending' | 'errors', number> {
   const sum = (pick: (share: Share) => number): number =>
@@ -32,7 +32,7 @@ export const WITHHOLDING_REASONS: ReadonlySet<Reason | undefined> = new Set([
 ])
 
 /** Returns one warning for each share that withholds files to protect them. */
-export function withheldOf(shares: readonly Share[]): Problem[] {
+export function withheldWarnings(shares: readonly Share[]): Problem[] {
   return shares.flatMap(({ path, errors, moreErrors }) => {
     const [first, ...others] = errors.filter(({ reason }) => WITHHOLDING_REASONS.has(reason))
     if (first === undefined) return []

@@ -39,7 +39,7 @@ export interface ShareSyncPorts extends ScanPorts, HashingPorts, EntriesPorts {
   clock: Clock
   index: FileIndex
   scanner: ScanPorts['scanner']
-  news: ShareUpdates
+  updates: ShareUpdates
   destinations: Destinations
   /** Recovers the published paths if their record is lost. */
   lastShared(): Promise<string[]>
@@ -73,15 +73,15 @@ export class ShareSync implements ActiveShare {
     this.published = new PublishedPaths(saved.id, ports.published, ports.onError)
     const share = {
       published: this.published,
-      lookAgain: (path: string) => this.changed([path]),
+      rescan: (path: string) => this.changed([path]),
       saved,
       files: this.#files,
       signal: this.#abort.signal,
       onProgress: () => this.#onProgress(),
       onChange: () => this.#onChange(),
       // Followers wait for this report.
-      onAnnounced: () => ports.news.flush(),
-      judge: (path: string, file: FileMetadata, cid: string) => this.judge(path, file, cid),
+      onAnnounced: () => ports.updates.flush(),
+      classify: (path: string, file: FileMetadata, cid: string) => this.classify(path, file, cid),
       terms: () => this.#terms()
     }
     this.entries = new ShareEntries(share, ports)
@@ -91,7 +91,7 @@ export class ShareSync implements ActiveShare {
       count: () => ports.index.section(saved.id)?.files ?? 0,
       cidAt: path => {
         const row = ports.index.rowInScan(saved.id, path)
-        return row?.withheld === undefined && !this.#files.isRowGone(path) ? row?.cid : undefined
+        return row?.withheld === undefined && !this.#files.isRowStale(path) ? row?.cid : undefined
       },
       all: () => this.entries.rowsBelow('')
     }
@@ -118,10 +118,10 @@ export class ShareSync implements ActiveShare {
 
   /** Whether the share withholds files after a restore, or has files that are not classified yet. */
   get mayAwaitConfirmation(): boolean {
-    return !this.isKnown || this.#files.awaitsConfirmation
+    return !this.isFullyIndexed || this.#files.awaitsConfirmation
   }
 
-  showKept(kept: Share['kept'], remark: string | undefined): void {
+  setRecoveryStatus(kept: Share['kept'], remark: string | undefined): void {
     if (isDeepStrictEqual(kept, this.#kept) && remark === this.#recoveryRemark) return
     this.#recoveryRemark = remark
     this.#kept = kept
@@ -133,11 +133,11 @@ export class ShareSync implements ActiveShare {
     await this.published.load(this.#servedRows, this.#ports.lastShared)
   }
 
-  startOver(): void {
+  reset(): void {
     this.entries.onLost()
     this.published.onRowsLost()
     this.changed()
-    queueMicrotask(() => this.tags.startOver())
+    queueMicrotask(() => this.tags.restart())
   }
 
   distrust(inside: string): void {
@@ -154,11 +154,11 @@ export class ShareSync implements ActiveShare {
   }
 
   /** Classifies a file of the share with the private ledger. */
-  judge(path: string, file: FileMetadata, cid: string, since?: number | null): PrivacyVerdict {
+  classify(path: string, file: FileMetadata, cid: string, since?: number | null): PrivacyVerdict {
     const { saved, published } = this
     const { ledger, destinations } = this.#ports
     const groupFolder = saved.called ?? destinations.groupFolderName(dirname(saved.path))
-    return ledger.judge(saved, {
+    return ledger.classify(saved, {
       file,
       cid,
       since,
@@ -167,21 +167,21 @@ export class ShareSync implements ActiveShare {
       isFirstScan: !published.hasPublished,
       wasPublished: where =>
         this.#servedRows.cidAt(path) === cid ||
-        published.had(path, cid) ||
+        published.wasPublishedWith(path, cid) ||
         (where === 'anywhere' && file.size > 0 && published.hasContent(cid))
     })
   }
 
   #onHashed(known: KnownFile, file: FileMetadata, cid: string, digests?: Uint8Array): void {
     const since = isSameState(known.file, file) ? known.since : undefined
-    const verdict = this.judge(known.path, file, cid, since)
+    const verdict = this.classify(known.path, file, cid, since)
     this.entries.add(known, file, cid, { digests, withheld: isWithheld(verdict) ? verdict : undefined })
   }
 
   #terms(): string | undefined {
     const { ledger } = this.#ports
     const { secrets, privateUntil } = this.saved
-    return ledger.doubtIn(this.saved) === undefined
+    return ledger.gapFor(this.saved) === undefined
       ? JSON.stringify([ledger.revision, secrets, privateUntil])
       : undefined
   }
@@ -198,7 +198,7 @@ export class ShareSync implements ActiveShare {
   }
 
   /** Rescans the share if it may have withheld files, so that the ledger classifies them again. */
-  reconsider(): void {
+  reclassifyWithheld(): void {
     if (this.entries.rows.isBusy || this.#files.withheldAt('').some(() => true)) this.changed()
   }
 
@@ -208,7 +208,7 @@ export class ShareSync implements ActiveShare {
     const rows = [...this.#files.withheldAt(inside)]
     const files: FileWithCid[] = []
     for (const { cid, file: stored } of rows) {
-      const file = stored?.isRenumbered ? await this.#ports.scanner.facts(stored.absolute) : stored
+      const file = stored?.isRenumbered ? await this.#ports.scanner.metadata(stored.absolute) : stored
       if (file !== undefined && stored !== undefined && isSameState(file, stored)) files.push({ file, cid })
     }
     await this.#ports.ledger.release(this.saved.id, files)
@@ -226,7 +226,7 @@ export class ShareSync implements ActiveShare {
 
   view(): Share {
     // The rows may carry the verdicts of a ledger that has been lost since.
-    const ledgerGap = this.#wasIdle ? undefined : this.#ports.ledger.doubtIn(this.saved)
+    const ledgerGap = this.#wasIdle ? undefined : this.#ports.ledger.gapFor(this.saved)
     const files = this.#files.view(this.#state(), ledgerGap)
     const { notes } = this.#scan
     const view = { ...files, ...notes, remarks: [...notes.remarks, ...files.remarks], ...this.#waiting() }
@@ -235,7 +235,7 @@ export class ShareSync implements ActiveShare {
     if (this.#kept && (this.#kept.files !== null || this.#kept.isFetching || this.isMissing))
       view.kept = this.#kept
     if (this.#recoveryRemark !== undefined) view.remarks = [...view.remarks, this.#recoveryRemark]
-    if (this.#ports.ledger.doubtIn(this.saved) !== undefined && this.#scan.disks.missing.size > 0)
+    if (this.#ports.ledger.gapFor(this.saved) !== undefined && this.#scan.disks.missing.size > 0)
       view.remarks = [...view.remarks, `${CONFIRM_WITH_DISK} ${this.saved.id}`]
     if (this.#kept?.isFetching && this.saved.isLacking) view.warning = null
     const single = this.#files.get('') ?? this.entries.row('')
@@ -263,7 +263,7 @@ export class ShareSync implements ActiveShare {
       !isUnconfirmed && this.#isSettled() && this.#isCompared() && folder.isCurrent && hasVersion
     return {
       root: isComplete && !isBlocked ? this.entries.folderAt(path)?.cid : undefined,
-      unreadable: this.marksIn(path)
+      unreadable: this.unavailablePathsIn(path)
     }
   }
 
@@ -287,7 +287,7 @@ export class ShareSync implements ActiveShare {
   }
 
   /** Returns the unavailable paths in a folder of the share, relative to that folder. */
-  marksIn(path: string): string[] {
+  unavailablePathsIn(path: string): string[] {
     const prefix = path === '' ? '' : `${path}/`
     return [...this.published.marks.keys()].flatMap(each =>
       each.startsWith(prefix) ? each.slice(prefix.length) : []
@@ -328,8 +328,8 @@ export class ShareSync implements ActiveShare {
   }
 
   /** Publishes the files that a replaced top folder lacks as deleted. @returns their paths */
-  confirmLacking(): string[] {
-    const paths = this.isMissing ? [] : this.#scan.lacking.confirm()
+  confirmMissingAsDeleted(): string[] {
+    const paths = this.isMissing ? [] : this.#scan.missingPaths.confirm()
     if (paths.length > 0) this.#onChange()
     return paths
   }
@@ -347,7 +347,7 @@ export class ShareSync implements ActiveShare {
    * @returns undefined if the scan has failed, or if the root or a disk inside the share is missing
    * @throws NodeError `conflict` while files wait for paused hashing
    */
-  async toConfirm(): Promise<string[] | undefined> {
+  async pathsToConfirm(): Promise<string[] | undefined> {
     const { root, disks } = this.#scan
     const isOffline = typeof (await root.inspect()) === 'string' || (await disks.hasChanged(root.real))
     await this.idle()
@@ -356,7 +356,7 @@ export class ShareSync implements ActiveShare {
       throw conflict(
         `nothing was confirmed, because hashing is paused and ${this.real} has unchecked files; first run: p2pnode scan --resume`
       )
-    const isClassified = this.isKnown && this.#unavailableReason('') === undefined
+    const isClassified = this.isFullyIndexed && this.#unavailableReason('') === undefined
     return isClassified ? [...new Set([...this.unconfirmed(), ...this.#files.late.keys()])] : undefined
   }
 
@@ -388,7 +388,7 @@ export class ShareSync implements ActiveShare {
     this.published.forget()
   }
 
-  get isKnown(): boolean {
+  get isFullyIndexed(): boolean {
     if (this.#scan.root.isMissing || this.#scan.disks.missing.size > 0) return false
     return this.#scan.hasRun && this.#files.isOnlyBusyLeft && this.#isIdle()
   }
@@ -443,16 +443,16 @@ export class ShareSync implements ActiveShare {
   /** Whether the owner has deleted every file. */
   #isEmptied(): boolean {
     const isEmpty = this.#files.size === 0 && this.published.marks.size === 0
-    return isEmpty && this.#scan.root.hasHeldFiles && this.#ports.ledger.doubtIn(this.saved) !== 'damaged'
+    return isEmpty && this.#scan.root.hasHeldFiles && this.#ports.ledger.gapFor(this.saved) !== 'damaged'
   }
 
   #unavailableReason(path: string): UnavailableReason | undefined {
     if (this.isDiskMissing(path)) return 'disk-missing'
-    if (this.#scan.lacking.has(path) && !this.entries.hasFolder(path)) return 'lacking'
+    if (this.#scan.missingPaths.has(path) && !this.entries.hasFolder(path)) return 'lacking'
     const files = this.#files
     // The path exists but cannot be shared, e.g. because it is a pipe or a symlink that points outside the share.
     const isUnshareable = (files.hasError(path) || files.deadLinks.has(path)) && !this.entries.hasFolder(path)
-    return files.whyUnavailable(path) ?? (isUnshareable ? 'unreadable' : undefined)
+    return files.unavailableReason(path) ?? (isUnshareable ? 'unreadable' : undefined)
   }
 
   #waiting(): Pick<Share, 'waiting' | 'moreWaiting'> {
@@ -470,14 +470,14 @@ export class ShareSync implements ActiveShare {
   }
 
   #wakeIdle(): void {
-    this.#wasIdle ||= this.isKnown
+    this.#wasIdle ||= this.isFullyIndexed
     for (const wake of this.#onIdle.splice(0)) wake()
   }
 
   readonly #view = (): Share => this.view()
 
   #onProgress(): void {
-    this.#ports.news.update(this.saved.id, this.#view)
+    this.#ports.updates.update(this.saved.id, this.#view)
   }
 
   #settle(): void {
@@ -498,7 +498,7 @@ export class ShareSync implements ActiveShare {
     this.#onProgress()
     if (!this.entries.rows.isBusy) this.tags.resume()
     else if (unhashed === late.size && !this.#scan.isRunning) this.entries.rows.flush()
-    if (pending === 0) this.#hashing.rest()
+    if (pending === 0) this.#hashing.resetMeter()
     if (pending > late.size) this.entries.folder.unsettle()
     else if (this.#isSettled()) this.#settle()
     if (this.#isIdle()) this.#wakeIdle()

@@ -44,7 +44,7 @@ export class SharedFolders {
     if (folder === undefined || another !== undefined) return {}
     return {
       folder,
-      unavailable: this.#share(folder.share)?.marksIn(folder.path).length
+      unavailable: this.#share(folder.share)?.unavailablePathsIn(folder.path).length
     }
   }
 
@@ -62,12 +62,12 @@ export class SharedFolders {
     return this.#share(share)?.isMissing === true
   }
 
-  showKept(share: string, kept: Share['kept'], remark: string | undefined): void {
-    this.#share(share)?.showKept(kept, remark)
+  setRecoveryStatus(share: string, kept: Share['kept'], remark: string | undefined): void {
+    this.#share(share)?.setRecoveryStatus(kept, remark)
   }
 
-  confirmLacking(share: string): void {
-    this.#share(share)?.confirmLacking()
+  confirmMissingAsDeleted(share: string): void {
+    this.#share(share)?.confirmMissingAsDeleted()
   }
 
   #share(id: string): ShareSync | undefined {

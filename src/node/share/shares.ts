@@ -17,7 +17,7 @@ import { HashQueue } from './hashing/hash-queue.ts'
 import type { LedgerGap } from './privacy/ports.ts'
 import type { PrivateLedger } from './privacy/private-ledger.ts'
 import { restrictionFor, wasFoundIn } from './privacy/restricted-roots.ts'
-import { type PrivacyVerdict, RECEIVED_PRIVATELY, withheldIn } from './privacy/verdicts.ts'
+import { type PrivacyVerdict, RECEIVED_PRIVATELY, withheldError } from './privacy/verdicts.ts'
 import { ShareFiles } from './share-files.ts'
 import type { ShareList } from './share-list.ts'
 import {
@@ -56,9 +56,7 @@ export interface ShareOptions {
   to?: Audience | undefined
   /** Also shares files that look like secrets, such as private keys. */
   secrets?: boolean | undefined
-  /**
-   * Also shares the private downloads received so far. For a path inside an existing share, releases the withheld files there.
-   */
+  /** Also shares the private downloads received so far. For a path inside an existing share, releases the withheld files there. */
   withPrivate?: boolean | undefined
   /** Whether the share publishes the files that are received from now on. Also changes an existing share. */
   includeReceived?: boolean | undefined
@@ -95,7 +93,7 @@ export class Shares {
     this.#ledger = ports.ledger
     this.#ledger.onRelaxed(path => {
       for (const sync of path === undefined ? this.#userShares() : this.#overlapping(dirname(path)))
-        sync.reconsider()
+        sync.reclassifyWithheld()
     })
   }
 
@@ -132,7 +130,7 @@ export class Shares {
     try {
       for (const { absolute, cid } of index.imported(join(root, sep))) {
         const path = pathInside(root, absolute).normalize('NFC')
-        const file = this.#ledger.hasContent(cid) ? await scanner.facts(absolute) : undefined
+        const file = this.#ledger.hasContent(cid) ? await scanner.metadata(absolute) : undefined
         if (!excluded.has(absolute) && !(file && this.#ledger.has(file, ''))) paths.push(path)
       }
     } catch (error) {
@@ -166,8 +164,8 @@ export class Shares {
       const { id, path, doubt: own } = sync.saved
       const doubt = this.#ledgerGapIn(sync)
       // The ledger reports its own gap in a separate warning.
-      if (!doubt || (!own && (this.#ledger.doubt || sync.unconfirmed().length === 0))) return []
-      const { reason, message } = withheldIn(id, doubt)
+      if (!doubt || (!own && (this.#ledger.gap || sync.unconfirmed().length === 0))) return []
+      const { reason, message } = withheldError(id, doubt)
       return [{ reason, message: `${path}: ${message}` }]
     })
     const suspended = this.suspended().map(
@@ -185,7 +183,7 @@ export class Shares {
   }
 
   /** Returns the share that would include a new file at a path. Reshared downloads never include new files. */
-  async around(path: string): Promise<Share | undefined> {
+  async shareContaining(path: string): Promise<Share | undefined> {
     const real = await futureRealPath(path, this.#ports.scanner)
     return this.#overlapping(real)
       .find(share => containsReal(share.real, real))
@@ -235,9 +233,10 @@ export class Shares {
     const terms = { id: '', ...this.#inheritedLedgerGap() }
     const classify = ({ path, file }: FoundFile): PrivacyVerdict => {
       if (path === '' || withPrivate === true) return 'own'
-      const cid = this.#ports.index.recall(file)?.cid ?? ''
+      const cid = this.#ports.index.lookup(file)?.cid ?? ''
       return (
-        shared?.judge(path, file, cid) ?? this.#ledger.judge(terms, { file, cid, wasPublished: () => false })
+        shared?.classify(path, file, cid) ??
+        this.#ledger.classify(terms, { file, cid, wasPublished: () => false })
       )
     }
     await this.#ledger.refresh(root.real, signal)
@@ -303,7 +302,9 @@ export class Shares {
     const confirmed =
       isUnconfirmed && replaced === undefined
         ? await this.#confirmWithheld(syncs, signal)
-        : new Map(syncs.map(sync => [sync.saved.id, { published: [], deleted: sync.confirmLacking() }]))
+        : new Map(
+            syncs.map(sync => [sync.saved.id, { published: [], deleted: sync.confirmMissingAsDeleted() }])
+          )
     return this.list().map(share =>
       confirmed.has(share.id) ? { ...share, confirmed: confirmed.get(share.id) } : share
     )
@@ -319,7 +320,7 @@ export class Shares {
   ): Promise<Map<string, Share['confirmed']>> {
     const confirmed = new Map<string, Share['confirmed']>()
     for (const sync of scope.filter(sync => this.#ledgerGapIn(sync))) {
-      const published = await abortable(sync.toConfirm(), signal)
+      const published = await abortable(sync.pathsToConfirm(), signal)
       if (published !== undefined) confirmed.set(sync.saved.id, { published, deleted: [] })
     }
     const unconfirmed = this.#userShares().filter(sync => this.#ledgerGapIn(sync))
@@ -334,7 +335,7 @@ export class Shares {
     const ledger = this.#ledger
     const mayLackRecords =
       ledger.isUnrecorded(sync.real) || (ledger.isUnconfirmed && sync.mayAwaitConfirmation)
-    return ledger.doubtIn(sync.saved) ?? (mayLackRecords ? 'restored' : undefined)
+    return ledger.gapFor(sync.saved) ?? (mayLackRecords ? 'restored' : undefined)
   }
 
   /** See `SavedShare.historyKey`. */
@@ -460,10 +461,10 @@ export class Shares {
     const before = { includeReceived: saved.includeReceived, tags: saved.tags }
     if (includeReceived !== undefined) saved.includeReceived = includeReceived || undefined
     saved.tags = tags ?? saved.tags
-    if (saved.tags !== before.tags) sync.tags.startOver()
+    if (saved.tags !== before.tags) sync.tags.restart()
     await this.#list.update(sync).catch(error => {
       Object.assign(saved, before)
-      sync.tags.startOver()
+      sync.tags.restart()
       throw error
     })
     await this.#updateIncludeReceived()
@@ -595,7 +596,7 @@ export class Shares {
     for (const sync of syncs) sync.changed()
     await abortable(Promise.all(syncs.map(sync => sync.idle())), options.signal)
     for (const sync of syncs) if (sync instanceof ShareSync) await abortable(sync.tags.idle(), options.signal)
-    this.#list.news.flush()
+    this.#list.updates.flush()
     return syncs.map(sync => sync.view())
   }
 
@@ -620,8 +621,8 @@ export class Shares {
     return sync.view()
   }
 
-  lookAt(absolute: string): void {
-    this.#list.lookAt(absolute)
+  recheck(absolute: string): void {
+    this.#list.recheck(absolute)
   }
 
   /** Whether a share has this id, even if it is not served in this run. */
@@ -630,12 +631,12 @@ export class Shares {
   }
 
   /**
-   * Withdraws the files at and below a path from the reshares that contain it. @returns one item for all those files, if there
-   * were any
+   * Withdraws the files at and below a path from the reshares that contain it.
+   * @returns one item for all those files, if there were any
    */
   async #unshareDownloads(real: string): Promise<SavedShare | undefined> {
     let ended: SavedShare | undefined
-    for (const share of this.#list.around(real))
+    for (const share of this.#list.containing(real))
       if (share.real !== real && (await share.unshareBelow?.(real)))
         ended = { id: '', path: real, name: basename(real), kind: 'download', to: share.saved.to }
     return ended

@@ -38,7 +38,7 @@ export interface ThumbnailPorts {
   library: Pick<Library, 'list'>
   holdings: Pick<Holdings, 'find' | 'findPublic' | 'isShared'>
   downloaded: Pick<DownloadedFiles, 'open'>
-  listings: Pick<Listings, 'list' | 'placeOf'>
+  listings: Pick<Listings, 'list' | 'sourceOf'>
   peerFolders: Pick<PeerFolders, 'pages' | 'offlineOwner' | 'thumbnail'>
   uploads: Pick<Uploads, 'sendWaitMs'>
   isConnected(peer: PeerKey): boolean
@@ -76,7 +76,7 @@ export class Thumbnails {
    * Responds to a peer's thumbnail request. Access is checked as for the file itself, and the response counts towards the upload
    * limits.
    */
-  async answer(
+  async respond(
     peer: PeerKey,
     request: ThumbnailRequest,
     { send, signal }: { send(response: LibraryMessage): Promise<void>; signal: AbortSignal }
@@ -116,7 +116,7 @@ export class Thumbnails {
     const { self, maker, listings, peerFolders, isConnected, isBlocked } = this.#ports
     const { target, size = 'small' } = query
     const { signal, publicOnly } = options
-    const location = listings.placeOf(query.place)
+    const location = listings.sourceOf(query.place)
     const isDownloaded = parseDownloaded(location) !== undefined
     const peer = isDownloaded || location === 'shares' ? self : location
     const view = this.#localView(isDownloaded ? location : peer, options)

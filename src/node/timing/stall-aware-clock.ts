@@ -21,7 +21,7 @@ export class StallAwareClock {
   }
 
   /** Expects the next timer tick in `ms`. Call it when the timer starts and each time it fires. */
-  expect(ms: number): void {
+  expectTick(ms: number): void {
     const now = this.#clock.now()
     const lateMs = now - this.#dueAt
     if (lateMs > USUAL_LATENESS_MS) this.#stalledMs += lateMs
@@ -29,7 +29,7 @@ export class StallAwareClock {
   }
 
   /** Stops expecting a timer tick. */
-  rest(): void {
+  stopExpecting(): void {
     this.#dueAt = Number.POSITIVE_INFINITY
   }
 }

@@ -30,9 +30,7 @@ export function completeClock(given: PartialClock): Clock {
   return { now, steadyNow: () => Math.floor(performance.timeOrigin + timers.uptime()), timers }
 }
 
-/**
- * Returns the clock for a node. A supplied clock sets the date and can speed up time, but only an `exclusive` one can stop time.
- */
+/** Returns the clock for a node. A supplied clock sets the date and can speed up time, but only an `exclusive` one can stop time. */
 export function nodeClock(given: PartialClock | undefined): Clock {
   if (given === undefined) return systemClock
   if (given.exclusive === true) return completeClock(given)

@@ -12,8 +12,8 @@ export function disposableTimer(cancel: () => void): Disposable {
 }
 
 /**
- * Resolves after `ms`. Keeps the process alive by default. @throws an `AbortError` caused by the reason of `signal`, as Node's
- * timers do
+ * Resolves after `ms`. Keeps the process alive by default.
+ * @throws an `AbortError` caused by the reason of `signal`, as Node's timers do
  */
 export async function sleep(
   clock: Clock,

@@ -14,9 +14,7 @@ import type { Upload } from '../api/api.ts'
 const UPLOAD_IDLE_MS = 60_000
 /** Sending bytes after being idle for longer than this triggers `onBegan`, in ms. */
 const IDLE_GAP_MS = 2_000
-/**
- * The maximum number of upload records, one per peer and file, including finished uploads. The least recently active is evicted.
- */
+/** The maximum number of upload records, one per peer and file, including finished uploads. The least recently active is evicted. */
 const MAX_UPLOADS = 1_024
 /** The maximum number of peers whose rate limit state is retained. */
 const MAX_LIMITED_PEERS = 1_024
@@ -41,7 +39,7 @@ export interface UploadOptions {
   bytesPerSecond?: number | undefined
   peerBytesPerSecond?: number | undefined
   /** Whether the peer has announced that it provides the file itself. */
-  offers?: ((peer: PeerKey, root: string) => boolean) | undefined
+  isProvider?: ((peer: PeerKey, root: string) => boolean) | undefined
   folderOf?: ((peer: PeerKey, root: string) => Pick<Upload, 'folder' | 'restricted'>) | undefined
   /** Called when sending starts after an idle period. */
   onBegan?: ((upload: Pick<Upload, 'peerId' | 'cid' | 'name'>) => void) | undefined
@@ -116,11 +114,11 @@ export class Uploads {
    * Counts a new stream of the peer. The peer's slot is released when its last stream closes. The host limits the number of
    * streams.
    */
-  opened(peer: PeerKey): void {
+  onStreamOpened(peer: PeerKey): void {
     this.#streams.set(peer, (this.#streams.get(peer) ?? 0) + 1)
   }
 
-  closed(peer: PeerKey): void {
+  onStreamClosed(peer: PeerKey): void {
     const remaining = (this.#streams.get(peer) ?? 1) - 1
     if (remaining > 0) this.#streams.set(peer, remaining)
     else {
@@ -133,8 +131,8 @@ export class Uploads {
   }
 
   /** Requests an upload slot for the peer. If none is free, records that the peer is waiting for the file. */
-  ask(peer: PeerKey, { root, name }: UploadedFile): SlotDecision {
-    const decision = this.#slots.ask(peer, this.#clock.steadyNow())
+  requestSlot(peer: PeerKey, { root, name }: UploadedFile): SlotDecision {
+    const decision = this.#slots.request(peer, this.#clock.steadyNow())
     if (decision.kind === 'go') this.#waiting.delete(peer)
     else this.#waiting.set(peer, { root, name })
     return decision
@@ -145,7 +143,7 @@ export class Uploads {
     const now = this.#clock.steadyNow()
     const usesBacklog = isInCrowd && (file.size ?? 0) > BLOCK_BYTES
     if (usesBacklog && !this.#backlog.admits(peer, file.root, now)) return { kind: 'busy', position: 1 }
-    const slot = this.ask(peer, file)
+    const slot = this.requestSlot(peer, file)
     if (slot.kind === 'busy') return slot
     const releaseClaim = this.#firstCopies.claim(peer, `${file.root} ${block}`, isInCrowd)
     if (releaseClaim === undefined) return { kind: 'taken' }
@@ -160,8 +158,8 @@ export class Uploads {
   }
 
   /** Records that a stream of the peer has started or finished sending blocks. An idle slot may be reassigned. */
-  work(peer: PeerKey, change: 'begins' | 'ends'): void {
-    this.#slots.work(peer, change, this.#clock.steadyNow())
+  trackSending(peer: PeerKey, change: 'begins' | 'ends'): void {
+    this.#slots.onStreamActivity(peer, change, this.#clock.steadyNow())
   }
 
   /**
@@ -201,7 +199,7 @@ export class Uploads {
   }
 
   /** Records that `bytes` of a block were sent to the peer. */
-  sent(peer: PeerKey, file: UploadedFile, bytes: number): void {
+  onSent(peer: PeerKey, file: UploadedFile, bytes: number): void {
     const now = this.#clock.steadyNow()
     this.#slots.touch(peer, now)
     this.#backlog.onSent(peer, file.root, bytes, now)
@@ -264,7 +262,7 @@ export class Uploads {
   }
 
   #stateOf(record: UploadRecord): Upload['state'] {
-    record.hasArrived ||= this.#options.offers?.(record.peerId, record.cid) === true
+    record.hasArrived ||= this.#options.isProvider?.(record.peerId, record.cid) === true
     if (record.hasArrived) return 'arrived'
     return record.size !== undefined && record.bytes >= record.size ? 'sent' : 'sending'
   }

@@ -41,7 +41,7 @@ export interface AggregatesOptions {
   links: AggregateLinks | undefined
   seal: StatementSeal
   /** Returns the summary of this node's values under `name`, which may be a built-in name. */
-  figure(name: string): ValueSummary
+  summaryOf(name: string): ValueSummary
   clock: Clock
   random: Random
 }
@@ -76,7 +76,7 @@ export class Aggregates {
       self,
       keyOf: (peer: PeerKey) => peer,
       rttMs: (peer: PeerKey) => this.#rttMs(peer),
-      figures: (names: readonly string[]) => names.map(name => options.figure(name)),
+      summaries: (names: readonly string[]) => names.map(name => options.summaryOf(name)),
       sign: (bytes: Uint8Array) => seal.sign(bytes),
       random
     }
@@ -91,7 +91,7 @@ export class Aggregates {
     for (const { peer } of neighbours.neighbours()) this.#engine.addNeighbour(peer, this.#now())
     neighbours.onJoin(peer => this.#engine.addNeighbour(peer, this.#now()))
     neighbours.onLeave(peer => this.#perform(this.#engine.removeNeighbour(peer, this.#now())))
-    links.onBroken(peer => this.#perform(this.#engine.onBroken(peer)))
+    links.onBroken(peer => this.#perform(this.#engine.onLinkBroken(peer)))
     links.onMessage((peer, message) => {
       this.#counts.add(`received-${message.type}`)
       this.#perform(this.#engine.onMessage(peer, message, this.#now()))
@@ -118,7 +118,7 @@ export class Aggregates {
   }
 
   /** Invalidates cached answers. Call it when this node's values have changed. */
-  forget(): void {
+  invalidateCache(): void {
     this.#changes++
     this.#cache.clear()
   }
@@ -210,7 +210,7 @@ export class Aggregates {
   }
 
   #begin(running: PendingQuery): void {
-    const { id, actions } = this.#engine.ask(
+    const { id, actions } = this.#engine.query(
       { names: [...running.names.keys()], timeMs: running.timeoutMs },
       this.#now()
     )

@@ -96,7 +96,7 @@ export class Values {
   }
 
   /** Returns the summary of the values under a name. */
-  figure(name: string): ValueSummary {
+  summaryOf(name: string): ValueSummary {
     const known = this.#summaries.get(name)
     if (known !== undefined) return known
     const summary = summarize(this.#values.filter(held => held.name === name).map(({ value }) => value))

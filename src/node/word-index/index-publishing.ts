@@ -40,7 +40,7 @@ export interface IndexPublishingOptions {
   clock: Clock
   /** Returns the base options for a walk towards `key`. */
   walkOptions(key: WordKey): ConstructorParameters<typeof IndexWalk<PeerKey, WordKey>>[0]
-  runOptions(): Omit<IndexRunOptions, 'asking' | 'onDone' | 'text'>
+  runOptions(): Omit<IndexRunOptions, 'query' | 'onDone' | 'text'>
   signal(): AbortSignal
   /** Whether a server suggested by a peer is worth querying. */
   isUsable(peer: PeerKey): boolean
@@ -95,7 +95,7 @@ export class IndexPublishing {
     })
     const run = new IndexRun({
       ...this.#options.runOptions(),
-      asking: toIndexQuery(walk, key),
+      query: toIndexQuery(walk, key),
       text: '',
       onDone: () => {
         this.#walks.delete(run)
@@ -107,9 +107,9 @@ export class IndexPublishing {
   }
 
   /** Withdraws all records from connected holders. On other holders the records expire. */
-  async goodbye(signal: AbortSignal): Promise<void> {
+  async withdrawAll(signal: AbortSignal): Promise<void> {
     const { publisher, links } = this.#options
-    const holders = [...publisher.takers(this.#now())].filter(peer => links.isConnected(peer))
+    const holders = [...publisher.storingServers(this.#now())].filter(peer => links.isConnected(peer))
     const withdraw = { type: 'withdraw' as const, words: [], entries: [] }
     await Promise.allSettled(holders.map(peer => links.request(peer, withdraw, { signal })))
   }
@@ -206,7 +206,7 @@ function toIndexQuery(walk: IndexWalk<PeerKey, WordKey>, key: WordKey): IndexQue
       return walk.isDone
     },
     next: now => walk.next(now).map(request => ({ ...request, key })),
-    onAnswer: (peer, _key, response) => walk.onAnswer(peer, response),
+    onResponse: (peer, _key, response) => walk.onResponse(peer, response),
     onFailed: peer => walk.onFailed(peer)
   }
 }

@@ -42,9 +42,9 @@ export interface IndexResponderOptions {
   links: IndexLinks
   clock: Clock
   /** The CPU budget shared by this node's responses in all protocols. */
-  answerBudget: ResponseCpuBudget
+  responseBudget: ResponseCpuBudget
   /** Called when a peer exceeds its rate limit by too much for it to be accidental. */
-  onFlood?: ((peer: PeerKey) => void) | undefined
+  onRateAbuse?: ((peer: PeerKey) => void) | undefined
   /** Whether the network is large enough for providers to publish their words. */
   isPublished(): boolean
   /** Returns this node's own matching entries, which a server includes in its responses. */
@@ -66,13 +66,13 @@ export class IndexResponder implements IndexServer {
         sizeOf: entry => partBytes.entry(entry),
         matches
       }),
-      onFlood: options.onFlood,
+      onRateAbuse: options.onRateAbuse,
       rankOf: (key, max) => this.#rankOf(key, max)
     })
   }
 
   /** @throws WireError if the message is not a request */
-  answer(from: PeerKey, request: IndexMessage): IndexMessage {
+  respond(from: PeerKey, request: IndexMessage): IndexMessage {
     switch (request.type) {
       case 'find':
         return this.#find(from, request)
@@ -89,13 +89,14 @@ export class IndexResponder implements IndexServer {
 
   /** Returns the records stored on this node under `key` that match `query`. */
   find(key: WordKey, query: ParsedQuery): IndexHit[] {
-    return this.#holder.found(key, query, MAX_FOUND).map(hit => this.#toIndexHit(hit))
+    return this.#holder.findLocal(key, query, MAX_FOUND).map(hit => this.#toIndexHit(hit))
   }
 
   /** Removes expired records. */
   expire(): void {
     this.#holder.expire(this.#now())
-    for (const peer of this.#nicknames.keys()) if (!this.#holder.hasOf(peer)) this.#nicknames.delete(peer)
+    for (const peer of this.#nicknames.keys())
+      if (!this.#holder.hasRecordsOf(peer)) this.#nicknames.delete(peer)
   }
 
   /** Removes all records. Called when this node stops being a server. */
@@ -115,12 +116,12 @@ export class IndexResponder implements IndexServer {
   }
 
   #find(from: PeerKey, request: Request<'find'>): IndexMessage {
-    const { answerBudget } = this.#options
-    if (request.text !== '' && !answerBudget.isLeft(from, this.#now())) {
+    const { responseBudget } = this.#options
+    if (request.text !== '' && !responseBudget.hasBudget(from, this.#now())) {
       this.counts.add('no-time')
       return OVER_RATE
     }
-    return answerBudget.charge(
+    return responseBudget.charge(
       from,
       () => this.#buildFindResponse(from, request),
       () => this.#now()
@@ -134,7 +135,7 @@ export class IndexResponder implements IndexServer {
     const found = this.#holder.find({ from, key, query }, now)
     if (found === 'over-rate') return OVER_RATE
     this.counts.add('finds')
-    const own = query === undefined ? [] : this.#options.ownEntries(query, MAX_FOUND).offers
+    const own = query === undefined ? [] : this.#options.ownEntries(query, MAX_FOUND).matches
     const ownHits = own.map(({ entry }) => ({ entry, providers: [{ peer: self, nickname }] }))
     const hits = [...ownHits, ...found.hits.map(hit => this.#toIndexHit(hit))]
     const closer = this.#closerServers(key, from)

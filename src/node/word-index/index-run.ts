@@ -22,13 +22,13 @@ const MAX_INTRODUCED = 64
 export interface IndexQuery {
   readonly isDone: boolean
   next(now: number): LookupRequest<PeerKey, WordKey>[]
-  onAnswer(peer: PeerKey, key: WordKey, response: LookupResponse<PeerKey>): void
+  onResponse(peer: PeerKey, key: WordKey, response: LookupResponse<PeerKey>): void
   onFailed(peer: PeerKey, key: WordKey): void
 }
 
 export interface IndexRunOptions {
   clock: Clock
-  asking: IndexQuery
+  query: IndexQuery
   /** The query text. Empty to look up servers only. */
   text: string
   self: PeerKey
@@ -55,16 +55,16 @@ export class IndexRun {
   /** Sends the requests that are due. Call it once to start and then periodically, because timeouts raise no event. */
   tick(): void {
     if (this.#hasEnded || this.#options.signal.aborted) return
-    const { asking, now, onDone } = this.#options
-    for (const { peer, key } of asking.next(now())) void this.#request(peer, key)
-    if (!asking.isDone || this.#hasEnded) return
+    const { query, now, onDone } = this.#options
+    for (const { peer, key } of query.next(now())) void this.#request(peer, key)
+    if (!query.isDone || this.#hasEnded) return
     this.#hasEnded = true
     onDone()
   }
 
   /** Never rejects. */
   async #request(peer: PeerKey, key: WordKey): Promise<void> {
-    const { asking, links, table, text, signal, onSent, now } = this.#options
+    const { query, links, table, text, signal, onSent, now } = this.#options
     const sentAt = now()
     try {
       using limit = timeLimit(this.#options.clock, REQUEST_TIMEOUT_MS, signal)
@@ -80,7 +80,7 @@ export class IndexRun {
       // The server is offline, timed out or sent an invalid response. The walk continues without it.
       if (!signal.aborted || now() - sentAt >= COLD_TIMEOUT_MS) table.onFailed(peer)
       if (signal.aborted) return
-      asking.onFailed(peer, key)
+      query.onFailed(peer, key)
     }
     this.tick()
   }
@@ -93,14 +93,14 @@ export class IndexRun {
   }
 
   #onReply(peer: PeerKey, key: WordKey, message: IndexMessage, bytes: number): void {
-    const { asking, table, onHits } = this.#options
+    const { query, table, onHits } = this.#options
     if (message.type !== 'found') {
-      asking.onFailed(peer, key)
+      query.onFailed(peer, key)
       return
     }
     table.add(peer, { isProven: true })
     const found = onHits?.(peer, message.hits, bytes) ?? 0
-    asking.onAnswer(peer, key, { found, full: message.full, closer: this.#usableServers(message, peer) })
+    query.onResponse(peer, key, { found, full: message.full, closer: this.#usableServers(message, peer) })
   }
 
   /** Records the closer servers listed in a response, and returns the ones that can be queried. */

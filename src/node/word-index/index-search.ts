@@ -30,7 +30,7 @@ export interface IndexSearchOptions extends Pick<IndexPublishingOptions, 'links'
   nearest(key: WordKey): PeerKey[]
   /** Returns the matching records that this node stores for other peers under `key`. */
   held(key: WordKey, query: ParsedQuery): IndexHit[]
-  runOptions(signal: AbortSignal): Omit<IndexRunOptions, 'asking' | 'onDone' | 'text'>
+  runOptions(signal: AbortSignal): Omit<IndexRunOptions, 'query' | 'onDone' | 'text'>
 }
 
 export class IndexSearch implements SearchIndex {
@@ -52,7 +52,7 @@ export class IndexSearch implements SearchIndex {
     return word !== undefined && this.#options.nearest(wordKey([word])).length > 0
   }
 
-  known(query: ParsedQuery): IndexHit[] {
+  localHits(query: ParsedQuery): IndexHit[] {
     const [word] = this.#prepare(query).words
     return word === undefined ? [] : this.#options.held(wordKey([word]), query)
   }
@@ -76,7 +76,7 @@ export class IndexSearch implements SearchIndex {
       ...run,
       now: handlers.now,
       isBlocked: peer => run.isBlocked?.(peer) === true || handlers.isLiar(peer),
-      asking: lookup,
+      query: lookup,
       text,
       onSent: handlers.onSent,
       onHits: handlers.onHits,
@@ -85,7 +85,7 @@ export class IndexSearch implements SearchIndex {
   }
 
   /** Queries one server directly, regardless of its distance from the key. Rejects if the server times out or declines. */
-  async ask(
+  async request(
     peer: PeerKey,
     query: ParsedQuery,
     options: { signal: AbortSignal; onSent: (bytes: number) => void }
@@ -115,5 +115,5 @@ export class IndexSearch implements SearchIndex {
 
 /** Returns a function that counts the known entries containing a word, up to `MAX_COUNTED_FREQUENCY`. */
 export function wordFrequency(store: Pick<EntryStore, 'search'>, clock: Clock): WordFrequency {
-  return word => store.search(parseQuery(word, clock.now()), { limit: MAX_COUNTED_FREQUENCY }).offers.length
+  return word => store.search(parseQuery(word, clock.now()), { limit: MAX_COUNTED_FREQUENCY }).matches.length
 }

@@ -48,14 +48,12 @@ export interface IndexLinks {
   introduce(contact: AddressedPeer, from: PeerKey): Promise<void>
   /** Returns the peers that were servers in earlier runs. */
   remembered(): Promise<PeerKey[]>
-  /**
-   * Registers a handler for whether a connected peer is a server. It is called each time the peer connects or changes its role.
-   */
+  /** Registers a handler for whether a connected peer is a server. It is called each time the peer connects or changes its role. */
   onServer(handler: (peer: PeerKey, isServer: boolean) => void): void
 }
 
 export interface IndexServer {
-  answer(from: PeerKey, request: IndexMessage): IndexMessage
+  respond(from: PeerKey, request: IndexMessage): IndexMessage
 }
 
 /** The provider records of a DHT, which republishes them automatically. */

@@ -39,7 +39,7 @@ export class ProviderRecords {
    * For each cid, when it is due (ms) and whether it was sent to the DHT. Records from an earlier run are sent again, because
    * addresses change.
    */
-  readonly #records = new Map<string, { dueAt: number; isTold: boolean }>()
+  readonly #records = new Map<string, { dueAt: number; isAnnounced: boolean }>()
   #hasLeftovers = false
   #failures = 0
   /** Ticks to skip after a failure. */
@@ -63,7 +63,7 @@ export class ProviderRecords {
   }
 
   /** Withdraws stale records of earlier runs on the next tick. Call it once it is known which shares still exist. */
-  reconciled(): void {
+  onSharesScanned(): void {
     this.#hasLeftovers = true
   }
 
@@ -92,12 +92,13 @@ export class ProviderRecords {
 
   async #syncRecords(shared: readonly string[]): Promise<void> {
     const dueAt = this.#init.clock.now() + SETTLE_MS
-    for (const cid of shared) if (!this.#records.has(cid)) this.#records.set(cid, { dueAt, isTold: false })
+    for (const cid of shared)
+      if (!this.#records.has(cid)) this.#records.set(cid, { dueAt, isAnnounced: false })
     const isShared = new Set(shared)
-    for (const [cid, { isTold }] of this.#records) {
+    for (const [cid, { isAnnounced }] of this.#records) {
       if (isShared.has(cid)) continue
       this.#records.delete(cid)
-      if (isTold) await this.#withdraw(cid)
+      if (isAnnounced) await this.#withdraw(cid)
     }
   }
 
@@ -114,13 +115,13 @@ export class ProviderRecords {
   async #provide(cid: string): Promise<void> {
     const { routing, clock, onError } = this.#init
     // The record counts as sent even after a failure, because it may have reached some peers.
-    this.#records.set(cid, { dueAt: Number.POSITIVE_INFINITY, isTold: true })
+    this.#records.set(cid, { dueAt: Number.POSITIVE_INFINITY, isAnnounced: true })
     using limit = timeLimit(clock, PROVIDE_TIMEOUT_MS, this.#stopping.signal)
     try {
       await routing.provide(cid, limit.signal)
     } catch (error) {
       if (this.#stopping.signal.aborted) return
-      this.#records.set(cid, { dueAt: clock.now(), isTold: true })
+      this.#records.set(cid, { dueAt: clock.now(), isAnnounced: true })
       // Subtract one, because the wait for the next tick is already part of the backoff.
       this.#ticksToSkip = backoffMs(++this.#failures, TICK_MS, MAX_BACKOFF_MS) / TICK_MS - 1
       this.counts.add('failed')

@@ -65,11 +65,11 @@ export interface WordIndexOptions {
   /** Whether the peer is currently blocked. */
   isBlocked?(peer: PeerKey): boolean
   /** Called when a peer exceeds its rate limit by too much for it to be accidental. */
-  onFlood?(peer: PeerKey): void
+  onRateAbuse?(peer: PeerKey): void
   /** The number of known peers below which no index is used. Lower it to enable the index in a small network. */
   smallNetwork?: number | undefined
   /** The CPU budget shared by all of this node's responses. If omitted, the index uses its own. */
-  answerBudget?: ResponseCpuBudget | undefined
+  responseBudget?: ResponseCpuBudget | undefined
   clock: Clock
   random: Random
 }
@@ -109,8 +109,8 @@ export class WordIndex {
       table: this.#table,
       links,
       clock,
-      answerBudget: options.answerBudget ?? new ResponseCpuBudget(clock.now()),
-      onFlood: peer => options.onFlood?.(peer),
+      responseBudget: options.responseBudget ?? new ResponseCpuBudget(clock.now()),
+      onRateAbuse: peer => options.onRateAbuse?.(peer),
       isPublished: () => this.isNeeded,
       ownEntries: (query, limit) => options.store.search(query, { limit, provider: self })
     })
@@ -174,7 +174,7 @@ export class WordIndex {
   async leave(): Promise<void> {
     this.#stopTicking?.()
     using limit = timeLimit(this.#options.clock, WITHDRAW_TIMEOUT_MS)
-    await this.#publishing.goodbye(limit.signal)
+    await this.#publishing.withdrawAll(limit.signal)
   }
 
   /** Sets whether this node stores records for other peers. */
@@ -264,12 +264,12 @@ export class WordIndex {
   /** Reads this node's newest entries, up to the publishing limit, and passes the changes to the publisher. */
   #readEntries(): void {
     const { self, store } = this.#options
-    const { offers } = matchingEntries(store, parseQuery('size:>=0', this.#now()), {
+    const { matches } = matchingEntries(store, parseQuery('size:>=0', this.#now()), {
       limit: MAX_PUBLISHED_ITEMS,
       provider: self
     })
     const before = this.#entries
-    this.#entries = new Map(offers.map(({ entry }) => [idOf(entry), entry]))
+    this.#entries = new Map(matches.map(({ entry }) => [idOf(entry), entry]))
     this.#areEntriesStale = false
     const onlyIn = (some: Map<string, Entry>, others: Map<string, Entry>): Entry[] =>
       [...some].flatMap(([id, entry]) => (others.has(id) ? [] : entry))
@@ -298,7 +298,7 @@ export class WordIndex {
     }
   }
 
-  #runOptions(signal: AbortSignal): Omit<IndexRunOptions, 'asking' | 'onDone' | 'text'> {
+  #runOptions(signal: AbortSignal): Omit<IndexRunOptions, 'query' | 'onDone' | 'text'> {
     const { self, links, isBlocked } = this.#options
     return {
       self,

@@ -127,7 +127,7 @@ effect(() => {
 })
 
 /** Tracks the node's state while the page is visible, and reconnects when the connection is lost. */
-export async function follow(): Promise<void> {
+export async function trackNodeState(): Promise<void> {
   tabs.onmessage = ({ data }) => {
     if (data !== 'opened') onEvent(data.id, data.event)
     // Events may have been missed while no tab had a stream.
@@ -301,9 +301,7 @@ function updateState(event: NodeEvent): void {
       : withItem(follows.value, event.follow)
 }
 
-/**
- * Schedules a throttled refresh of the status and peers, because in a large network peers join or change their shares constantly.
- */
+/** Schedules a throttled refresh of the status and peers, because in a large network peers join or change their shares constantly. */
 function refreshNetworkSoon(): void {
   if (networkTimer !== undefined) return
   networkTimer = setTimeout(

@@ -11,7 +11,7 @@ const MAX_FUTILE = 5
 /** Both methods resolve with null if there is no response. If a response has an `offset`, the upload resumes there. */
 export interface UploadEndpoint<Result> {
   put(offset: number, rest: RequestParts): Promise<Result | null>
-  ask(): Promise<Result | null>
+  queryStatus(): Promise<Result | null>
 }
 
 export interface RequestParts {
@@ -27,7 +27,7 @@ export interface RequestParts {
  */
 export async function sendFile<Result extends { offset?: number }>(
   file: Blob,
-  { put, ask }: UploadEndpoint<Result>,
+  { put, queryStatus }: UploadEndpoint<Result>,
   onProgress: (fraction: number) => void,
   start = 0
 ): Promise<Result | null> {
@@ -41,8 +41,8 @@ export async function sendFile<Result extends { offset?: number }>(
       onProgress: loaded => onProgress(size > 0 ? (offset + loaded) / size : 1)
     })
     // A browser may also drop a response that arrives while it is still sending.
-    const immediate = sent ?? (await ask())
-    const response = immediate ?? (await retryUntilResponse(ask))
+    const immediate = sent ?? (await queryStatus())
+    const response = immediate ?? (await retryUntilResponse(queryStatus))
     if (response.offset === undefined) return response
     if (response.offset > offset) futile = 0
     else if (immediate) await pause(500 * futile++)

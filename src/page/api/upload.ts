@@ -46,7 +46,7 @@ export async function upload<Result>(
     return call().catch(ifOffline)
   }
   try {
-    const response = await sendFile(file, { put, ask: queryStatus }, onProgress)
+    const response = await sendFile(file, { put, queryStatus }, onProgress)
     if (response === null) throw new ApiError('offline', '')
     return response as Result
   } catch (error) {

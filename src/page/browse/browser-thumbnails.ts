@@ -25,8 +25,8 @@ const ORIENTATION_TRANSFORMS: Readonly<Record<number, readonly [number, number, 
 type Picture = Pick<ListingItem, 'mime' | 'size'> & { target: string }
 
 /**
- * Returns undefined if the file is too large and has no embedded thumbnail. @throws if the file cannot be fetched or decoded, or
- * `signal` aborts
+ * Returns undefined if the file is too large and has no embedded thumbnail.
+ * @throws if the file cannot be fetched or decoded, or `signal` aborts
  */
 export async function makeThumbnail(
   picture: Picture,
@@ -63,8 +63,8 @@ async function fromEmbedded(
 }
 
 /**
- * Crops the central square of the picture and scales it to `SIZE`. @param exif - the photo's EXIF data, if `file` is its embedded
- * thumbnail
+ * Crops the central square of the picture and scales it to `SIZE`.
+ * @param exif - the photo's EXIF data, if `file` is its embedded thumbnail
  */
 async function downscale(file: Blob, exif?: Exif): Promise<Blob> {
   const picture = await createImageBitmap(file)

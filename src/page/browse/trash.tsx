@@ -12,7 +12,7 @@ import { words } from '../words/words.ts'
 
 export interface TrashActions {
   outcome: string
-  trouble: Explanation
+  problem: Explanation
   isBusy: boolean
   add(items: readonly ListingItem[]): void
   /** Undoes the latest deletion that has not been undone. Undefined if there is none. */
@@ -27,7 +27,7 @@ interface Deletion {
 /** @param id - the id of the group folder */
 export function useTrash(id: string, onChange: () => void): TrashActions {
   const w = albumWords.value
-  const { trouble: problem, isBusy, run } = useAction()
+  const { problem, isBusy, run } = useAction()
   const [deletions, setDeletions] = useState<readonly Deletion[]>([])
   const [outcome, setOutcome] = useState('')
   const move = async (verb: 'trash' | 'untrash', paths: string[]): Promise<string[]> =>
@@ -47,7 +47,7 @@ export function useTrash(id: string, onChange: () => void): TrashActions {
   const last = deletions.at(-1)
   return {
     outcome,
-    trouble: problem,
+    problem,
     isBusy,
     add: items => run(() => add(items.map(({ path }) => path))),
     undo: last && (() => run(() => undo(last)))
@@ -67,11 +67,7 @@ export function DeleteButton({ trash, items }: { trash: TrashActions; items: rea
 }
 
 /** Shows the result of a deletion inline, because a toast would be unreachable while the viewer is open. */
-export function TrashOutcome({
-  trash: { outcome, trouble: problem, isBusy, undo }
-}: {
-  trash: TrashActions
-}) {
+export function TrashOutcome({ trash: { outcome, problem, isBusy, undo } }: { trash: TrashActions }) {
   if (outcome === '' && problem === '') return null
   return (
     <div class="trashed">

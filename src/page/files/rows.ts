@@ -98,8 +98,8 @@ export function isOffline({ have, holders }: FileListRow): boolean {
 export { isAudio as isTrack } from '../../base/hit-folders.ts'
 
 /**
- * Flattens the tree: each row is followed by its content if it is expanded. @param branchOf - returns undefined for a collapsed
- * folder
+ * Flattens the tree: each row is followed by its content if it is expanded.
+ * @param branchOf - returns undefined for a collapsed folder
  */
 export function visibleRowsOf(
   rows: ReadonlyArray<FileListRow | undefined>,
@@ -144,9 +144,7 @@ export function outermost(rows: readonly FileListRow[]): FileListRow[] {
   return rows.filter(row => !isInside(row))
 }
 
-/**
- * Removes rows and their content from a selection. A selected ancestor of a removed row is replaced by its other rows in `shown`.
- */
+/** Removes rows and their content from a selection. A selected ancestor of a removed row is replaced by its other rows in `shown`. */
 export function without(
   selected: readonly FileListRow[],
   removed: readonly FileListRow[],

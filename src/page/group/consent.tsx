@@ -6,7 +6,7 @@ import { words } from '../words/words.ts'
 /** Asks a member whether this node may use the group's DHT. @param nodes - the DHT's bootstrap nodes */
 export function Consent({ nodes }: { nodes: readonly string[] }) {
   const w = words.value.internet
-  const { trouble: problem, isBusy, run } = useAction()
+  const { problem, isBusy, run } = useAction()
   return (
     <p class="consent">
       <span>

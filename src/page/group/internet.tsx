@@ -14,7 +14,7 @@ import { Consent } from './consent.tsx'
 
 export function Internet({ group: { internet, isFounder } }: { group: Group }) {
   const w = words.value.internet
-  const { trouble: problem, isBusy, run } = useAction()
+  const { problem, isBusy, run } = useAction()
   const [isEnding, setEnding] = useState(false)
   const state = internet?.state ?? 'off'
   const isOn = state === 'on'

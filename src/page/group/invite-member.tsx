@@ -127,7 +127,7 @@ async function invitationOf(label: string): Promise<GroupMember | undefined> {
 
 function LocalOnly({ onReplace }: { onReplace(): Promise<void> }) {
   const w = words.value.internet
-  const { trouble: problem, isBusy, run } = useAction()
+  const { problem, isBusy, run } = useAction()
   return (
     <>
       <p>

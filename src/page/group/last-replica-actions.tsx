@@ -12,7 +12,7 @@ import { words } from '../words/words.ts'
 /** @param kind - `restore` retrieves this node's own files; `handOver` transfers the replicas that it stores for other nodes */
 export function LastReplicaActions({ kind, onDone }: { kind: 'restore' | 'handOver'; onDone(): void }) {
   const w = words.value.group
-  const { trouble: problem, isBusy, run } = useAction()
+  const { problem, isBusy, run } = useAction()
   const [outcome, setOutcome] = useState('')
   const restore = async (): Promise<void> => {
     const folder = `${status.value?.downloads}/restored`

@@ -5,7 +5,7 @@ import { groupChanges, nameOf, peers, status } from '../api/live.ts'
 import { BrowseLink } from '../ui/browse-link.tsx'
 import { Confirm } from '../ui/confirm.tsx'
 import { ErrorMessage, useLoaded } from '../ui/loaded.tsx'
-import { Pages, partOf } from '../ui/pages.tsx'
+import { Pages, paginate } from '../ui/pages.tsx'
 import { PeerAvatar } from '../ui/parts.tsx'
 import { presenceText } from '../ui/presence.ts'
 import { words } from '../words/words.ts'
@@ -14,12 +14,7 @@ import { DeviceActions } from './offers.tsx'
 
 export function Members({ group }: { group: Group }) {
   const { group: w, removeShort } = words.value
-  const {
-    value,
-    trouble: problem,
-    attempt,
-    reload
-  } = useLoaded(signal => callApi('GET /group/members', { signal }))
+  const { value, problem, attempt, reload } = useLoaded(signal => callApi('GET /group/members', { signal }))
   useEffect(() => attempt(reload()), [groupChanges.value, peers.value])
   const [removing, setRemoving] = useState<GroupMember>()
   const [hiding, setHiding] = useState<string>()
@@ -28,7 +23,7 @@ export function Members({ group }: { group: Group }) {
     value?.members
       .filter(member => !isReplaced(member, value.members))
       .toSorted((a, b) => Number(a.isRemoved) - Number(b.isRemoved)) ?? []
-  const { from, visible } = partOf(members, page)
+  const { from, visible } = paginate(members, page)
   const self = status.value?.peerId
   const isOwn = ({ devices }: GroupMember): boolean => devices.some(({ peerId }) => peerId === self)
   const titleOf = (member: GroupMember): string =>
@@ -102,7 +97,7 @@ export function Members({ group }: { group: Group }) {
           </li>
         ))}
       </ul>
-      <Pages label={w.members} from={from} count={members.length} onTurn={setPage} />
+      <Pages label={w.members} from={from} count={members.length} onPageChange={setPage} />
       {hiding !== undefined && (
         <Confirm
           title={w.hideNamed(nameOf(hiding))}

@@ -205,7 +205,7 @@ function FolderRow({ folder }: { folder: GroupFolder }) {
 
 function Strays({ folder: { id, name, path, strays } }: { folder: GroupFolder }) {
   const w = words.value.folders
-  const { trouble: problem, isBusy, run } = useAction()
+  const { problem, isBusy, run } = useAction()
   // Send the displayed list, so that only files that the user has seen are shared.
   const move = async (): Promise<void> => {
     const { moved } = await callApi('POST /group/folders/:id/move', {

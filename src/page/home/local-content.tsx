@@ -7,7 +7,7 @@ import { arrivals, groupFolders, hasFolders, isMember, ownFollows } from '../api
 import { downloads, follows, shownName } from '../api/live.ts'
 import { FollowRow } from '../follow/followed.tsx'
 import { labelOf } from '../ui/kinds.ts'
-import { Pages, partOf } from '../ui/pages.tsx'
+import { Pages, paginate } from '../ui/pages.tsx'
 import { Badge } from '../ui/parts.tsx'
 import { pathToFolder } from '../ui/routes.ts'
 import { words } from '../words/words.ts'
@@ -18,7 +18,7 @@ const SHOWN_ARRIVALS = 6
 export function LocalContent() {
   const w = words.value
   const [page, setPage] = useState(0)
-  const { from, visible } = partOf(ownFollows.value, page)
+  const { from, visible } = paginate(ownFollows.value, page)
   return (
     <div class="holdings">
       {hasFolders.value && (
@@ -32,7 +32,12 @@ export function LocalContent() {
                   <FollowRow key={follow.id} follow={follow} />
                 ))}
               </ul>
-              <Pages label={w.follow.title} from={from} count={ownFollows.value.length} onTurn={setPage} />
+              <Pages
+                label={w.follow.title}
+                from={from}
+                count={ownFollows.value.length}
+                onPageChange={setPage}
+              />
             </section>
           )}
         </div>

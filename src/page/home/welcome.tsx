@@ -78,7 +78,7 @@ export function Welcome({ field }: { field: ComponentChildren }) {
 
 function Name() {
   const { welcome: w, group } = words.value
-  const { trouble: problem, isBusy, run } = useAction()
+  const { problem, isBusy, run } = useAction()
   const input = useRef<HTMLInputElement>(null)
   useLayoutEffect(() => input.current?.focus(), [])
   const save = async (): Promise<void> => {

@@ -39,9 +39,7 @@ export async function getAll(wanted: readonly FileListRow[]): Promise<boolean> {
   return failed.length === 0
 }
 
-/**
- * Queues the rows as one batch; the node merges the files of one folder into one download. @returns the rows that were not queued
- */
+/** Queues the rows as one batch; the node merges the files of one folder into one download. @returns the rows that were not queued */
 async function queue(rows: readonly FileListRow[]): Promise<Array<{ name: string; error: unknown }>> {
   try {
     if (rows.length > MAX_BATCH_ITEMS) throw new Explained(words.value.list.tooMany(MAX_BATCH_ITEMS))
@@ -117,8 +115,8 @@ export async function saveZip(body: Selection): Promise<void> {
 }
 
 /**
- * Saves a URL through a download link, which unlike a navigation leaves the page's streams open. @param name - the file name if
- * the response has none, e.g. on failure
+ * Saves a URL through a download link, which unlike a navigation leaves the page's streams open.
+ * @param name - the file name if the response has none, e.g. on failure
  */
 function save(href: string, name: string): void {
   Object.assign(document.createElement('a'), { href, download: name }).click()

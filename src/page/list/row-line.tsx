@@ -9,7 +9,7 @@ import { Cover, FileIcon } from '../files/cover.tsx'
 import { type FileListRow, isOffline, isTrack, type VisibleRow } from '../files/rows.ts'
 import { play, track } from '../player/playback.ts'
 import { Icon } from '../ui/icon.tsx'
-import { labelOf, marked as markedParts } from '../ui/kinds.ts'
+import { labelOf, splitByMatches as markedParts } from '../ui/kinds.ts'
 import { pathToFolder } from '../ui/routes.ts'
 import { isWide } from '../ui/wide.ts'
 import { words } from '../words/words.ts'
@@ -184,8 +184,8 @@ function formatOf({ name, bitrate, isFolder, format = '' }: FileListRow): string
 function Marked({ text, words: wanted }: { text: string; words: string }) {
   return (
     <bdi>
-      {markedParts(text, wanted).map(({ part, isMeant }, i) =>
-        isMeant ? <mark key={i}>{part}</mark> : part
+      {markedParts(text, wanted).map(({ part, isMatch }, i) =>
+        isMatch ? <mark key={i}>{part}</mark> : part
       )}
     </bdi>
   )

@@ -4,12 +4,12 @@
 import { useState } from 'preact/hooks'
 import { callApi } from '../api/client.ts'
 import { ErrorMessage, useLoaded } from '../ui/loaded.tsx'
-import { Pages, partOf } from '../ui/pages.tsx'
+import { Pages, paginate } from '../ui/pages.tsx'
 import { words } from '../words/words.ts'
 
 export function Networks() {
   const w = words.value
-  const { value, trouble: problem, attempt, reload } = useLoaded(signal => callApi('GET /lan', { signal }))
+  const { value, problem, attempt, reload } = useLoaded(signal => callApi('GET /lan', { signal }))
   const change = (verb: 'trust' | 'forget', subnet: string): void => {
     if (verb === 'forget' || confirm(w.manage.trustSure(subnet)))
       attempt(callApi(`POST /lan/${verb}`, { body: { subnet } }).then(reload))
@@ -48,10 +48,10 @@ export function Networks() {
 
 export function Blocks() {
   const w = words.value
-  const { value, trouble: problem, attempt, reload } = useLoaded(signal => callApi('GET /blocks', { signal }))
+  const { value, problem, attempt, reload } = useLoaded(signal => callApi('GET /blocks', { signal }))
   const [page, setPage] = useState(0)
   const blocks = value?.blocks ?? []
-  const { from, visible } = partOf(blocks, page)
+  const { from, visible } = paginate(blocks, page)
   const block = async (event: SubmitEvent): Promise<void> => {
     event.preventDefault()
     const form = event.target as HTMLFormElement
@@ -82,7 +82,7 @@ export function Blocks() {
           </li>
         ))}
       </ul>
-      <Pages label={w.manage.blocks} from={from} count={blocks.length} onTurn={setPage} />
+      <Pages label={w.manage.blocks} from={from} count={blocks.length} onPageChange={setPage} />
       <form class="setting" onSubmit={event => attempt(block(event))}>
         <label for="blocked">{w.manage.blockHelp}</label>
         <div>

@@ -9,12 +9,7 @@ import { words } from '../words/words.ts'
 export function StartAtLogin() {
   const w = words.value
   const id = useId()
-  const {
-    value,
-    trouble: problem,
-    attempt,
-    reload
-  } = useLoaded(signal => callApi('GET /service', { signal }))
+  const { value, problem, attempt, reload } = useLoaded(signal => callApi('GET /service', { signal }))
   const set = (on: boolean): void => attempt(callApi('PUT /service', { body: { on } }).finally(reload))
   return (
     <>

@@ -34,12 +34,7 @@ export function Manage() {
 
 function Values() {
   const w = words.value
-  const {
-    value,
-    trouble: problem,
-    attempt,
-    reload
-  } = useLoaded(signal => callApi('GET /settings', { signal }))
+  const { value, problem, attempt, reload } = useLoaded(signal => callApi('GET /settings', { signal }))
   const [isRestarting, setRestarting] = useState(false)
   const save = async (name: string, newValue: SettingView['value']): Promise<void> => {
     await callApi('PUT /settings/:name', { params: { name }, body: { value: newValue } })
@@ -84,13 +79,9 @@ function Values() {
 
 function Doctor() {
   const w = words.value
-  const {
-    value,
-    trouble: problem,
-    isLoading,
-    attempt,
-    reload
-  } = useLoaded(signal => callApi('GET /doctor', { signal }))
+  const { value, problem, isLoading, attempt, reload } = useLoaded(signal =>
+    callApi('GET /doctor', { signal })
+  )
   const problems = value?.checks.filter(({ ok }) => !ok).length ?? 0
   const resultOf = (name: string, ok: boolean): string | undefined =>
     name === 'reachable' && ok && status.value !== undefined

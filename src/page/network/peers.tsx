@@ -7,7 +7,7 @@ import { callApi, isAdmin } from '../api/client.ts'
 import { peers, shownName } from '../api/live.ts'
 import { Invite } from '../find/invite.tsx'
 import { BrowseLink } from '../ui/browse-link.tsx'
-import { Pages, partOf } from '../ui/pages.tsx'
+import { Pages, paginate } from '../ui/pages.tsx'
 import { PeerAvatar } from '../ui/parts.tsx'
 import { report } from '../ui/toast.tsx'
 import { words } from '../words/words.ts'
@@ -17,7 +17,7 @@ export function Peers() {
   const [isInviting, setInviting] = useState(false)
   const all = [...peers.value].sort((a, b) => Number(b.neighbour) - Number(a.neighbour) || a.since - b.since)
   const [page, setPage] = useState(0)
-  const { from, visible } = partOf(all, page)
+  const { from, visible } = paginate(all, page)
   const { name, files, way, answer, since } = w.columns
   return (
     <section class="peers">
@@ -80,7 +80,7 @@ export function Peers() {
           </tbody>
         </table>
       )}
-      <Pages label={w.table} from={from} count={all.length} onTurn={setPage} />
+      <Pages label={w.table} from={from} count={all.length} onPageChange={setPage} />
       {isInviting && <Invite onClose={() => setInviting(false)} />}
     </section>
   )

@@ -67,7 +67,7 @@ export async function upload(
     resumeQuery = {}
     return sendRequest('PUT', withQuery(url, query), rest)
   }
-  const answer = await sendFile(file, { put, ask: () => get(url) }, onProgress, start)
+  const answer = await sendFile(file, { put, queryStatus: () => get(url) }, onProgress, start)
   if (answer?.failure !== 'busy') return answer ?? { failure: 'broken' }
   await pause(MAX_PAUSE_MS)
   return await upload(file, path, page, onProgress)

@@ -13,8 +13,8 @@ const MAX_ALBUM_TRACKS = 400
 export type Track = ListingItem & Pick<FileListRow, 'place'>
 
 /**
- * Yields the tracks in the items, a folder's own tracks before its subfolders. @param onSkip - called for a folder that could not
- * be listed
+ * Yields the tracks in the items, a folder's own tracks before its subfolders.
+ * @param onSkip - called for a folder that could not be listed
  */
 export async function* tracksOf(
   items: readonly Track[],

@@ -11,15 +11,15 @@ import { AudienceDialog } from './audience.tsx'
 import {
   addDropped,
   askAudience,
-  copying,
   type Dropped,
+  dropStatus,
   dropTarget,
   filesOf,
-  refuse,
   sendDropped,
   shareDropped,
+  showDropError,
   showFailure,
-  stopCopying,
+  stopUploads,
   waiting
 } from './dropped.ts'
 import { leftOutText } from './left-out.ts'
@@ -47,11 +47,11 @@ export function DropZone() {
       if (!hasFiles(event) || event.dataTransfer === null) return
       // By default, the browser would leave the page and show the file.
       event.preventDefault()
-      if (isViewer.value) return void refuse(words.value.dropRefused.viewer)
+      if (isViewer.value) return void showDropError(words.value.dropRefused.viewer)
       const purpose = purposeOf(event)
       const folder = dropTarget.value
       const onFiles = (files: readonly Dropped[]): void => {
-        if (files.length === 0) refuse(words.value.dropRefused.empty)
+        if (files.length === 0) showDropError(words.value.dropRefused.empty)
         else if (purpose === 'send') sendDropped(files)
         else if (folder !== undefined) addDropped(files, folder)
         else askAudience(files)
@@ -101,7 +101,7 @@ function purposeOf({ target }: DragEvent): Purpose {
 
 export function DropProgress() {
   const w = words.value
-  const { value } = copying
+  const { value } = dropStatus
   if (value === undefined) return null
   const isClean =
     value.state === 'added'
@@ -110,8 +110,8 @@ export function DropProgress() {
   const ms = value.state === 'uploading' ? undefined : isClean ? SHORT_MS : LONG_MS
   const close = (): void => {
     // Closing the result of one drop must not cancel the next.
-    if (value.state === 'uploading') stopCopying()
-    else copying.value = undefined
+    if (value.state === 'uploading') stopUploads()
+    else dropStatus.value = undefined
   }
   return (
     <Toast about={value} ms={ms} onClose={close}>

@@ -13,7 +13,7 @@ import { mayReplaceSend, send, type TargetDevice, takeRecipient } from './sendin
 
 const MAX_ATTEMPTS = 3
 
-export type Copying =
+export type DropStatus =
   | { state: 'uploading'; name: string; part: number; isPaused?: true }
   | ({ state: 'shared' } & SharedDrop)
   | { state: 'added'; folder: string; files: number; hidden: number }
@@ -32,7 +32,7 @@ interface Drop {
   close(): void
 }
 
-export const copying = signal<Copying | undefined>(undefined)
+export const dropStatus = signal<DropStatus | undefined>(undefined)
 
 /** Drops that wait for their audience, oldest first. */
 export const waiting = signal<ReadonlyArray<{ id: number; files: readonly Dropped[] }>>([])
@@ -61,14 +61,14 @@ export function askAudience(files: readonly Dropped[]): void {
 export function shareDropped(files: readonly Dropped[], to: Audience): void {
   enqueue(files, async ({ id, close }) => {
     const shared = await callApi('POST /drops/:id/share', { params: { id }, body: { to } }).finally(close)
-    copying.value = { state: 'shared', ...shared }
+    dropStatus.value = { state: 'shared', ...shared }
   })
 }
 
 export function addDropped(files: readonly Dropped[], { id, name }: { id: string; name: string }): void {
   // Hidden files are not added, so the files that a `.p2pignore` excludes would be shared.
   if (files.some(({ file }) => /^\.p2pignore/i.test(file.name)))
-    return void refuse(words.value.dropRefused.ignoreFile)
+    return void showDropError(words.value.dropRefused.ignoreFile)
   const visible = files.filter(({ path }) => !/(^|\/)\./.test(path))
   runQueued(async signal => {
     for (const [done, { file, path }] of visible.entries()) {
@@ -81,10 +81,10 @@ export function addDropped(files: readonly Dropped[], { id, name }: { id: string
         )
       } catch (error) {
         signal.throwIfAborted()
-        return refuse(joined(words.value.dropStopped(path, done, visible.length), explain(error)))
+        return showDropError(joined(words.value.dropStopped(path, done, visible.length), explain(error)))
       }
     }
-    copying.value = {
+    dropStatus.value = {
       state: 'added',
       folder: name,
       files: visible.length,
@@ -97,28 +97,28 @@ export function sendDropped(files: readonly Dropped[], device?: TargetDevice): v
   if (!mayReplaceSend()) return
   const to = device ?? takeRecipient()
   enqueue(files, async ({ items, close }) => {
-    copying.value = undefined
+    dropStatus.value = undefined
     navigate('myShares')
     void send(items, to).finally(close)
   })
 }
 
-export function stopCopying(): void {
+export function stopUploads(): void {
   uploads.abort()
   uploads = new AbortController()
-  copying.value = undefined
+  dropStatus.value = undefined
 }
 
 export function showFailure(error: unknown): void {
   const w = words.value
-  if (error instanceof ApiError && error.field === 'to') refuse(w.dropRefused.otherAudience)
+  if (error instanceof ApiError && error.field === 'to') showDropError(w.dropRefused.otherAudience)
   else if (error instanceof ApiError && error.code === 'conflict' && error.reason !== 'switching-networks')
-    refuse(w.dropRefused.insideShare)
-  else refuse(joined(w.dropFailed, explain(error)))
+    showDropError(w.dropRefused.insideShare)
+  else showDropError(joined(w.dropFailed, explain(error)))
 }
 
-export function refuse(text: Explanation): void {
-  copying.value = { state: 'failed', text }
+export function showDropError(text: Explanation): void {
+  dropStatus.value = { state: 'failed', text }
 }
 
 function enqueue(files: readonly Dropped[], use: (drop: Drop) => Promise<void>): void {
@@ -169,10 +169,10 @@ async function uploadOne<Result>(
 ): Promise<Result> {
   signal.throwIfAborted()
   const onProgress = (part: number): void => {
-    copying.value = { state: 'uploading', name: file.name, part }
+    dropStatus.value = { state: 'uploading', name: file.name, part }
   }
   const onBroken = (): void => {
-    copying.value = { state: 'uploading', name: file.name, part: 0, isPaused: true }
+    dropStatus.value = { state: 'uploading', name: file.name, part: 0, isPaused: true }
   }
   onProgress(0)
   return await upload(route, file, query, { onProgress, onBroken, beforeResuming, signal })

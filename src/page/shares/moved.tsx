@@ -32,7 +32,7 @@ export function LocateShare({ share: { id, name, to } }: { share: Share }) {
 export function MissingGroupFolder({ folder }: { folder: GroupFolder }) {
   const w = words.value.moved
   const { id, name } = folder
-  const { trouble: problem, isBusy, run } = useAction()
+  const { problem, isBusy, run } = useAction()
   const rejoin = (): Promise<void> =>
     callApi('POST /group/folders/:id/join', { params: { id }, body: {} }).then(refresh)
   return (
@@ -133,7 +133,7 @@ export function ConfirmDeletions({ id, name }: Pick<Share, 'id' | 'name'>) {
 /** Offers to recover the files that a share lost in a restore and that its followers still have. */
 export function KeptFiles({ share: { id, kept }, name }: { share: Share; name: string }) {
   const w = words.value.moved
-  const { trouble: problem, isBusy, run } = useAction()
+  const { problem, isBusy, run } = useAction()
   const recover = (): Promise<void> => callApi('POST /shares/:id/recover', { params: { id } }).then(refresh)
   if (kept === undefined) return null
   if (kept.isFetching)

@@ -42,7 +42,7 @@ async function catchUp(): Promise<void> {
 }
 
 /** Orders replicas of a path. Resolves once the order exists; the node then continues without the page. */
-export async function orderCopies(path: string): Promise<void> {
+export async function orderReplicas(path: string): Promise<void> {
   for await (const { data } of stream('POST /replicas', { body: { path } })) {
     leftOut.value = { ...leftOut.value, [data.cid]: data.leftOut ?? [] }
     break
@@ -51,7 +51,7 @@ export async function orderCopies(path: string): Promise<void> {
 }
 
 /** @param target - a cid, an author's peer id, or `all` for all replicas stored for other nodes */
-export async function dropCopies(target: string): Promise<void> {
+export async function dropReplicas(target: string): Promise<void> {
   await callApi('DELETE /replicas/:target', { params: { target } })
   await refresh()
 }

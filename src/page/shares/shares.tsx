@@ -11,7 +11,7 @@ import { type Explanation, explain, explainMessage } from '../ui/attempt.ts'
 import { BrowseLink } from '../ui/browse-link.tsx'
 import { copyText } from '../ui/copy.tsx'
 import { labelOf } from '../ui/kinds.ts'
-import { Pages, partOf } from '../ui/pages.tsx'
+import { Pages, paginate } from '../ui/pages.tsx'
 import { Badge, Strip, WavyBorder } from '../ui/parts.tsx'
 import { sequentialPieces } from '../ui/shapes.ts'
 import { report, warn } from '../ui/toast.tsx'
@@ -20,10 +20,10 @@ import { words } from '../words/words.ts'
 import { ShareActions } from './actions.tsx'
 import { AlsoServed } from './also-served.tsx'
 import { audienceChoices, audienceLabel, audienceOf } from './audience.tsx'
-import { Copies } from './copies.tsx'
 import { leftOutText } from './left-out.ts'
 import { ConfirmDeletions, KeptFiles, LocateShare } from './moved.tsx'
-import { orderCopies, replicas } from './replicas.ts'
+import { ReplicaLists } from './replica-lists.tsx'
+import { orderReplicas, replicas } from './replicas.ts'
 import { SendPanel } from './send-panel.tsx'
 import { Waiting } from './waiting.tsx'
 
@@ -36,7 +36,7 @@ export function MyShares() {
   const w = words.value
   const all = shares.value.filter(({ reshared, path }) => !(reshared && groupSubfolders.value.has(path)))
   const [page, setPage] = useState(0)
-  const { from, visible } = partOf(all, page)
+  const { from, visible } = paginate(all, page)
   const errors = all.flatMap(share =>
     share.errors.map(error => ({
       ...error,
@@ -62,7 +62,7 @@ export function MyShares() {
             <ShareRow key={share.id} share={share} />
           ))}
         </ul>
-        <Pages label={w.myShares} from={from} count={all.length} onTurn={setPage} />
+        <Pages label={w.myShares} from={from} count={all.length} onPageChange={setPage} />
         {errors.length > 0 && (
           <div class="errors">
             <h3 class="trouble">{w.notShared(errors.length + more)}</h3>
@@ -114,7 +114,7 @@ export function MyShares() {
           </div>
         )}
         {isAdmin.value && <AlsoServed />}
-        <Copies />
+        <ReplicaLists />
       </section>
       {isWide.value ? (
         <WavyBorder from={80} to={60} deep={320} upright />
@@ -215,7 +215,7 @@ function ShareRow({ share }: { share: Share }) {
               class="link"
               aria-label={`${w.copies.order}: ${name}`}
               onClick={() =>
-                confirm(`${w.sure(w.copies.order)} ${w.copies.ownHelp}`) && attempt(orderCopies(path))
+                confirm(`${w.sure(w.copies.order)} ${w.copies.ownHelp}`) && attempt(orderReplicas(path))
               }
             >
               {w.copies.order}

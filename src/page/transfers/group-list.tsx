@@ -5,7 +5,7 @@ import type { ComponentChild } from 'preact'
 import { useState } from 'preact/hooks'
 import { nameOf } from '../api/live.ts'
 import { BrowseLink } from '../ui/browse-link.tsx'
-import { Pages, partOf } from '../ui/pages.tsx'
+import { Pages, paginate } from '../ui/pages.tsx'
 import { PeerAvatar } from '../ui/parts.tsx'
 import { words } from '../words/words.ts'
 import type { TransferGroup } from './groups.ts'
@@ -32,7 +32,7 @@ export function GroupList<Item>({ label, groups, actions, children }: Props<Item
       group
     }))
   )
-  const { from, visible } = partOf(lines, page)
+  const { from, visible } = paginate(lines, page)
   const heading = (group: TransferGroup<Item>) => {
     const { key, peer, items } = group
     const isOpen = open.includes(key)
@@ -73,7 +73,7 @@ export function GroupList<Item>({ label, groups, actions, children }: Props<Item
           ]
         })}
       </ul>
-      <Pages label={label} from={from} count={lines.length} onTurn={setPage} />
+      <Pages label={label} from={from} count={lines.length} onPageChange={setPage} />
     </>
   )
 }

@@ -14,9 +14,7 @@ export function partOf({ size, bytesDone }: Pick<Download, 'size' | 'bytesDone'>
   return size === null || size === 0 ? 0 : Math.min(1, bytesDone / size)
 }
 
-/**
- * Returns the piece states for the progress strip. A folder reports only its total progress, so its pieces are derived from that.
- */
+/** Returns the piece states for the progress strip. A folder reports only its total progress, so its pieces are derived from that. */
 export function piecesOf(download: Progress): string {
   return download.pieces ?? sequentialPieces(partOf(download), download.state === 'downloading')
 }

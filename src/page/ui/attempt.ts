@@ -63,7 +63,7 @@ export function useAttempt(): [trouble: Explanation, attempt: (work: Promise<unk
 
 /** Like `useAttempt`, but for slow work that a second click must not start again. */
 export function useAction(): {
-  trouble: Explanation
+  problem: Explanation
   isBusy: boolean
   run(work: () => Promise<unknown>): void
 } {
@@ -74,5 +74,5 @@ export function useAction(): {
     setBusy(true)
     attempt(work().finally(() => setBusy(false)))
   }
-  return { trouble: problem, isBusy, run }
+  return { problem, isBusy, run }
 }

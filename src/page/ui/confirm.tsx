@@ -15,7 +15,7 @@ export interface ConfirmProps {
 
 /** A dialog that asks the user to confirm an action, and stays open until the action has succeeded. */
 export function Confirm({ title, action, run, onClose, children }: ConfirmProps) {
-  const { trouble: problem, isBusy, run: start } = useAction()
+  const { problem, isBusy, run: start } = useAction()
   const submit = (event: SubmitEvent): void => {
     event.preventDefault()
     start(() => run().then(onClose))

@@ -21,9 +21,7 @@ export function kindOf(mime: string): Kind {
   return TEXT_TYPES.some(type => `${mime}/`.startsWith(`${type}/`)) ? 'text' : 'other'
 }
 
-/**
- * Returns how a browser may show a file. Types that can contain scripts are never rendered; at most their source text is shown.
- */
+/** Returns how a browser may show a file. Types that can contain scripts are never rendered; at most their source text is shown. */
 export function viewOf(mime: string): 'picture' | 'player' | 'text' | undefined {
   if (PICTURES.test(mime)) return 'picture'
   const kind = kindOf(mime)
@@ -37,16 +35,16 @@ export function labelOf(name: string): string {
 }
 
 /** Splits a name into parts, and marks the parts that match the search words. */
-export function marked(name: string, text: string): { part: string; isMeant: boolean }[] {
+export function splitByMatches(name: string, text: string): { part: string; isMatch: boolean }[] {
   const words = text
     .split(/\s+/)
     .filter(word => !/^-|:/.test(word))
     .map(word => word.replace(/["*]/g, ''))
     .filter(word => word !== '')
     .map(word => word.replace(/[.*+?^${}()|[\]\\]/g, '\\$&'))
-  if (words.length === 0) return [{ part: name, isMeant: false }]
+  if (words.length === 0) return [{ part: name, isMatch: false }]
   return name
     .split(new RegExp(`(${words.join('|')})`, 'i'))
-    .map((part, i) => ({ part, isMeant: i % 2 === 1 }))
+    .map((part, i) => ({ part, isMatch: i % 2 === 1 }))
     .filter(({ part }) => part !== '')
 }

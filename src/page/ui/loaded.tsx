@@ -5,7 +5,7 @@ interface Loaded<Value> {
   value: Value | undefined
   isLoading: boolean
   /** The error of the last load or attempt. Empty if it succeeded. */
-  trouble: Explanation
+  problem: Explanation
   attempt(work: Promise<unknown>): void
   reload(): Promise<void>
 }
@@ -33,7 +33,7 @@ export function useLoaded<Value>(load: (signal: AbortSignal) => Promise<Value>):
     attempt(reload())
     return () => running.current?.abort()
   }, [])
-  return { value, isLoading, trouble: problem, attempt, reload }
+  return { value, isLoading, problem, attempt, reload }
 }
 
 export function ErrorMessage({ text }: { text: Explanation }) {

@@ -11,14 +11,14 @@ export const SHORT_MS = 6_000
 /** The display time of a message that reports a problem. */
 export const LONG_MS = 20_000
 
-const message = signal<{ text: Explanation; isTrouble: boolean } | undefined>(undefined)
+const message = signal<{ text: Explanation; isError: boolean } | undefined>(undefined)
 
 export function showToast(text: string): void {
-  message.value = { text, isTrouble: false }
+  message.value = { text, isError: false }
 }
 
 export function warn(text: Explanation): void {
-  message.value = { text, isTrouble: true }
+  message.value = { text, isError: true }
 }
 
 /** Shows an error as a toast, for actions that have no error display of their own. */
@@ -33,8 +33,8 @@ export function Message() {
     message.value = undefined
   }
   return (
-    <Toast about={value} ms={value.isTrouble ? LONG_MS : SHORT_MS} onClose={close}>
-      <p class={value.isTrouble ? 'trouble' : ''}>
+    <Toast about={value} ms={value.isError ? LONG_MS : SHORT_MS} onClose={close}>
+      <p class={value.isError ? 'trouble' : ''}>
         <bdi>{value.text}</bdi>
       </p>
     </Toast>

@@ -28,7 +28,7 @@ export type HitDrop =
   | 'denied'
 
 /** The reasons why this node did not send a query to a neighbour. `no-report` means that it was sent, but no report came back. */
-export type CopyDrop = Extract<SearchDrop, 'no-budget' | 'send-rate' | 'send-failed' | 'no-report'>
+export type QueryDrop = Extract<SearchDrop, 'no-budget' | 'send-rate' | 'send-failed' | 'no-report'>
 
 /** The number of drops per reason. Reasons that did not occur are omitted. */
 export type DropCounts<Reason extends string> = Partial<Record<Reason, number>>

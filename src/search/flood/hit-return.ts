@@ -31,7 +31,7 @@ export class HitReturn<Peer> {
   }
 
   /** Returns the neighbour to send hits to: the query's first parent, or the second if the first has left. */
-  wayBack(query: QueryState<Peer>): Peer | undefined {
+  returnPeer(query: QueryState<Peer>): Peer | undefined {
     return query.parents.find(this.#options.isNeighbour)
   }
 
@@ -39,7 +39,7 @@ export class HitReturn<Peer> {
    * Forwards the hits of one source as far as its share allows. `source` is undefined for this node. A receipt is never held
    * back.
    */
-  pass(
+  forward(
     query: QueryState<Peer>,
     source: Peer | undefined,
     hits: readonly WireHit[],
@@ -85,7 +85,7 @@ export class HitReturn<Peer> {
     if (relayed.dropped > 0 && round !== undefined && query.receipts === undefined)
       round.totals.truncated = true
     if (relayed.pass.length === 0 && receipt === undefined) return
-    const to = this.wayBack(query)
+    const to = this.returnPeer(query)
     if (to === undefined) {
       drops.add('no-way-back', relayed.pass.length)
       return

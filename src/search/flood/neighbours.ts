@@ -5,7 +5,7 @@
 import { SeenTable } from '../../base/seen-table.ts'
 import type { BucketRate } from '../../base/token-bucket.ts'
 import { DEPARTED_PEER_MS, MAX_DEPARTED_PEERS, MAX_UNREPORTED_QUERIES } from '../constants.ts'
-import { FREE_LINK, type LinkRates, NeighbourRates } from '../neighbour-rates.ts'
+import { type LinkRates, NeighbourRates, UNLIMITED_LINK } from '../neighbour-rates.ts'
 import type { EngineOptions, NeighbourInfo } from './actions.ts'
 
 const UNMEASURED: NeighbourInfo = { rttMs: null, hasLibrary: true }
@@ -47,7 +47,9 @@ export class Neighbours<Peer> {
   add(peer: Peer, now: number): void {
     if (this.rates.has(peer)) return
     const rates =
-      this.#rate === undefined ? FREE_LINK : (this.#departed.get(peer) ?? new NeighbourRates(this.#rate, now))
+      this.#rate === undefined
+        ? UNLIMITED_LINK
+        : (this.#departed.get(peer) ?? new NeighbourRates(this.#rate, now))
     this.rates.set(peer, rates)
   }
 
@@ -63,7 +65,7 @@ export class Neighbours<Peer> {
   }
 
   /** Records whether a neighbour's report arrived in time. */
-  noteReport(peer: Peer, hasArrived: boolean): void {
+  recordReport(peer: Peer, hasArrived: boolean): void {
     if (hasArrived) this.#unreported.delete(peer)
     else if (this.rates.has(peer)) this.#unreported.set(peer, (this.#unreported.get(peer) ?? 0) + 1)
   }

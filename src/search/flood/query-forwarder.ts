@@ -93,7 +93,7 @@ export class QueryForwarder<Peer> {
     if (receipts !== undefined && !hasLibrary) totals.released = true
     const link = query.link(to)
     link.sentTtl = Math.max(link.sentTtl, ttl)
-    link.given += isSweep(query) ? SWEEP_RECEIPTS : budget
+    link.grantedBudget += isSweep(query) ? SWEEP_RECEIPTS : budget
     query.spent += 1 + budget
     round.waiting.set(to, budget)
     totals.queries++

@@ -75,16 +75,16 @@ export class Rounds<Peer> {
   onReport(round: FloodRound<Peer>, from: Peer, received: FloodReport, now: number): void {
     const { neighbours } = this.#options
     const budget = round.waiting.get(from) ?? 0
-    const report = clampReport(received, round.query.link(from).given)
+    const report = clampReport(received, round.query.link(from).grantedBudget)
     neighbours.get(from)?.refundSent(Math.max(0, budget - report.queries), now)
     round.waiting.delete(from)
-    neighbours.noteReport(from, true)
+    neighbours.recordReport(from, true)
     addReport(round.totals, report)
     this.closeIfDone(round, now)
   }
 
   /** Records that a message has arrived from a neighbour. */
-  onHeard(peer: Peer, now: number): void {
+  onActivity(peer: Peer, now: number): void {
     this.#silences.get(peer)?.reset(now)
     this.#options.neighbours.frozen.delete(peer)
   }
@@ -135,15 +135,13 @@ export class Rounds<Peer> {
     }
   }
 
-  /**
-   * At the fixed deadline, keeps waiting only for children that honour `waitMs` and usually report, and releases the held hits.
-   */
+  /** At the fixed deadline, keeps waiting only for children that honour `waitMs` and usually report, and releases the held hits. */
   #onFixedDeadline(round: FloodRound<Peer>, now: number): void {
     const { neighbours, hits } = this.#options
     round.fixedEndsAt = Number.POSITIVE_INFINITY
     for (const child of [...round.waiting.keys()]) {
       if (neighbours.link(child).hasLibrary && !neighbours.isSilent(child)) continue
-      neighbours.noteReport(child, false)
+      neighbours.recordReport(child, false)
       this.#giveUp(round, child)
     }
     if (!round.query.ours) hits.release(round.query, round)
@@ -156,7 +154,7 @@ export class Rounds<Peer> {
     const hadTime = round.waitMs === undefined || round.fixedEndsAt === Number.POSITIVE_INFINITY
     for (const child of [...round.waiting.keys()]) {
       // A short `waitMs` is not the child's fault.
-      if (now >= round.endsAt && hadTime) neighbours.noteReport(child, false)
+      if (now >= round.endsAt && hadTime) neighbours.recordReport(child, false)
       this.#giveUp(round, child)
     }
     this.remove(round)

@@ -38,9 +38,7 @@ export function maxBudget(query: { ownOnly: boolean }, limits: FloodLimits): num
   return query.ownOnly ? limits.classicBudget : limits.budget
 }
 
-/**
- * Validates the ttl, hops and budget of a query. The decoder also does, but not every engine receives its messages through it.
- */
+/** Validates the ttl, hops and budget of a query. The decoder also does, but not every engine receives its messages through it. */
 export function isWellFormed({ ttl, hops, budget }: Query, limits: FloodLimits): boolean {
   return (
     Number.isInteger(ttl) &&

@@ -7,9 +7,7 @@ import type { Query } from '../../wire/search-message.ts'
 import { FEEDERS, FORWARDED_SWEEP_COST, OWN_SWEEP_COST } from '../constants.ts'
 import type { NeighbourInfo } from './actions.ts'
 
-/**
- * A neighbour that may become a feeder. `lot` is a random number per link; choosing by age or speed would partition the network.
- */
+/** A neighbour that may become a feeder. `lot` is a random number per link; choosing by age or speed would partition the network. */
 type Candidate = Pick<NeighbourInfo, 'wantsSweeps'> & { lot: number }
 
 /** Whether to request every sweep from this neighbour. @param links - all neighbours */

@@ -34,7 +34,7 @@ export class Confirmations {
   }
 
   /** Whether any confirmation request is pending. */
-  get isAsking(): boolean {
+  get hasPendingRequests(): boolean {
     return this.#requestsByCid.values().some(({ open }) => open.size > 0)
   }
 
@@ -66,7 +66,7 @@ export class Confirmations {
   }
 
   /** Records a provider's response. `has` is null if the provider did not respond. */
-  onAnswer({ cid, peer }: ConfirmRequest, has: boolean | null): void {
+  onResponse({ cid, peer }: ConfirmRequest, has: boolean | null): void {
     const requests = this.#requestsByCid.get(cid)
     if (requests === undefined) return
     if (requests.open.get(peer) === true) this.#waiting--

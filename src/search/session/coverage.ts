@@ -116,7 +116,7 @@ export class CoverageTracker {
       nickname,
       seq: 0,
       files: 0,
-      isReleased: false,
+      isLegacy: false,
       hops: 1,
       via: peer,
       cacheStamp: undefined
@@ -161,7 +161,7 @@ export class CoverageTracker {
   }
 
   /** Records a complete response from a provider. */
-  onAnswer(source: SearchedProvider, { cursor, listing, files }: Omit<FoundPage, 'entries'>): void {
+  onResponse(source: SearchedProvider, { cursor, listing, files }: Omit<FoundPage, 'entries'>): void {
     source.answers++
     source.setback = undefined
     source.cursor = cursor

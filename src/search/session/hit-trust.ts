@@ -45,9 +45,9 @@ interface Sender {
   state: 'unknown' | 'tested' | 'passed' | 'liar' | 'silent'
   readonly way: DecoyChannel
   readonly stage: SearchStage
-  /** The arrival time of the sender's first hit and, in `answerMs`, its delay after the query, in ms. */
+  /** The arrival time of the sender's first hit and, in `responseMs`, its delay after the query, in ms. */
   readonly firstHitAt: number
-  readonly answerMs: number
+  readonly responseMs: number
   /** The deadline for the decoy response, while the state is `tested`. */
   endsAt: number
   /** The sender's held hits, by cid. */
@@ -57,7 +57,7 @@ interface Sender {
 export interface HitTrustOptions {
   reputation: Reputation
   /** Called with the stage of each hit that is dropped because it came from a liar. */
-  onLie?: (stage: SearchStage) => void
+  onFakeHit?: (stage: SearchStage) => void
 }
 
 export class HitTrust {
@@ -84,7 +84,7 @@ export class HitTrust {
   }
 
   /** The number of files that are held back. The protocols limit how many one sender can add. */
-  get held(): number {
+  get heldCount(): number {
     return this.#sendersOf.size
   }
 
@@ -96,7 +96,7 @@ export class HitTrust {
   }
 
   /** The number of hits dropped because they came from liars. */
-  get lies(): number {
+  get fakeHitCount(): number {
     return this.#fakeHitCount
   }
 
@@ -129,9 +129,9 @@ export class HitTrust {
    * @param isFinalRound - no more hits will arrive
    * @param testsAll - tests every sender, because the best hit may come from any of them
    */
-  due(now: number, isFinalRound: boolean, testsAll = false): DecoyRequest[] {
+  takeDueDecoys(now: number, isFinalRound: boolean, testsAll = false): DecoyRequest[] {
     const requests: DecoyRequest[] = []
-    if (this.held === 0) return requests
+    if (this.heldCount === 0) return requests
     const suspectsCollusion = this.#suspectsCollusion(now)
     const tested = this.#inState('tested')
     const expected = new Set([...this.#shown, ...tested.flatMap(({ held }) => [...held.keys()])])
@@ -161,7 +161,7 @@ export class HitTrust {
    * @param hits - the number of hits in the response; null if the decoy could not be sent or got no response
    * @returns the hits to show now
    */
-  onAnswer(peer: PeerKey, hits: number | null, now: number): StageHit[] {
+  onResponse(peer: PeerKey, hits: number | null, now: number): StageHit[] {
     const sender = this.#senders.get(peer)
     if (sender === undefined) return []
     const { state } = sender
@@ -193,12 +193,12 @@ export class HitTrust {
   }
 
   /** Releases and returns the hits of senders that were not tested because no decoys were left. */
-  untested(): StageHit[] {
+  releaseUntested(): StageHit[] {
     return this.#release(this.#inState('unknown').flatMap(({ held }) => [...held.keys()]))
   }
 
   /** Releases and returns all hits that are still held, to be shown last. */
-  rest(): StageHit[] {
+  releaseAll(): StageHit[] {
     return this.#release([...this.#sendersOf.keys()])
   }
 
@@ -219,11 +219,11 @@ export class HitTrust {
     let sender = this.#senders.get(peer)
     if (sender === undefined) {
       sender = {
-        state: this.#options.reputation.of(peer, now) ?? 'unknown',
+        state: this.#options.reputation.verdictOf(peer, now) ?? 'unknown',
         way: channel,
         stage,
         firstHitAt: now,
-        answerMs: now - requestedAt,
+        responseMs: now - requestedAt,
         endsAt: Number.POSITIVE_INFINITY,
         held: new Map()
       }
@@ -241,7 +241,7 @@ export class HitTrust {
 
   #drop({ stage }: StageHit): void {
     this.#fakeHitCount++
-    this.#options.onLie?.(stage)
+    this.#options.onFakeHit?.(stage)
   }
 
   /** Marks these cids as shown, and returns their held hits. */
@@ -265,12 +265,12 @@ export class HitTrust {
 
   #pass(peer: PeerKey, sender: Sender, now: number): StageHit[] {
     sender.state = 'passed'
-    this.#options.reputation.note(peer, 'passed', now)
+    this.#options.reputation.record(peer, 'passed', now)
     return this.#release([...sender.held.keys()])
   }
 
   #markAsLiar(peer: PeerKey, sender: Sender, now: number): void {
-    this.#options.reputation.note(peer, 'liar', now)
+    this.#options.reputation.record(peer, 'liar', now)
     sender.state = 'liar'
     for (const [cid, hit] of sender.held) {
       this.#drop(hit)
@@ -286,9 +286,9 @@ export class HitTrust {
  * Returns the decoy timeout. A neighbour gets twice its response time for the real query; silence for that long counts as a
  * response.
  */
-function decoyTimeoutMs({ way: channel, answerMs }: Sender): number {
+function decoyTimeoutMs({ way: channel, responseMs }: Sender): number {
   // A provider on a slow connection must not lose its rank.
-  if (channel === 'find') return Math.max(DECOY_MS, 1.5 * answerMs)
+  if (channel === 'find') return Math.max(DECOY_MS, 1.5 * responseMs)
   if (channel === 'index') return DECOY_MS
-  return Math.min(DECOY_MS, Math.max(MIN_PROBE_MS, 2 * answerMs))
+  return Math.min(DECOY_MS, Math.max(MIN_PROBE_MS, 2 * responseMs))
 }

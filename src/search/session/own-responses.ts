@@ -53,7 +53,7 @@ export class OwnResponses {
    *
    * @param isBusy - this node has no time to search
    */
-  flooded(query: ReceiptQuery, isBusy: boolean): { hits: WireHit[]; receipt?: SearchReceipt } {
+  respondToFlood(query: ReceiptQuery, isBusy: boolean): { hits: WireHit[]; receipt?: SearchReceipt } {
     const { self, nickname, own, hasEntries, sign } = this.#options
     const { id, only, cursor, text, wholeText = text, sweep = 0 } = query
     if (only !== undefined && only !== self) return { hits: [] }
@@ -93,8 +93,8 @@ export class OwnResponses {
       if (found.isFailed) return 'failed'
       const isRanked = cursor === undefined && query.pieces.length > 0
       const all = isRanked
-        ? leadingEntries(query, found.offers, maxEntries)
-        : found.offers.map(({ entry }) => entry)
+        ? leadingEntries(query, found.matches, maxEntries)
+        : found.matches.map(({ entry }) => entry)
       const entries = isRanked
         ? all.slice(0, countFitting(all.slice(0, maxEntries), maxBytes, entryBytes))
         : all
@@ -109,7 +109,11 @@ export class OwnResponses {
         entries.push(...this.#subfolders(query).slice(0, limit))
       return {
         entries,
-        cursor: isComplete ? undefined : entries.length < found.offers.length ? FROM_THE_START : found.cursor,
+        cursor: isComplete
+          ? undefined
+          : entries.length < found.matches.length
+            ? FROM_THE_START
+            : found.cursor,
         ...own()
       }
     }

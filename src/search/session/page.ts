@@ -53,7 +53,7 @@ export class Page {
   }
 
   /** The number of free slots. */
-  get room(): number {
+  get freeSlots(): number {
     return this.#freeSlots
   }
 
@@ -63,7 +63,7 @@ export class Page {
    * @param pending - the number of hits that are found but not trusted yet
    * @param isFilled - the page has already been filled from the pooled hits
    */
-  wanted(pending: number, isFilled: boolean): number {
+  neededHits(pending: number, isFilled: boolean): number {
     const waiting = this.#progress.pool.size + pending
     if (!this.#options.isGrouped || !isFilled) return this.#freeSlots - waiting
     return this.results.size + waiting < MAX_GROUPED_HITS ? this.#freeSlots : 0
@@ -79,9 +79,7 @@ export class Page {
     }
   }
 
-  /**
-   * Shows the best pooled hits. @param awaited - providers that may still respond; an equal part of the page is reserved for each
-   */
+  /** Shows the best pooled hits. @param awaited - providers that may still respond; an equal part of the page is reserved for each */
   fill(awaited: readonly PeerKey[], elapsedMs: number): void {
     const { pool } = this.#progress
     const { limit } = this.#options

@@ -29,7 +29,7 @@ export class Reputation {
    * Returns the peer's verdict, or undefined if it is untested or the verdict has expired. A `liar` verdict overrides a later
    * pass.
    */
-  of(peer: PeerKey, now: number): DecoyVerdict | undefined {
+  verdictOf(peer: PeerKey, now: number): DecoyVerdict | undefined {
     if (this.isLiar(peer, now)) return 'liar'
     const at = this.#verdicts.passed.get(peer) ?? Number.NEGATIVE_INFINITY
     return now - at < PASSED_MS ? 'passed' : undefined
@@ -44,7 +44,7 @@ export class Reputation {
     return now - this.#lastLieAt < LIAR_MS
   }
 
-  note(peer: PeerKey, verdict: DecoyVerdict, now: number): void {
+  record(peer: PeerKey, verdict: DecoyVerdict, now: number): void {
     this.#verdicts[verdict].set(peer, now, now)
     if (verdict === 'liar') this.#lastLieAt = now
   }

@@ -53,7 +53,10 @@ export interface SearchPorts
   /** Returns the number of nodes that this node has discovered by other means than their heads. */
   knownNodes(): number
   /** Prepares a query to the neighbours for which `isRecipient` returns true. Call `send` on the result to send it. */
-  ask(ask: Omit<FloodRequest<PeerKey>, 'exclude'>, isRecipient: (peer: PeerKey) => boolean): PreparedQuery
+  prepareQuery(
+    ask: Omit<FloodRequest<PeerKey>, 'exclude'>,
+    isRecipient: (peer: PeerKey) => boolean
+  ): PreparedQuery
   cancel(id: string): void
   /** Requests a provider's public or restricted matches, dialling it if necessary. */
   find(provider: { peer: PeerKey; isRestricted: boolean }, request: FindRequest, handlers: FindHandlers): void
@@ -61,7 +64,7 @@ export interface SearchPorts
   /** The word index, or undefined if there is none. */
   index: SearchIndex | undefined
   /** Sends a decoy to one index server. */
-  askServer(peer: PeerKey, decoy: ParsedQuery, handlers: ServerHandlers): void
+  queryServer(peer: PeerKey, decoy: ParsedQuery, handlers: ServerHandlers): void
   /**
    * Asks a provider whether it currently has a cid; `has` is null if it does not respond. Undefined if confirmations are
    * unavailable.
@@ -76,7 +79,7 @@ export interface FindHandlers {
   signal: AbortSignal
   onSent(bytes: number): void
   /** Never called before `find` has returned. */
-  onAnswered(response: FindResponse): void
+  onResponse(response: FindResponse): void
 }
 
 export interface PreparedQuery extends Pick<StartedFlood<PeerKey>, 'id' | 'queries' | 'bytes'> {
@@ -86,12 +89,10 @@ export interface PreparedQuery extends Pick<StartedFlood<PeerKey>, 'id' | 'queri
 export interface SearchIndex {
   /** Whether the network is too large to know and query every provider. */
   readonly isNeeded: boolean
-  /**
-   * Whether there is a word to look up and a server to query. With `always`, this also applies in a network that needs no index.
-   */
+  /** Whether there is a word to look up and a server to query. With `always`, this also applies in a network that needs no index. */
   canLookUp(query: ParsedQuery, always: boolean): boolean
   /** Returns the matching index records that this node stores for other peers. */
-  known(query: ParsedQuery): IndexHit[]
+  localHits(query: ParsedQuery): IndexHit[]
   /** Queries the holders of the rarest words. The caller must call `tick` on the result periodically. */
   lookUp(query: ParsedQuery, handlers: LookupHandlers, signal: AbortSignal): { tick(): void }
 }
@@ -114,7 +115,7 @@ export interface ServerHandlers {
   signal: AbortSignal
   onSent(bytes: number): void
   /** Called with the server's response, or with null if the request could not be sent or got no response. */
-  onAnswered(response: { hits: IndexHit[]; bytes: number } | null): void
+  onResponse(response: { hits: IndexHit[]; bytes: number } | null): void
 }
 
 export interface SearchRunOptions extends Pick<HitContext, 'nicknameOf'> {
@@ -204,11 +205,11 @@ export class SearchRun {
     if (isInterrupted) this.#interrupted.abort()
     this.#session.stop()
     this.#end(isInterrupted)
-    this.#options.counts.add('liar', this.#session.lies)
+    this.#options.counts.add('liar', this.#session.fakeHitCount)
   }
 
   /** Handles an event of the flood engine. Returns false if its query does not belong to this search. */
-  onNews(event: FloodEvent): boolean {
+  onFloodEvent(event: FloodEvent): boolean {
     const decoy = this.#decoys.get(event.id)
     if (decoy !== undefined && event.kind === 'hits') {
       this.#onDecoyResponse(decoy.ask, countMatching(decoy.decoy, event.hits), event.bytes)
@@ -223,8 +224,9 @@ export class SearchRun {
       sent.hasEnded = true
       this.#execute(this.#session.onEnded(sent.query, event.report, this.#options.ports.now()))
     } else if (only === undefined) {
-      stages.dropCopies(stage, event.reason, event.count)
-      if (event.reason === 'send-failed' || event.reason === 'no-report') stages.reach(stage, -event.count)
+      stages.dropQueries(stage, event.reason, event.count)
+      if (event.reason === 'send-failed' || event.reason === 'no-report')
+        stages.addRecipients(stage, -event.count)
     }
     return true
   }
@@ -255,7 +257,7 @@ export class SearchRun {
     const { query, session, store, accepts, ports } = this.#options
     const { readsOwnOnly } = this.#session
     const found = store.find(query, readsOwnOnly, cursor, accepts)
-    const records = readsOwnOnly || cursor !== undefined ? [] : (ports.index?.known(query) ?? [])
+    const records = readsOwnOnly || cursor !== undefined ? [] : (ports.index?.localHits(query) ?? [])
     const all = [...found.hits, ...rank(query, this.#check('catalogue', session.self, records))]
     const { shown: hits = [], deferred: standIns = [] } = Object.groupBy(all, ({ providers }) => {
       const uses = providers.map(({ peerId }) => this.#useOfCache(peerId))
@@ -275,16 +277,16 @@ export class SearchRun {
   }
 
   #sendQuery(query: OpenQuery): void {
-    const { ask } = query
+    const { request } = query
     // An `ownOnly` flood goes to every neighbour, because even a liar may relay it.
-    const prepared = this.#options.ports.ask(ask, peer => ask.ownOnly || !this.#isLiar(peer))
+    const prepared = this.#options.ports.prepareQuery(request, peer => request.ownOnly || !this.#isLiar(peer))
     this.#sent.set(prepared.id, {
       query,
       receipts: new ReceiptMatcher(),
       nicknames: new Map(),
       hasEnded: false
     })
-    this.#session.onAsked(query, prepared)
+    this.#session.onQuerySent(query, prepared)
     prepared.send()
   }
 
@@ -295,7 +297,7 @@ export class SearchRun {
     const { ports, nicknameOf } = this.#options
     const { query, nicknames } = sent
     const receipt = given !== undefined && this.#isValid(id, query, given) ? given : undefined
-    const completed = query.ask.receipts === undefined ? [] : sent.receipts.onFrame(hits, receipt)
+    const completed = query.request.receipts === undefined ? [] : sent.receipts.onFrame(hits, receipt)
     for (const { peer, nickname } of hits.flatMap(({ providers }) => providers)) nicknames.set(peer, nickname)
     const receipts = [...new Set([...completed, ...(receipt ? [receipt] : [])])].map(each => ({
       receipt: each,
@@ -310,7 +312,11 @@ export class SearchRun {
     const { ports, counts, isBlocked } = this.#options
     const { provider, signature } = receipt
     if (isBlocked?.(provider) || !this.#session.wantsReceipt(query, provider, ports.now())) return false
-    const isSigned = ports.verify(provider, receiptPayload(id, query.ask.receipts ?? {}, receipt), signature)
+    const isSigned = ports.verify(
+      provider,
+      receiptPayload(id, query.request.receipts ?? {}, receipt),
+      signature
+    )
     if (!isSigned) counts.add('bad-receipt')
     return isSigned
   }
@@ -325,7 +331,7 @@ export class SearchRun {
     ports.find(source, request, {
       signal,
       onSent: bytes => session.stages.charge('neighbours', 1, bytes),
-      onAnswered: response => {
+      onResponse: response => {
         if (signal.aborted) return
         const sent = response.kind === 'found' ? response.entries : []
         const providers = [{ peer, nickname, how: 'own' as const }]
@@ -352,7 +358,7 @@ export class SearchRun {
       onHits: (from, hits, bytes) => {
         const matching = this.#check('index', from, hits)
         this.#execute(session.onIndexHits(rank(query, matching), bytes, ports.now()))
-        return agreement.note(
+        return agreement.record(
           from,
           matching.map(({ entry }) => entry.cid)
         )
@@ -381,9 +387,9 @@ export class SearchRun {
     }
     if (request.way === 'probe') this.#sendDecoyProbe(request, decoy)
     else if (request.way === 'index')
-      ports.askServer(request.peer, decoy, {
+      ports.queryServer(request.peer, decoy, {
         ...common,
-        onAnswered: response =>
+        onResponse: response =>
           this.#onDecoyResponse(
             request,
             response && countMatching(decoy, response.hits),
@@ -396,7 +402,7 @@ export class SearchRun {
         { text: decoy.text, limit: MIN_FIND_LIMIT },
         {
           ...common,
-          onAnswered: response =>
+          onResponse: response =>
             response.kind === 'found'
               ? this.#onDecoyResponse(
                   request,
@@ -412,7 +418,7 @@ export class SearchRun {
   #sendDecoyProbe(request: DecoyRequest, decoy: ParsedQuery): void {
     const { ports } = this.#options
     const probe = { text: decoy.text, ttl: 1, budget: QUERY_BUDGET, ownOnly: false, report: false }
-    const prepared = ports.ask(probe, peer => peer === request.peer)
+    const prepared = ports.prepareQuery(probe, peer => peer === request.peer)
     this.#decoys.set(prepared.id, { ask: request, decoy })
     if (prepared.queries === 0) {
       this.#onDecoyResponse(request, null, 0)
@@ -434,7 +440,7 @@ export class SearchRun {
     const { ports, counts } = this.#options
     counts.add(hits === null ? 'decoy-unanswered' : hits > 0 ? 'decoy-bitten' : 'decoy-passed')
     if (hits !== null) this.#session.stages.charge(request.stage, 1, bytes)
-    this.#execute(this.#session.onDecoyAnswered(request, hits, ports.now()))
+    this.#execute(this.#session.onDecoyResponse(request, hits, ports.now()))
   }
 
   /**
@@ -446,7 +452,7 @@ export class SearchRun {
     this.#closing.abort()
     this.#ended.abort()
     const sent = [...this.#sent].filter(
-      ([, { query, hasEnded }]) => isInterrupted || hasEnded || !query.ask.report
+      ([, { query, hasEnded }]) => isInterrupted || hasEnded || !query.request.report
     )
     const ids = [...this.#decoys.keys(), ...sent.map(([id]) => id)]
     this.#decoys.clear()

@@ -3,7 +3,7 @@
  */
 import type { Visit } from '../../wire/search-message.ts'
 import { MAX_PROBE_MS, MIN_PROBE_MS, PROBE_RTTS, PROBE_SLACK_MS } from '../constants.ts'
-import { type CopyDrop, type DropCounts, type HitDrop, withDrops } from '../flood/drops.ts'
+import { type DropCounts, type HitDrop, type QueryDrop, withDrops } from '../flood/drops.ts'
 import type { SearchStage } from './results.ts'
 
 export interface StageReport {
@@ -18,9 +18,7 @@ export interface StageReport {
    * and `bytes`.
    */
   decoys?: number
-  /**
-   * The number of nodes that handled a flood and, in `duplicates`, of queries that reached a node twice. Only set for a flood.
-   */
+  /** The number of nodes that handled a flood and, in `duplicates`, of queries that reached a node twice. Only set for a flood. */
   nodes?: number
   duplicates?: number
   /**
@@ -40,7 +38,7 @@ export interface StageReport {
    * report.
    */
   droppedHits?: DropCounts<HitDrop>
-  droppedCopies?: DropCounts<CopyDrop>
+  droppedCopies?: DropCounts<QueryDrop>
   /** Each delivery of the query, as reported by the receiving node. Only set with `trace`. A long list is truncated. */
   visits?: Visit[]
 }
@@ -88,7 +86,7 @@ export class Stages {
   }
 
   /** Adds `peers`, which may be negative, to the number of neighbours that received the query. */
-  reach(stage: SearchStage | undefined, peers: number): void {
+  addRecipients(stage: SearchStage | undefined, peers: number): void {
     const cost = this.cost(stage)
     if (cost !== undefined) cost.peersByHop = [Math.max(0, (cost.peersByHop?.[0] ?? 0) + peers)]
   }
@@ -98,7 +96,7 @@ export class Stages {
     if (cost !== undefined && count > 0) cost.droppedHits = withDrops(cost.droppedHits, reason, count)
   }
 
-  dropCopies(stage: SearchStage | undefined, reason: CopyDrop, count: number): void {
+  dropQueries(stage: SearchStage | undefined, reason: QueryDrop, count: number): void {
     const cost = this.cost(stage)
     if (cost !== undefined && count > 0) cost.droppedCopies = withDrops(cost.droppedCopies, reason, count)
   }

@@ -52,7 +52,7 @@ export interface StoreSearchOptions {
 
 type ScoredEntry = ProviderEntry & { score: number }
 
-export interface LocalHits extends Omit<FoundEntries, 'offers'> {
+export interface LocalHits extends Omit<FoundEntries, 'matches'> {
   /** One hit per cid, best first. */
   hits: Hit[]
 }
@@ -84,8 +84,8 @@ export class StoreSearch {
     const isFirst = cursor === undefined && query.pieces.length > 0
     const range = { limit: MAX_RANKED_ENTRIES, provider, usesTags: isOwnSearch }
     const providers = isOwnSearch && !only ? this.#options.cachedProviders : undefined
-    const { offers, ...rest }: FoundEntries =
-      cursor === null ? { offers: [] } : this.read(query, { ...range, cursor }, providers)
+    const { matches: offers, ...rest }: FoundEntries =
+      cursor === null ? { matches: [] } : this.read(query, { ...range, cursor }, providers)
     const own = unlisted.flatMap(entry =>
       matches(query, entry) ? { provider: this.#options.self, entry } : []
     )
@@ -121,7 +121,7 @@ export class StoreSearch {
   /** Returns the matches found in one time slice. The first read includes the best matches, and may exceed the limit. */
   read(query: ParsedQuery, range: SearchRange, providers?: () => PeerKey[]): FoundEntries {
     const { store, beginSlice } = this.#options
-    if (range.provider !== undefined && store.count(range.provider) === 0) return { offers: [] }
+    if (range.provider !== undefined && store.count(range.provider) === 0) return { matches: [] }
     return range.cursor === undefined
       ? bestMatches(store, query, range, beginSlice?.(), providers)
       : matchingEntries(store, query, range, beginSlice?.())
@@ -133,7 +133,7 @@ export class StoreSearch {
    * @param onTruncated - called if there may be more matches
    * @returns undefined if the text cannot be parsed
    */
-  answer(text: string, ownOnly: boolean, limit: number, onTruncated?: () => void): WireHit[] | undefined {
+  respond(text: string, ownOnly: boolean, limit: number, onTruncated?: () => void): WireHit[] | undefined {
     const query = this.parse(text)
     if (query === undefined) return undefined
     const { hits, cursor, isFailed } = this.find(query, ownOnly, undefined, undefined, [], false)

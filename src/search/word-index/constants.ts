@@ -108,11 +108,11 @@ export const MIN_REFRESH_MS = 10 * 60_000
 /** The maximum refresh interval. Two intervals must fit into the maximum lifetime of a record. */
 export const MAX_REFRESH_MS = MAX_RECORD_LIFE_MS / RECORD_LIFE_REFRESHES
 /** The median session length assumed until one is measured: an hour, as observed in file-sharing networks. */
-export const USUAL_SESSION_MS = 60 * 60_000
+export const DEFAULT_SESSION_MS = 60 * 60_000
 /** The number of recent sessions from which the median is computed. */
 export const REMEMBERED_SESSIONS = 64
 /** The factor by which the refresh interval grows for a word whose files already have enough providers at all holders. */
-export const FULL_WORD_BACKOFF = 4
+export const SATURATED_WORD_BACKOFF = 4
 /**
  * The maximum number of words that one node publishes, which is what PUBLISH_RATE covers in 20 minutes. In a network of 100,000
  * nodes, a tenth of the files are in libraries of 400 or more, with five words each. With 1,024 words, 6.7 % of single-provider
@@ -124,9 +124,7 @@ export const MAX_PUBLISHED_PAIRS = 1_024
 /** The maximum number of files that one node publishes, in total and under one word. */
 export const MAX_PUBLISHED_ITEMS = 2_000
 export const MAX_ITEMS_PER_KEY = 200
-/**
- * The maximum number of servers, including former holders, remembered as storing a word's records. Withdrawals are sent to them.
- */
+/** The maximum number of servers, including former holders, remembered as storing a word's records. Withdrawals are sent to them. */
 export const MAX_REMEMBERED_HOLDERS = 3 * HOLDERS_PER_KEY
 /** The maximum size of the records in one request, in bytes: a frame minus the words, nickname and addresses. */
 export const MAX_STORE_BYTES = 56 * 1024

@@ -11,7 +11,7 @@ export class HolderAgreement<Peer> {
   }
 
   /** Records a holder's results. Returns how many of them it is the second holder to report, not counting known liars. */
-  note(peer: Peer, cids: Iterable<string>): number {
+  record(peer: Peer, cids: Iterable<string>): number {
     if (this.#isLiar(peer)) return 0
     let agreed = 0
     for (const cid of cids) {

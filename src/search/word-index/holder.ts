@@ -64,7 +64,7 @@ export interface HolderOptions<Peer extends string | number, Key, Item> {
   /** Counts the known servers that are closer to `key` than this node, up to `max`. */
   rankOf(key: Key, max: number): number
   /** Called when a peer exceeds its rate limit by too much for it to be accidental. */
-  onFlood?: ((peer: Peer) => void) | undefined
+  onRateAbuse?: ((peer: Peer) => void) | undefined
   limits?: Partial<HolderLimits> | undefined
 }
 
@@ -79,7 +79,7 @@ export class IndexHolder<Peer extends string | number, Key, Item> {
   readonly drops = new Counters<HolderDrop>()
   readonly #store: MemoryRecordStore<Peer, Key, Item>
   readonly #rankOf: HolderOptions<Peer, Key, Item>['rankOf']
-  readonly #onRateAbuse: HolderOptions<Peer, Key, Item>['onFlood']
+  readonly #onRateAbuse: HolderOptions<Peer, Key, Item>['onRateAbuse']
   readonly #limits: HolderLimits
   readonly #rates: PeerRates<Rates, Peer>
   /** The keys for which a record was refused for lack of capacity, most recent last. */
@@ -88,7 +88,7 @@ export class IndexHolder<Peer extends string | number, Key, Item> {
   constructor(options: HolderOptions<Peer, Key, Item>) {
     this.#store = options.store
     this.#rankOf = options.rankOf
-    this.#onRateAbuse = options.onFlood
+    this.#onRateAbuse = options.onRateAbuse
     this.#limits = { ...HOLDER_LIMITS, ...options.limits }
     const { findRate, storeRate } = this.#limits
     const ratesOfPeer = (now: number): Rates => ({
@@ -104,7 +104,7 @@ export class IndexHolder<Peer extends string | number, Key, Item> {
     return { count: this.#store.count, bytes: this.#store.bytes }
   }
 
-  hasOf(provider: Peer): boolean {
+  hasRecordsOf(provider: Peer): boolean {
     return this.#store.countOf(provider) > 0
   }
 
@@ -148,17 +148,17 @@ export class IndexHolder<Peer extends string | number, Key, Item> {
     now: number
   ): { hits: FoundItem<Peer, Item>[]; full: boolean } | 'over-rate' {
     const { finds, manyFinds } = this.#rates.of(from, now)
-    if (manyFinds.note(1, now)) this.#onRateAbuse?.(from)
+    if (manyFinds.record(1, now)) this.#onRateAbuse?.(from)
     if (!finds.take(1, now)) {
       this.drops.add('find-over-rate')
       return 'over-rate'
     }
-    const hits = query === undefined ? [] : this.found(key, query, limit)
+    const hits = query === undefined ? [] : this.findLocal(key, query, limit)
     return { hits, full: this.#full.has(key) || hits.length >= limit }
   }
 
   /** Returns the matching items for a search by this node, without a rate limit. */
-  found(key: Key, query: ParsedQuery, limit: number): FoundItem<Peer, Item>[] {
+  findLocal(key: Key, query: ParsedQuery, limit: number): FoundItem<Peer, Item>[] {
     return this.#store.find(key, query, limit)
   }
 
@@ -187,7 +187,7 @@ export class IndexHolder<Peer extends string | number, Key, Item> {
   #mayStore(from: Peer, records: number, now: number): boolean {
     const cost = Math.max(1, records)
     const { stores, manyStores } = this.#rates.of(from, now)
-    if (manyStores.note(cost, now)) this.#onRateAbuse?.(from)
+    if (manyStores.record(cost, now)) this.#onRateAbuse?.(from)
     const isAllowed = stores.take(cost, now)
     if (!isAllowed) this.drops.add('store-over-rate', cost)
     return isAllowed

@@ -28,7 +28,7 @@ export interface Publication<Peer, Key, Item> {
    * The servers that accepted records, including former holders, each with the records' expiry time in ms. The most recent is
    * last.
    */
-  readonly takers: Map<Peer, number>
+  readonly acceptedBy: Map<Peer, number>
   /** Whether the holders must be looked up again, e.g. because closer servers may exist. */
   mustLocate: boolean
   /** The number of consecutive early holder lookups. */
@@ -56,7 +56,7 @@ export function newPublication<Peer, Key, Item>(
     isPublished: false,
     hasChanged: false,
     holders: [],
-    takers: new Map(),
+    acceptedBy: new Map(),
     mustLocate: false,
     relocations: 0,
     waiting: new Map(),

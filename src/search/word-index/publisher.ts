@@ -13,7 +13,6 @@ import { TokenBucket } from '../../base/token-bucket.ts'
 import type { StoreVerdict } from '../../wire/index-message.ts'
 import { MAX_STORE_ENTRIES } from '../../wire/limits.ts'
 import {
-  FULL_WORD_BACKOFF,
   HOLDERS_PER_KEY,
   MAX_ITEMS_PER_KEY,
   MAX_PUBLISHED_ITEMS,
@@ -25,7 +24,8 @@ import {
   MAX_WORDS_PER_ENTRY,
   PUBLISH_RATE,
   RECORD_LIFE_REFRESHES,
-  RELOCATE_MS
+  RELOCATE_MS,
+  SATURATED_WORD_BACKOFF
 } from './constants.ts'
 import type { KeyWords } from './keys.ts'
 import type { IndexSpace } from './ports.ts'
@@ -85,7 +85,7 @@ export class IndexPublisher<Peer extends string | number, Key, Item> {
   }
 
   /** Returns the servers that still store records from this node. */
-  takers(now: number): Set<Peer> {
+  storingServers(now: number): Set<Peer> {
     return new Set(
       [...this.#publications.values()].flatMap(publication => storingServersOf(publication, now))
     )
@@ -115,9 +115,7 @@ export class IndexPublisher<Peer extends string | number, Key, Item> {
     })
   }
 
-  /**
-   * Evicts the oldest items to stay within `MAX_PUBLISHED_ITEMS`. Returns the items of `added` that are new enough to publish.
-   */
+  /** Evicts the oldest items to stay within `MAX_PUBLISHED_ITEMS`. Returns the items of `added` that are new enough to publish. */
   #evictOldest(added: readonly Item[], now: number): readonly Item[] {
     if (this.#chosen.size + added.length <= MAX_PUBLISHED_ITEMS) return added
     const { modifiedOf } = this.#options
@@ -172,7 +170,7 @@ export class IndexPublisher<Peer extends string | number, Key, Item> {
     if (publication?.state !== 'storing' || !publication.waiting.has(from)) return
     for (const verdict of response.verdicts) publication.verdicts[verdict]++
     if (response.verdicts.includes('stored'))
-      setMostRecent(publication.takers, from, now + this.#lifeMs, MAX_REMEMBERED_HOLDERS)
+      setMostRecent(publication.acceptedBy, from, now + this.#lifeMs, MAX_REMEMBERED_HOLDERS)
     publication.mustLocate ||= this.#hasNewHolder(publication, response.closer)
     this.#onRequestFinished(publication, from, now)
   }
@@ -246,7 +244,7 @@ export class IndexPublisher<Peer extends string | number, Key, Item> {
     // First publications happen in a burst, so jitter the first interval to spread later refreshes.
     const spread = publication.isPublished ? 1 : 0.5 + this.#options.random.next() / 2
     publication.isPublished = true
-    const intervalMs = this.#refreshMs * spread * (isEnough ? FULL_WORD_BACKOFF : 1)
+    const intervalMs = this.#refreshMs * spread * (isEnough ? SATURATED_WORD_BACKOFF : 1)
     this.#schedule(
       publication,
       publication.hasChanged ? now : now + this.#nextDelayMs(publication, intervalMs)
@@ -377,8 +375,8 @@ export class IndexPublisher<Peer extends string | number, Key, Item> {
   }
 }
 
-function storingServersOf<Peer>({ takers }: Publication<Peer, unknown, unknown>, now: number): Peer[] {
-  return [...takers].flatMap(([peer, until]) => (until > now ? [peer] : []))
+function storingServersOf<Peer>({ acceptedBy }: Publication<Peer, unknown, unknown>, now: number): Peer[] {
+  return [...acceptedBy].flatMap(([peer, until]) => (until > now ? [peer] : []))
 }
 
 /** Splits items into as few requests as the size and count limits allow. */

@@ -2,11 +2,11 @@
  * Decides when the index is used, and how often its records are refreshed.
  */
 import {
+  DEFAULT_SESSION_MS,
   MAX_REFRESH_MS,
   MIN_REFRESH_MS,
   REMEMBERED_SESSIONS,
-  SMALL_NETWORK_PEERS,
-  USUAL_SESSION_MS
+  SMALL_NETWORK_PEERS
 } from './constants.ts'
 
 /** Whether words are published and looked up. @param smallNetwork - the threshold, which tests with few nodes lower */
@@ -34,9 +34,9 @@ export class SessionMedian {
    * @param running - the ages of ongoing sessions, in ms; without them, long-lived peers would never count
    */
   medianMs(running: readonly number[] = []): number {
-    const all = [...this.#sessions, ...running.filter(age => age > USUAL_SESSION_MS)].sort((a, b) => a - b)
+    const all = [...this.#sessions, ...running.filter(age => age > DEFAULT_SESSION_MS)].sort((a, b) => a - b)
     // A few samples are not representative of the network.
-    if (all.length < 8) return USUAL_SESSION_MS
+    if (all.length < 8) return DEFAULT_SESSION_MS
     return all[Math.floor(all.length / 2)] as number
   }
 }

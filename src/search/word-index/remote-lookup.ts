@@ -86,10 +86,10 @@ export class RemoteLookup<Peer extends string | number, Key> {
   }
 
   /** Handles a server's response. @param key - the key that was queried; a response for an earlier key is ignored */
-  onAnswer(peer: Peer, key: Key, response: LookupResponse<Peer>): void {
+  onResponse(peer: Peer, key: Key, response: LookupResponse<Peer>): void {
     if (key !== this.#key(this.#keyIndex)) return
     if (response.full) this.#full.add(peer)
-    this.#walk.onAnswer(peer, response)
+    this.#walk.onResponse(peer, response)
   }
 
   onFailed(peer: Peer, key: Key): void {

@@ -103,7 +103,7 @@ export class IndexWalk<Peer extends string | number, Key> {
    * @param response.found - the number of results that can now be trusted
    * @param response.closer - servers that the peer considers closer to the key
    */
-  onAnswer(peer: Peer, response: { found: number; closer: readonly Peer[] }): void {
+  onResponse(peer: Peer, response: { found: number; closer: readonly Peer[] }): void {
     const candidate = this.#byPeer.get(peer)
     if (this.#isDone || (candidate?.state !== 'pending' && candidate?.state !== 'late')) return
     candidate.state = 'queried'

@@ -7,9 +7,7 @@ import { MAX_QUERY_TEXT_BYTES } from '../../wire/limits.ts'
 /** The maximum word length, in bytes. A longer word does not fit in a query. */
 const MAX_WORD_BYTES = MAX_QUERY_TEXT_BYTES
 const MIN_WORD_CHARACTERS = 2
-/**
- * Filters out tokens without a letter or digit, because the protocol's tokeniser treats an emoji's variation selector as a word.
- */
+/** Filters out tokens without a letter or digit, because the protocol's tokeniser treats an emoji's variation selector as a word. */
 const HAS_LETTER_OR_DIGIT = /[\p{L}\p{N}]/u
 
 /**

@@ -4,7 +4,7 @@
 import { debuglog } from 'node:util'
 import { decodeAggregateMessage } from '../../wire/aggregate-message.ts'
 import { decodeCatalogMessage } from '../../wire/catalog-message.ts'
-import { decodeCallMessage } from '../../wire/dial-back-message.ts'
+import { decodeDialBackMessage } from '../../wire/dial-back-message.ts'
 import { decodeFileMessage, type FileMessage } from '../../wire/file-message.ts'
 import { decodeFollowMessage } from '../../wire/follow-message.ts'
 import { decodeIndexMessage } from '../../wire/index-message.ts'
@@ -24,7 +24,7 @@ const debug = debuglog('p2pnode')
 /** Message decoders, keyed by protocol id without its version. */
 const DECODERS: Record<string, (payload: Uint8Array) => { type: string; rawBytes?: number }> = {
   '/p2pnode/aggregate': decodeAggregateMessage,
-  '/p2pnode/call': decodeCallMessage,
+  '/p2pnode/call': decodeDialBackMessage,
   '/p2pnode/catalog': decodeCatalogMessage,
   '/p2pnode/file': payload => withRawBytes(decodeFileMessage(payload)),
   '/p2pnode/follow': decodeFollowMessage,

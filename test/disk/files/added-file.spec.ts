@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join, relative, sep } from 'node:path'
 import { addedFileWriter } from '../../../src/adapters/files/index.ts'
 import { NodeError } from '../../../src/node/api/errors.ts'
-import { SmallDisk, whyNoDisks } from '../../network/torture-disk.ts'
+import { SmallDisk, smallDiskSkipReason } from '../../network/torture-disk.ts'
 import { requires } from '../../support/platform.ts'
 
 const SELF = '12D3KooWSahP5pFRCEfaziPEba7urXGeif6T1y8jmodzdFUvzBHj'
@@ -68,7 +68,7 @@ describe('a file added from a stream', () => {
 
   it('may use all of the available space', async function () {
     requires(this, 'Linux')
-    if ((await whyNoDisks()) !== undefined) this.skip()
+    if ((await smallDiskSkipReason()) !== undefined) this.skip()
     const mib = 1024 * 1024
     await using _disk = await SmallDisk.mount(downloads, 70 * mib)
     const { size } = await write(['a.bin'], Array(70).fill('x'.repeat(mib)), 70 * mib)

@@ -31,6 +31,6 @@ export async function temporaryFolder(): Promise<TemporaryFolder> {
   }
 }
 
-export async function factsNow(absolute: string): Promise<FileMetadata> {
+export async function currentMetadata(absolute: string): Promise<FileMetadata> {
   return fileMetadataOf(absolute, await stat(absolute, { bigint: true }))
 }

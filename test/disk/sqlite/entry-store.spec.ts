@@ -21,7 +21,7 @@ import { Maintenance } from '../../../src/adapters/sqlite/maintenance.ts'
 import { prepareStatements } from '../../../src/adapters/sqlite/statements.ts'
 import { AllEntries, matchingEntries, parseQuery } from '../../../src/catalog/index.ts'
 import { eventually } from '../../../src/testnet/eventually.ts'
-import { manyOf, offersOf, stepsOf } from '../../contract/entry-store.ts'
+import { allMatches, fullPageOf, searchSteps } from '../../contract/entry-store.ts'
 import { MemoryEntryStore } from '../../support/memory-entry-store.ts'
 import { entries, entry } from '../../unit/catalog/fixtures.ts'
 
@@ -51,7 +51,7 @@ describe('SqliteEntryStore', () => {
   }
 
   const find = (store: SqliteEntryStore, text: string): string[] =>
-    offersOf(store, text).map(match => match.entry.path)
+    allMatches(store, text).map(match => match.entry.path)
 
   const rows = (sql: string): number => {
     using database = new DatabaseSync(path)
@@ -66,7 +66,7 @@ describe('SqliteEntryStore', () => {
     await first.close()
     const again = open()
     again.putPage('ana', '01', entries(3, 'apple'))
-    assert.equal([...stepsOf(again, 'apple', { limit: 9, cursor })].flat().length, 3)
+    assert.equal([...searchSteps(again, 'apple', { limit: 9, cursor })].flat().length, 3)
   })
 
   it('marks a search as failed if the disk cannot be read, even when combined with other stores', () => {
@@ -90,7 +90,7 @@ describe('SqliteEntryStore', () => {
     const blocker = lock()
     store.putPage('bob', '01', [entry('pear')])
     blocker.close()
-    assert.ok(store.trouble)
+    assert.ok(store.problem)
     assert.equal(store.count('ana'), 3)
     store.dropPage('ana', 'waiting 1')
     assert.equal(store.count('ana'), 2)
@@ -149,7 +149,7 @@ describe('SqliteEntryStore', () => {
   })
 
   it('works on a network disk, where connections share no memory', async () => {
-    const store = open({ onNetwork: true, tidy: true, onTrouble: error => assert.fail(error as Error) })
+    const store = open({ onNetwork: true, tidy: true, onProblem: error => assert.fail(error as Error) })
     store.putPage('ana', '01', entries(3, 'before'))
     store.putPage('ana', '02', entries(300, 'after'))
     store.dropPage('ana', '02')
@@ -181,7 +181,7 @@ describe('SqliteEntryStore', () => {
     const store = open()
     const size = Number.MAX_SAFE_INTEGER
     store.putPage('ana', '01', [entry('one', { size }), entry('two', { size })])
-    assert.equal(store.facts('ana')[0]?.bytes, size)
+    assert.equal(store.pageSummaries('ana')[0]?.bytes, size)
     const blocker = lock()
     store.putPage('ana', '02', [entry('three', { size })])
     blocker.close()
@@ -192,7 +192,7 @@ describe('SqliteEntryStore', () => {
     const store = open()
     store.batch(() => {
       for (let page = 0; page < 50; page++)
-        store.putPage('ana', `${page}`, manyOf('img', page, { size: page < 8 ? 2_000_000 : 10 }))
+        store.putPage('ana', `${page}`, fullPageOf('img', page, { size: page < 8 ? 2_000_000 : 10 }))
     })
     assert.equal(find(store, 'img size:>1MB').length, 8 * 256)
     assert.deepEqual(find(store, 'img 49 7'), ['img 49 7', 'img 7 49'])
@@ -233,14 +233,14 @@ describe('SqliteEntryStore', () => {
     const store = open()
     store.putPage('ana', '01', [entry('apple')])
     assert.deepEqual(
-      [find(store, 'apple'), store.trouble?.message],
+      [find(store, 'apple'), store.problem?.message],
       [['apple'], 'unable to open database file']
     )
   })
 
   it('falls back to memory when a write fails, and can still find and drop the entries', () => {
     const errors: unknown[] = []
-    const store = open({ onTrouble: error => errors.push(error) })
+    const store = open({ onProblem: error => errors.push(error) })
     const apple = entry('red apple')
     store.putPage('ana', '01', [apple, entry('old apple')])
     const blocker = lock()
@@ -250,12 +250,12 @@ describe('SqliteEntryStore', () => {
     })
     assert.equal(errors.length, 1)
     assert.deepEqual(find(store, 'apple'), ['new apple'])
-    assert.deepEqual([store.count(), store.facts('ana').map(({ hash }) => hash)], [1, ['02']])
+    assert.deepEqual([store.count(), store.pageSummaries('ana').map(({ hash }) => hash)], [1, ['02']])
     store.dropPage('ana', '02')
     assert.equal(store.count(), 0)
     assert.equal(errors.length, 1)
     blocker.close()
-    assert.equal(store.facts('ana').length, 0)
+    assert.equal(store.pageSummaries('ana').length, 0)
   })
 
   it('returns to the disk a minute after the error, with all entries stored meanwhile', () => {

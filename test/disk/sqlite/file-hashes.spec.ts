@@ -75,7 +75,7 @@ describe('The hashes in the file index', () => {
   for (const change of changes)
     it(`do not apply to a file with a different ${Object.keys(change)[0]}`, async () => {
       await using index = await filled()
-      assert.equal(index.recall({ ...smallFile, ...change }), undefined)
+      assert.equal(index.lookup({ ...smallFile, ...change }), undefined)
     })
 
   it('apply to a file whose permissions have changed', async () => {
@@ -89,7 +89,7 @@ describe('The hashes in the file index', () => {
     const renamed = { ...largeFile, absolute: '/s/other' }
     assert.equal(index.find(renamed), large.root)
     assert.equal(index.find({ ...renamed, status: '3 a' }), undefined)
-    assert.equal(index.recall({ ...renamed, status: '3 a' })?.cid, large.root)
+    assert.equal(index.lookup({ ...renamed, status: '3 a' })?.cid, large.root)
     assert.deepEqual([index.lastAt('/s/large'), index.lastAt('/s/never')], [large.root, undefined])
   })
 
@@ -98,7 +98,7 @@ describe('The hashes in the file index', () => {
     const file = { ...smallFile, isRenumbered: true } as const
     await index.write(section, [rowOf(section, 'small', { file, cid: small.root })], [])
     assert.equal(index.find({ ...file, inode: 99n }), small.root)
-    assert.equal(index.recall({ ...file, absolute: '/s/twin' }), undefined)
+    assert.equal(index.lookup({ ...file, absolute: '/s/twin' }), undefined)
   })
 
   it('keep the first-seen time of a renamed file on a disk with unstable inode numbers', async () => {

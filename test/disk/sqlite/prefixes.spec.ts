@@ -31,7 +31,7 @@ describe('Prefix queries in SQLite', function () {
       const query = parseQuery(text, 0)
       assert.deepEqual(
         matchingEntries(store, query, { limit: all.length })
-          .offers.map(({ entry }) => entry.path)
+          .matches.map(({ entry }) => entry.path)
           .reverse(),
         all.filter(entry => matches(query, entry)).map(({ path }) => path),
         text

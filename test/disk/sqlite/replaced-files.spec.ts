@@ -69,7 +69,7 @@ const STORES: Record<string, (path: string, onCorrupt: () => void) => Store> = {
   },
   'private.db'(path, onCorrupt) {
     const store = ledgerStoreIn(join(path, '..'), () => {
-      assert.equal(store.doubt, 'damaged')
+      assert.equal(store.gap, 'damaged')
       onCorrupt()
     })
     return {

@@ -135,6 +135,6 @@ export class AccessSteps {
     name: Name,
     ...call: Arguments<OperationInput<Name>>
   ): Promise<void> {
-    await (await this.#world.client(AUTHOR)).ask(name, ...call)
+    await (await this.#world.client(AUTHOR)).request(name, ...call)
   }
 }

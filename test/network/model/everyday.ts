@@ -9,7 +9,7 @@ import { dirname, join } from 'node:path'
 import { debuglog } from 'node:util'
 import fc from 'fast-check'
 import { eventually } from '../../../src/testnet/index.ts'
-import { SmallDisk, whyNoDisks } from '../torture-disk.ts'
+import { SmallDisk, smallDiskSkipReason } from '../torture-disk.ts'
 import { sharedPart, snapshot } from './trees.ts'
 import { AUTHOR, HOLDERS, SOON, World } from './world.ts'
 
@@ -100,7 +100,7 @@ class EverydaySteps {
     renameSync(id, this.#root)
     this.edit(which)
     this.delete(which + 1)
-    await (await this.#world.client(AUTHOR)).ask('POST /shares/:id/move', {
+    await (await this.#world.client(AUTHOR)).request('POST /shares/:id/move', {
       params: { id },
       body: { path: this.#root }
     })
@@ -140,7 +140,7 @@ class EverydaySteps {
     try {
       if (index !== AUTHOR) this.add(which)
       if (which % 2 === 0) await this.#world.offline(index, 'stop')
-      await (await this.#world.client(index)).ask('POST /shares/scan', { body: {} })
+      await (await this.#world.client(index)).request('POST /shares/scan', { body: {} })
     } finally {
       mount(aside, disk)
     }
@@ -149,7 +149,7 @@ class EverydaySteps {
 
   async check(): Promise<void> {
     const author = await this.#world.client(AUTHOR)
-    const { shares } = await author.ask('POST /shares/scan', { body: {} })
+    const { shares } = await author.request('POST /shares/scan', { body: {} })
     assert.deepEqual(
       shares.map(({ errors, warning, kept }) => [errors, warning, kept]),
       [[[], null, undefined]]
@@ -184,7 +184,7 @@ function downloadsOf(world: World, index: number): string {
 
 /** Runs every kind of step `rounds` times, in a random order. Remounting needs root. @returns the number of steps */
 export async function runEverydaySequence(seed: number, rounds: number): Promise<number> {
-  const hasDisks = (await whyNoDisks()) === undefined
+  const hasDisks = (await smallDiskSkipReason()) === undefined
   const names = STEPS.flatMap(name =>
     Array.from({ length: hasDisks || name !== 'remount' ? rounds : 0 }, () => name)
   )

@@ -95,7 +95,7 @@ export class ExposureSteps {
     await this.#assertNotListedBy(this.#world.node(RECEIVER))
     // The later steps need the lost records.
     await this.#world.offline(RECEIVER, 'stop', async () => copy(latest, data))
-    await (await this.#world.client(RECEIVER)).ask('POST /shares/confirm')
+    await (await this.#world.client(RECEIVER)).request('POST /shares/confirm')
     await this.#scan(RECEIVER)
     await this.#assertNotListedBy(this.#world.node(RECEIVER))
   }
@@ -203,7 +203,7 @@ export class ExposureSteps {
   }
 
   async #scan(index: number): Promise<void> {
-    await (await this.#world.client(index)).ask('POST /shares/scan', { body: {} })
+    await (await this.#world.client(index)).request('POST /shares/scan', { body: {} })
   }
 
   /**

@@ -72,7 +72,7 @@ export class FaultSteps {
     }
     {
       using _lock = withMode(what === 'file' ? file : dirname(file), 0)
-      await (await this.#world.client(AUTHOR)).ask('POST /shares/scan', { body: {} })
+      await (await this.#world.client(AUTHOR)).request('POST /shares/scan', { body: {} })
       await this.#assertOtherFilesArrive(feed)
       for (const index of HOLDERS)
         await this.#waitForFollow(feed, index, `keeps and lists ${path}`, follow => {
@@ -89,7 +89,7 @@ export class FaultSteps {
     const copy = join((await this.#follows.stateOf(feed, index)).path, path)
     {
       using _lock = what === 'file' ? withMode(copy, 0) : withMode(dirname(copy), 0o555)
-      await this.#follows.change(feed, [this.#follows.news(path)])
+      await this.#follows.change(feed, [this.#follows.uniqueWrite(path)])
       await this.#assertOtherFilesArrive(feed)
       await this.#waitForFollow(feed, index, `lists ${path}`, ({ state, waiting }) =>
         assert.deepEqual([state, waiting?.map(each => each.path)], ['failed', [copy]])
@@ -144,16 +144,14 @@ export class FaultSteps {
     const { id } = await node.share(extra)
     const client = await this.#world.client(index)
     await eventually(async () => {
-      const { shares } = await client.ask('POST /shares/scan', { body: { id } })
+      const { shares } = await client.request('POST /shares/scan', { body: { id } })
       assert.partialDeepStrictEqual(shares, [{ state: 'ready', files: many.length }])
     }, SOON)
     await node.unshare(id)
     await this.#publish(feed, changes)
   }
 
-  /**
-   * A node is restored from a backup that predates the latest version. The author's clock may have been wrong for that version.
-   */
+  /** A node is restored from a backup that predates the latest version. The author's clock may have been wrong for that version. */
   async restoreRecords(
     kind: Kind,
     index: number,
@@ -173,7 +171,7 @@ export class FaultSteps {
     })
     {
       using _clock = this.#world.shiftClock(AUTHOR, shiftMs)
-      await this.#publish(feed, [...forgotten, this.#follows.news('b.txt')])
+      await this.#publish(feed, [...forgotten, this.#follows.uniqueWrite('b.txt')])
     }
     const mirror = (await this.#follows.stateOf(feed, MIRROR)).path
     const contents = () => new Set(sharedPart(snapshot(mirror)).values())
@@ -184,7 +182,7 @@ export class FaultSteps {
     })
     if (index === AUTHOR && records === 'everything') {
       // An author that has private downloads withholds files that were added after the backup.
-      await (await this.#world.client(AUTHOR)).ask('POST /shares/confirm')
+      await (await this.#world.client(AUTHOR)).request('POST /shares/confirm')
       await this.#follows.change(feed, [])
       await this.#follows.converge(feed, HOLDERS, AUTHOR)
       assert.deepEqual([...before.difference(contents())], [], 'the restore removed files from a follower')
@@ -196,15 +194,15 @@ export class FaultSteps {
   async fullDisk(kind: Kind, index: number, changes: Change[]): Promise<void> {
     const feed = await this.#follows.follow(kind)
     const disk = this.#world.disk(index)
-    const newFile = this.#follows.news(`news on a full disk ${this.#count++}`, 100_000)
+    const newFile = this.#follows.uniqueWrite(`news on a full disk ${this.#count++}`, 100_000)
     if (index === AUTHOR) {
       const client = await this.#world.client(AUTHOR)
       // The hashes must be computed while they cannot be stored.
-      await client.ask('POST /shares/pause')
+      await client.request('POST /shares/pause')
       for (const change of [...changes, newFile]) this.#follows.apply(feed, change)
       await disk.fill()
-      await client.ask('POST /shares/resume')
-      await client.ask('POST /shares/scan', { body: {} })
+      await client.request('POST /shares/resume')
+      await client.request('POST /shares/scan', { body: {} })
     } else {
       await disk.fill()
       await this.#follows.change(feed, [newFile, ...changes.filter(({ verb }) => verb === 'write')])
@@ -229,9 +227,9 @@ export class FaultSteps {
     const feed = await this.#follows.follow(kind)
     {
       using _clock = this.#world.shiftClock(index, shiftMs)
-      await this.#publish(feed, [...during, this.#follows.news('b.txt')])
+      await this.#publish(feed, [...during, this.#follows.uniqueWrite('b.txt')])
     }
-    await this.#publish(feed, [...after, this.#follows.news('b.txt')])
+    await this.#publish(feed, [...after, this.#follows.uniqueWrite('b.txt')])
   }
 
   async #publish(feed: Feed, changes: Change[]): Promise<void> {
@@ -243,14 +241,14 @@ export class FaultSteps {
   async #withNewFile(kind: Kind): Promise<{ feed: Feed; path: string }> {
     const feed = await this.#follows.follow(kind)
     const path = `folder ${this.#count++}/file`
-    await this.#publish(feed, [this.#follows.news(path)])
+    await this.#publish(feed, [this.#follows.uniqueWrite(path)])
     return { feed, path }
   }
 
   /** Adds a file without a scan, and waits until every follower has it. */
   async #assertOtherFilesArrive(feed: Feed): Promise<void> {
     const path = `other ${this.#count++}`
-    this.#follows.apply(feed, this.#follows.news(path))
+    this.#follows.apply(feed, this.#follows.uniqueWrite(path))
     for (const index of HOLDERS)
       await this.#waitForFollow(feed, index, 'gets the other files', follow =>
         assert.equal(stateOf(join(follow.path, path)), stateOf(join(feed.root, path)))
@@ -292,7 +290,7 @@ export class FaultSteps {
 }
 
 /** Returns the reason why file modes do not restrict this process and its nodes, or undefined if they do. */
-export function whyNoLocks(): string | undefined {
+export function fileModeSkipReason(): string | undefined {
   return process.getuid?.() === 0 && process.env.UNPRIVILEGED_TEST !== '1'
     ? 'root overrides file modes'
     : undefined

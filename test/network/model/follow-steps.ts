@@ -74,7 +74,7 @@ export class FollowSteps {
     this.#model.files.delete(join(copy, path))
     this.#model.remember(join(copy, path))
     if (then === 'delete' && feed.versions.get(feed.cid)!.has(path)) rmSync(join(feed.root, path))
-    await this.change(feed, then === 'write' ? [this.news(path)] : [])
+    await this.change(feed, then === 'write' ? [this.uniqueWrite(path)] : [])
     await this.converge(feed)
     feed.unnoticed = undefined
   }
@@ -82,7 +82,7 @@ export class FollowSteps {
   /** The author renames a top-level folder, replacing any file or folder that has the new name. */
   async renameFolder(kind: Kind, which: number, name: string): Promise<void> {
     const feed = await this.follow(kind)
-    await this.publish(kind, [this.news('sub/c')])
+    await this.publish(kind, [this.uniqueWrite('sub/c')])
     const files = [...sharedPart(snapshot(feed.root)).keys()].filter(path => path.includes('/')).sort()
     const [to, aside] = [join(feed.root, name), `${feed.root}.moving folder`]
     renameSync(join(feed.root, files[which % files.length]!.split('/')[0]!), aside)
@@ -101,7 +101,7 @@ export class FollowSteps {
     afterMs: number
   ): Promise<void> {
     const feed = await this.follow(kind)
-    await this.change(feed, [...changes, this.news('large', 8e6)])
+    await this.change(feed, [...changes, this.uniqueWrite('large', 8e6)])
     await wait(afterMs)
     await this.#world.offline(node, how)
     await this.converge(feed)
@@ -111,7 +111,7 @@ export class FollowSteps {
   async catchUp(changes: Change[]): Promise<void> {
     const feed = await this.follow('public')
     await this.#world.end(EDITOR, 'kill')
-    await this.change(feed, [...changes, this.news('b.txt')])
+    await this.change(feed, [...changes, this.uniqueWrite('b.txt')])
     await this.converge(feed, [MIRROR])
     await this.#world.offline(AUTHOR, 'kill', async () => {
       await this.#world.resume(EDITOR)
@@ -124,7 +124,7 @@ export class FollowSteps {
     const feed = await this.follow(kind)
     await this.#world.expelled(EDITOR, async () => {
       const path = `news ${this.#count}`
-      await this.change(feed, [this.news(path)])
+      await this.change(feed, [this.uniqueWrite(path)])
       await this.converge(feed, [MIRROR])
       const copy = snapshot((await this.stateOf(feed, EDITOR)).path)
       assert.ok(!copy.has(path), 'a removed member has received a new file')
@@ -139,7 +139,7 @@ export class FollowSteps {
     const feed: Feed = { name, root: this.#world.path(name), cid: '', versions: new Map(), edited: new Set() }
     this.#feeds.set(kind, feed)
     const author = this.#world.node(AUTHOR)
-    for (const path of [ANCHOR, 'a.txt', 'x', 'sub/c']) this.apply(feed, this.news(path))
+    for (const path of [ANCHOR, 'a.txt', 'x', 'sub/c']) this.apply(feed, this.uniqueWrite(path))
     await author.share(
       feed.root,
       kind === 'public' ? {} : { to: HOLDERS.map(i => this.#world.node(i).peerId) }
@@ -153,7 +153,7 @@ export class FollowSteps {
   }
 
   /** Returns a change that writes content which no node has yet. */
-  news(path: string, size = 40): Change {
+  uniqueWrite(path: string, size = 40): Change {
     return { verb: 'write', which: 0, path, content: { seed: 100 + this.#count++, size } }
   }
 
@@ -188,7 +188,7 @@ export class FollowSteps {
 
   async change(feed: Feed, changes: Change[]): Promise<void> {
     for (const change of changes) this.apply(feed, change)
-    await (await this.#world.client(AUTHOR)).ask('POST /shares/scan', { body: {} })
+    await (await this.#world.client(AUTHOR)).request('POST /shares/scan', { body: {} })
     feed.cid = (await this.#world.node(AUTHOR).link(feed.root)).cid
     feed.versions.set(feed.cid, sharedPart(snapshot(feed.root)))
     if (this.#isRestricted(feed)) this.#model.hidden.cids.add(feed.cid)
@@ -219,13 +219,13 @@ export class FollowSteps {
       const follow = await this.stateOf(feed, confused)
       const findings = unfounded(follow, editsOf(feed, confused))
       if (follow.kept)
-        await client.ask('POST /follows/resolve', { body: { path: follow.path, keep: 'theirs' } })
+        await client.request('POST /follows/resolve', { body: { path: follow.path, keep: 'theirs' } })
       assert.equal(follow.kept, undefined)
       for (const path of findings.map(({ path }) => join(follow.path, path)))
         if (follow.extra?.includes(path) || (existsSync(path) && statSync(path).isDirectory()))
           rmSync(path, { recursive: true, force: true })
         else if (existsSync(path))
-          await client.ask('POST /follows/resolve', { body: { path, keep: 'theirs' } })
+          await client.request('POST /follows/resolve', { body: { path, keep: 'theirs' } })
       assert.deepEqual(findings, [])
       const disk = sharedPart(snapshot(follow.path))
       assert.deepEqual(
@@ -246,7 +246,7 @@ export class FollowSteps {
   async converge(feed: Feed, followers = HOLDERS, confused?: number): Promise<void> {
     const claimOf = async (index: number) => {
       const follow = await this.stateOf(feed, index)
-      const { downloads } = await (await this.#world.client(index)).ask('GET /downloads')
+      const { downloads } = await (await this.#world.client(index)).request('GET /downloads')
       return {
         follow,
         unfinished: downloads.filter(({ state }) => state !== 'done'),

@@ -114,7 +114,7 @@ export class LaptopSteps {
     this.#own = this.#top
     mkdirSync(this.#top, { recursive: true })
     if (old !== this.#top)
-      await (await world.client(index)).ask('POST /shares/:id/move', {
+      await (await world.client(index)).request('POST /shares/:id/move', {
         params: { id: old },
         body: { path: this.#top }
       })
@@ -141,9 +141,9 @@ export class LaptopSteps {
     const client = await this.#world.client(this.#index!)
     await eventually(
       async () => {
-        const { shares } = await client.ask('GET /shares')
+        const { shares } = await client.request('GET /shares')
         const { id, kept } = shares.find(({ path }) => path === this.#own)!
-        if (kept?.isFetching === false) await client.ask('POST /shares/:id/recover', { params: { id } })
+        if (kept?.isFetching === false) await client.request('POST /shares/:id/recover', { params: { id } })
         assert.deepEqual([kept, [...this.#liveContents.difference(contentsOf(this.#top))]], [undefined, []])
       },
       { ...SOON, what: 'the author gets its files back' }

@@ -29,7 +29,7 @@ export class SaveSteps {
   ): Promise<void> {
     const follows = this.#follows
     const name = `draft ${this.#count++} of the editor`
-    await follows.publish(kind, [follows.news(name)])
+    await follows.publish(kind, [follows.uniqueWrite(name)])
     const feed = await follows.follow(kind)
     const copy = (await follows.stateOf(feed, EDITOR)).path
     const [path, original, trash] = [join(copy, name), join(feed.root, name), join(copy, '.p2pnode-trash')]
@@ -44,7 +44,7 @@ export class SaveSteps {
 
     if (update === 'move') renameSync(original, `${original}, moved`)
     else if (update === 'remove') rmSync(original)
-    else follows.apply(feed, follows.news(name, update === 'replace' ? size : 3e6))
+    else follows.apply(feed, follows.uniqueWrite(name, update === 'replace' ? size : 3e6))
     const publishing = follows.change(feed, [])
     const signal = AbortSignal.timeout(SOON.within)
     while (!isMoment[moment]() && !isMoment.applied()) await wait(1, undefined, { signal })
@@ -54,7 +54,7 @@ export class SaveSteps {
 
     const drafts = (): string[] => namesIn(copy).flatMap(each => (each.startsWith(name) ? each : []))
     // A later version arrives only after this update has ended.
-    await follows.change(feed, [follows.news(`after ${name}`)])
+    await follows.change(feed, [follows.uniqueWrite(`after ${name}`)])
     await eventually(
       async () =>
         existsSync(join(copy, `after ${name}`)) &&

@@ -7,10 +7,10 @@ import assert from 'node:assert/strict'
 import { debuglog } from 'node:util'
 import fc from 'fast-check'
 import { SAVES } from '../../support/saves.ts'
-import { whyNoDisks } from '../torture-disk.ts'
+import { smallDiskSkipReason } from '../torture-disk.ts'
 import { AccessSteps, AUDIENCES } from './access-steps.ts'
 import { ExposureSteps, USES } from './exposure-steps.ts'
-import { FaultSteps, REBUILDABLE, RECORDS, whyNoLocks } from './fault-steps.ts'
+import { FaultSteps, fileModeSkipReason, REBUILDABLE, RECORDS } from './fault-steps.ts'
 import { FEED_FOLDERS, FEED_PATHS, FEEDS, FollowSteps } from './follow-steps.ts'
 import { CONTRIBUTORS, GroupFolderSteps, KINDS } from './group-folder-steps.ts'
 import { GROUP_MISHAPS, LaptopSteps, MISHAPS } from './laptop-steps.ts'
@@ -163,7 +163,11 @@ const MISHAP_COMMANDS = [MISHAPS, GROUP_MISHAPS].map(kinds =>
 
 /** Returns the steps that cannot run on this machine, each with the reason. */
 export async function unavailableSteps(): Promise<Map<string, string>> {
-  const reasons = { fullDisk: await whyNoDisks(), lockOriginal: whyNoLocks(), lockCopy: whyNoLocks() }
+  const reasons = {
+    fullDisk: await smallDiskSkipReason(),
+    lockOriginal: fileModeSkipReason(),
+    lockCopy: fileModeSkipReason()
+  }
   return new Map(Object.entries(reasons).flatMap(([name, why]) => (why === undefined ? [] : [[name, why]])))
 }
 

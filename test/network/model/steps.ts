@@ -105,7 +105,7 @@ export class Steps {
     if (!encrypt) this.#model.shared.add(item)
     // A holder that has just restarted may not have stored its replica yet.
     if (done.state !== 'safe') return
-    const stored = encrypt ? snapshot(this.#world.copyPath(HOLDERS[0]!, done.cid)) : content
+    const stored = encrypt ? snapshot(this.#world.replicaPath(HOLDERS[0]!, done.cid)) : content
     this.#model.puts.set(done.cid, { link: done.link, content, stored })
     assert.deepEqual(this.#intactHolders(done.cid), HOLDERS, '"safe" is not true')
   }
@@ -113,7 +113,7 @@ export class Steps {
   async drop(which: number, offlineHolder: number | null): Promise<void> {
     const cid = this.#pick(which)
     const drop = async () =>
-      (await this.#world.client(AUTHOR)).ask('DELETE /replicas/:target', { params: { target: cid } })
+      (await this.#world.client(AUTHOR)).request('DELETE /replicas/:target', { params: { target: cid } })
     this.#model.puts.delete(cid)
     await (offlineHolder === null ? drop() : this.#world.offline(offlineHolder, 'kill', drop))
     await eventually(() => !this.#isStored(cid), { ...SOON, what: 'the dropped copies are gone' })
@@ -124,7 +124,7 @@ export class Steps {
   async corrupt(which: number, holder: number, how: 'rot' | 'delete' | 'bookkeeping'): Promise<void> {
     const cid = this.#pick(which)
     assert.deepEqual(this.#intactHolders(cid), HOLDERS)
-    const folder = this.#world.copyPath(holder, cid)
+    const folder = this.#world.replicaPath(holder, cid)
     const files = [...snapshot(folder).keys()]
     const path = join(folder, files[which % files.length]!)
     const list = join(this.#world.node(holder).folder, 'data/replicas.json')
@@ -194,7 +194,7 @@ export class Steps {
 
   async #published(item: string) {
     const path = this.#world.path(item)
-    await (await this.#world.client(AUTHOR)).ask('POST /shares/scan', { body: {} })
+    await (await this.#world.client(AUTHOR)).request('POST /shares/scan', { body: {} })
     return { link: (await this.#world.node(AUTHOR).link(path)).link, content: sharedPart(snapshot(path)) }
   }
 
@@ -213,12 +213,12 @@ export class Steps {
   }
 
   #isStored(cid: string): boolean {
-    return HOLDERS.some(holder => existsSync(this.#world.copyPath(holder, cid)))
+    return HOLDERS.some(holder => existsSync(this.#world.replicaPath(holder, cid)))
   }
 
   #intactHolders(cid: string): number[] {
     return HOLDERS.filter(holder =>
-      containsAll(this.#world.copyPath(holder, cid), this.#model.puts.get(cid)!.stored)
+      containsAll(this.#world.replicaPath(holder, cid), this.#model.puts.get(cid)!.stored)
     )
   }
 }

@@ -100,7 +100,7 @@ export class World implements AsyncDisposable {
     return join(this.node(AUTHOR).folder, 'files', item)
   }
 
-  copyPath(holder: number, cid: string): string {
+  replicaPath(holder: number, cid: string): string {
     return join(this.node(holder).folder, 'data/replicas/files', cid)
   }
 
@@ -144,7 +144,7 @@ export class World implements AsyncDisposable {
     await this.node(AUTHOR).group.remove(`node ${index}`)
     await eventually(
       async () => {
-        const { group } = await (await this.client(index)).ask('GET /status')
+        const { group } = await (await this.client(index)).request('GET /status')
         assert.deepEqual([group?.isRemoved, await node.peers()], [true, []])
       },
       { ...SOON, what: 'the removed member is cut off and knows why' }

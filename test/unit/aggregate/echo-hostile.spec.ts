@@ -60,7 +60,7 @@ function runWithForgery(forge: (answer: SubtreeAnswer, net: EchoNetwork) => Aggr
     edges: line(4),
     tamper: (from, _to, message) => (from === 2 && message.type === 'answer' ? forge(message, net) : message)
   })
-  return { net, outcome: net.asked(0, ['value'], 2_000) }
+  return { net, outcome: net.runQuestion(0, ['value'], 2_000) }
 }
 
 describe('an echo with malicious nodes', () => {
@@ -181,7 +181,7 @@ describe('an echo with malicious nodes', () => {
           ? message
           : anAnswer(message.id, { subtotal: { nodes: MAX_COUNTED_NODES - 2, figures: [NO_VALUES] } })
     })
-    const outcome = net.asked(0, ['value'], 2_000)
+    const outcome = net.runQuestion(0, ['value'], 2_000)
     assert.equal(outcome.nodes, MAX_COUNTED_NODES - 1)
     assert.deepEqual(net.failures(outcome), [
       [0, 2, 'bad'],
@@ -211,7 +211,7 @@ describe('an echo with malicious nodes', () => {
         return from === 2 ? message : anAnswer(message.id, { contributions: [own, borrowed] })
       }
     })
-    const outcome = net.asked(0)
+    const outcome = net.runQuestion(0)
     assert.equal(outcome.nodes, 4)
     assert.equal(outcome.contributions.filter(({ peer }) => peer === net.keys[2]).length, 1)
     assert.equal(net.engine(0).drops.get('counted-twice'), 2)
@@ -229,13 +229,13 @@ describe('an echo with malicious nodes', () => {
 
   it('ignores an answer from a neighbour that it did not query, or to an unknown question', () => {
     const net = new EchoNetwork({ nodes: 3, edges: line(3) })
-    const id = net.ask(0)
+    const id = net.startQuestion(0)
     net.join(0, 2)
     const answer = anAnswer(id, { contributions: [contribution(net.keys[2] as string, id, '50')] })
     net.inject(2, 0, answer)
     net.inject(2, 0, { ...answer, id: 'ab'.repeat(16) } as AggregateMessage)
     net.run()
-    assert.equal(sumOf(net.answer(id) as never), '3')
+    assert.equal(sumOf(net.outcomeOf(id) as never), '3')
     assert.deepEqual(net.engine(0).drops.toJSON(), { 'unasked-answer': 1, 'unknown-question': 1 })
   })
 
@@ -275,14 +275,14 @@ describe('an echo with malicious nodes', () => {
 
   it('drops a question that loops back to its initiator', () => {
     const net = new EchoNetwork({ nodes: 3, edges: ring(3) })
-    const id = net.ask(0)
+    const id = net.startQuestion(0)
     net.run()
     const question = net.sent.find(({ message }) => message.type === 'question')?.message
     assert.ok(question?.type === 'question')
     net.inject(1, 0, { ...question, hops: 2 })
     net.inject(1, 0, { ...question, hops: 63 })
     net.run()
-    assert.equal(net.answer(id)?.nodes, 3)
+    assert.equal(net.outcomeOf(id)?.nodes, 3)
     assert.equal(net.mostPerLink, 2)
     assert.equal(net.engine(0).drops.get('repeated'), 2)
   })
@@ -340,7 +340,7 @@ describe('an echo with malicious nodes', () => {
           ? { type: 'declined', id: message.id, reason: 'busy' }
           : message
     })
-    const outcome = net.asked(0)
+    const outcome = net.runQuestion(0)
     assert.deepEqual([outcome.nodes, net.failures(outcome)], [2, [[1, 2, 'declined']]])
   })
 
@@ -353,24 +353,24 @@ describe('an echo with malicious nodes', () => {
           ? { type: 'declined', id: message.id, reason: 'counted' }
           : message
     })
-    const outcome = net.asked(0)
+    const outcome = net.runQuestion(0)
     assert.deepEqual([outcome.nodes, sumOf(outcome)], [2, '1'])
   })
 
   it('does not wait for slow signature checks beyond the deadline', () => {
     const net = new EchoNetwork({ nodes: 3, edges: line(3), checkMs: 5_000 })
-    const outcome = net.asked(0, ['value'], 1_000)
+    const outcome = net.runQuestion(0, ['value'], 1_000)
     assert.deepEqual([outcome.nodes, outcome.at], [1, 1_000])
     assert.deepEqual(net.failures(outcome), [[0, 1, 'silent']])
   })
 
   it('reports a link as failed if sending the question fails', () => {
     const net = new EchoNetwork({ nodes: 3, edges: line(3) })
-    const { id, actions } = net.engine(0).ask({ names: ['value'], timeMs: 1_000 }, 0)
+    const { id, actions } = net.engine(0).query({ names: ['value'], timeMs: 1_000 }, 0)
     for (const action of actions) {
       if (action.kind === 'send') net.apply(0, net.engine(0).onSendFailed(action.to, action.message, 0))
     }
-    assert.deepEqual(net.failures(net.answer(id) as never), [[0, 1, 'gone']])
+    assert.deepEqual(net.failures(net.outcomeOf(id) as never), [[0, 1, 'gone']])
     assert.equal(net.engine(0).waitMs(0), 0, 'what was not sent costs nothing')
   })
 })

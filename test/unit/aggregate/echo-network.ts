@@ -76,7 +76,7 @@ export class EchoNetwork {
         self,
         keyOf: (peer: number) => this.keys[peer] as string,
         rttMs: (peer: number) => this.#rttMs(node, peer),
-        figures: (names: readonly string[]) => names.map(name => summarize(this.#values(node, name))),
+        summaries: (names: readonly string[]) => names.map(name => summarize(this.#values(node, name))),
         sign: (bytes: Uint8Array) => signature(self, bytes),
         random: seededRandom((options.seed ?? 1) * 1_000_003 + node)
       }
@@ -95,21 +95,21 @@ export class EchoNetwork {
   }
 
   /** Starts a question without running the network, and returns its id for `outcomeOf`. */
-  ask(node: number, names: readonly string[] = ['value'], timeMs = 10_000): string {
-    const { id, actions } = this.engine(node).ask({ names, timeMs }, this.now)
+  startQuestion(node: number, names: readonly string[] = ['value'], timeMs = 10_000): string {
+    const { id, actions } = this.engine(node).query({ names, timeMs }, this.now)
     this.apply(node, actions)
     return id
   }
 
-  answer(id: string): (AggregateOutcome & { at: number }) | undefined {
+  outcomeOf(id: string): (AggregateOutcome & { at: number }) | undefined {
     return this.#outcomes.get(id)
   }
 
   /** Starts a question, runs the network until it is idle, and returns the outcome. */
-  asked(node: number, names?: readonly string[], timeMs?: number): AggregateOutcome & { at: number } {
-    const id = this.ask(node, names, timeMs)
+  runQuestion(node: number, names?: readonly string[], timeMs?: number): AggregateOutcome & { at: number } {
+    const id = this.startQuestion(node, names, timeMs)
     this.run()
-    const outcome = this.answer(id)
+    const outcome = this.outcomeOf(id)
     if (outcome === undefined) throw new Error(`the question of ${node} has no answer`)
     return outcome
   }
@@ -120,14 +120,14 @@ export class EchoNetwork {
   }
 
   /** Breaks a link. Messages in flight are lost, and both ends are notified. */
-  cut(a: number, b: number): void {
+  breakLink(a: number, b: number): void {
     this.#down.add(`${a} ${b}`).add(`${b} ${a}`)
     this.apply(a, this.engine(a).removeNeighbour(b, this.now))
     this.apply(b, this.engine(b).removeNeighbour(a, this.now))
   }
 
   kill(node: number): void {
-    for (const [a, b] of this.#options.edges) if (a === node || b === node) this.cut(a, b)
+    for (const [a, b] of this.#options.edges) if (a === node || b === node) this.breakLink(a, b)
   }
 
   /** Silently drops all further messages from `node`. */

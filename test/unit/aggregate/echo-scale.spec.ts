@@ -36,7 +36,7 @@ describe('an echo through 10,000 nodes', () => {
       withoutCodec: true,
       values: node => held[node] as string[]
     })
-    const outcome = net.asked(4_321)
+    const outcome = net.runQuestion(4_321)
     const [summary] = outcome.figures
     const all = held.flat().map(text => parseDecimal(text))
     assert.deepEqual([outcome.nodes, summary?.values], [NODES, 2 * NODES])

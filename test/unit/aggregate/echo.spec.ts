@@ -61,7 +61,7 @@ describe('an echo', () => {
             latency: jittery(initiator + 1),
             rttMs: () => 200
           })
-          const outcome = net.asked(initiator)
+          const outcome = net.runQuestion(initiator)
           assert.equal(outcome.nodes, nodes)
           assert.equal(sumOf(outcome), `${(nodes * (nodes - 1)) / 2}`)
           assert.deepEqual([outcome.trusted, outcome.failed, outcome.moreFailed], [0, [], 0])
@@ -95,7 +95,7 @@ describe('an echo', () => {
             rttMs: () => 200,
             values: node => held[node] as string[]
           })
-          const outcome = net.asked(seed % nodes)
+          const outcome = net.runQuestion(seed % nodes)
           const all = held.flat().map(text => parseDecimal(text))
           assert.equal(outcome.nodes, nodes)
           assert.equal(outcome.figures[0]?.values, all.length)
@@ -112,7 +112,7 @@ describe('an echo', () => {
     const values = (node: number, name: string) =>
       name === 'a' ? ['1.5', `${-node}`] : name === 'b' && node === 3 ? ['7'] : []
     const net = new EchoNetwork({ nodes: 5, edges: ring(5), values })
-    const { figures, nodes } = net.asked(2, ['a', 'b', 'c'])
+    const { figures, nodes } = net.runQuestion(2, ['a', 'b', 'c'])
     assert.equal(nodes, 5)
     assert.deepEqual(figures, [
       { values: 10, sum: parseDecimal('-2.5'), min: parseDecimal('-4'), max: parseDecimal('1.5') },
@@ -124,7 +124,7 @@ describe('an echo', () => {
 
   it('lists the contribution of each node with its peer id', () => {
     const net = new EchoNetwork({ nodes: 6, edges: ring(6) })
-    const { contributions } = net.asked(2)
+    const { contributions } = net.runQuestion(2)
     assert.deepEqual(
       contributions.map(({ peer, figures }) => [net.keys.indexOf(peer), sumOf({ figures })]).sort(),
       [0, 1, 2, 3, 4, 5].map(i => [i, `${i}`])
@@ -133,17 +133,17 @@ describe('an echo', () => {
   })
 
   it('completes immediately on a single node', () => {
-    const outcome = new EchoNetwork({ nodes: 1, edges: [] }).asked(0)
+    const outcome = new EchoNetwork({ nodes: 1, edges: [] }).runQuestion(0)
     assert.deepEqual([outcome.nodes, outcome.at, outcome.failed], [1, 0, []])
   })
 
   it('gives exact results for concurrent questions from several initiators @slow', () => {
     const edges = randomGraph(20, 15, seededRandom(5))
     const net = new EchoNetwork({ nodes: 20, edges, latency: jittery(5), rttMs: () => 200 })
-    const ids = Array.from({ length: 50 }, (_, i) => net.ask(i % 20, [`name ${i}`]))
+    const ids = Array.from({ length: 50 }, (_, i) => net.startQuestion(i % 20, [`name ${i}`]))
     net.run()
     for (const id of ids) {
-      const outcome = net.answer(id)
+      const outcome = net.outcomeOf(id)
       assert.equal(outcome?.nodes, 20)
       assert.equal(sumOf(outcome as never), '190')
       assert.deepEqual(outcome?.failed, [])
@@ -155,10 +155,10 @@ describe('an echo', () => {
     const net = new EchoNetwork({ nodes: 3, edges: line(3) })
     const ids = Array.from({ length: 51 }, (_, i) => {
       assert.equal(net.engine(0).waitMs(0) > 0, i === 50)
-      return net.ask(0, [`name ${i}`])
+      return net.startQuestion(0, [`name ${i}`])
     })
     net.run()
-    const outcomes = ids.map(id => net.answer(id))
+    const outcomes = ids.map(id => net.outcomeOf(id))
     assert.ok(outcomes.slice(0, 50).every(outcome => outcome?.nodes === 3 && outcome.failed.length === 0))
     assert.equal(outcomes[50]?.nodes, 1)
     assert.deepEqual(net.failures(outcomes[50] as never), [[0, 1, 'unsent']])
@@ -167,25 +167,25 @@ describe('an echo', () => {
   it('completes as soon as the last answer arrives', () => {
     const net = new EchoNetwork({ nodes: 9, edges: ring(9), latency: () => 10 })
     // The farthest nodes are 4 links away. Their questions cross on the link between them, and the answers take 4 links back.
-    assert.equal(net.asked(0).at, 90)
+    assert.equal(net.runQuestion(0).at, 90)
   })
 
   it('travels at most 64 hops, and reports the link where it stopped @slow', () => {
     const net = new EchoNetwork({ nodes: 70, edges: line(70), latency: () => 1 })
-    const outcome = net.asked(0, ['value'], 60_000)
+    const outcome = net.runQuestion(0, ['value'], 60_000)
     assert.equal(outcome.nodes, 65)
     assert.deepEqual(net.failures(outcome), [[64, 65, 'too-far']])
   })
 
   it('does not report a link beyond the hop limit if its far node is counted by another route @slow', () => {
     const net = new EchoNetwork({ nodes: 129, edges: ring(129), latency: () => 1 })
-    const outcome = net.asked(0, ['value'], 60_000)
+    const outcome = net.runQuestion(0, ['value'], 60_000)
     assert.deepEqual([outcome.nodes, outcome.failed], [129, []])
   })
 
   it('uses subtotals above 256 nodes, and reports how many nodes are unverified @slow', () => {
     const run = (nodes: number, options: Partial<EchoOptions> = {}) =>
-      new EchoNetwork({ nodes, edges: tree(nodes), ...options }).asked(0)
+      new EchoNetwork({ nodes, edges: tree(nodes), ...options }).runQuestion(0)
     const all = run(256)
     assert.deepEqual([all.nodes, all.trusted, all.contributions.length], [256, 0, 256])
     assert.equal(sumOf(all), `${(256 * 255) / 2}`)
@@ -206,7 +206,7 @@ describe('an echo', () => {
       latency: () => 1,
       values: node => [long(node)]
     })
-    const outcome = net.asked(0, ['value'], 60_000)
+    const outcome = net.runQuestion(0, ['value'], 60_000)
     assert.equal(outcome.nodes, 60)
     assert.equal(sumOf(outcome), `1830${'0'.repeat(998)}`)
     assert.ok(outcome.trusted > 0)
@@ -218,28 +218,28 @@ describe('an echo', () => {
     const values = () => ['9'.repeat(1_000)]
     const net = new EchoNetwork({ nodes: 6, edges: [...ring(3), [2, 4], [2, 5]], values })
     // Node 1 exhausts its rate limit towards nodes 0 and 2.
-    for (let i = 0; i < 50; i++) net.engine(1).ask({ names: [`${i}`], timeMs: 5_000 }, 0)
+    for (let i = 0; i < 50; i++) net.engine(1).query({ names: [`${i}`], timeMs: 5_000 }, 0)
     net.join(1, 3)
     net.run(10)
-    const outcome = net.asked(0, names)
+    const outcome = net.runQuestion(0, names)
     assert.equal(outcome.trusted, 3)
     assert.deepEqual([outcome.nodes, outcome.failed], [6, []])
   })
 
   it('omits a node that joins during a question, and counts it in the next question', () => {
     const net = new EchoNetwork({ nodes: 5, edges: line(4) })
-    const first = net.ask(0)
+    const first = net.startQuestion(0)
     net.run(15)
     net.join(1, 4)
     net.run()
-    assert.deepEqual([net.answer(first)?.nodes, net.answer(first)?.failed], [4, []])
-    assert.equal(net.asked(0).nodes, 5)
+    assert.deepEqual([net.outcomeOf(first)?.nodes, net.outcomeOf(first)?.failed], [4, []])
+    assert.equal(net.runQuestion(0).nodes, 5)
   })
 
   it("completes by the initiator's deadline if a node is silent", () => {
     const net = new EchoNetwork({ nodes: 8, edges: line(8), rttMs: () => 20 })
     net.mute(6)
-    const outcome = net.asked(0, ['value'], 2_000)
+    const outcome = net.runQuestion(0, ['value'], 2_000)
     assert.deepEqual([outcome.nodes, net.failures(outcome)], [6, [[5, 6, 'silent']]])
     assert.ok(outcome.at > 1_500 && outcome.at < 2_000, `${outcome.at}`)
   })
@@ -258,7 +258,7 @@ describe('an echo', () => {
       }
       const net = new EchoNetwork({ nodes: 40, edges, latency })
       for (const node of silent) net.mute(node)
-      const outcome = net.asked(0, ['value'], 10_000)
+      const outcome = net.runQuestion(0, ['value'], 10_000)
       assert.ok(outcome.at <= 10_000)
       assert.ok(outcome.failed.length > 0)
       for (const [, to, reason] of net.failures(outcome)) {
@@ -270,7 +270,7 @@ describe('an echo', () => {
 
   it('does not forward a question with no time left, and reports that link', () => {
     const net = new EchoNetwork({ nodes: 4, edges: line(4), latency: () => 100 })
-    const outcome = net.asked(0, ['value'], 600)
+    const outcome = net.runQuestion(0, ['value'], 600)
     assert.deepEqual([outcome.nodes, net.failures(outcome)], [3, [[2, 3, 'no-time']]])
   })
 })
@@ -278,10 +278,10 @@ describe('an echo', () => {
 describe('an echo when nodes die', () => {
   it('reports both links of a dead node in a ring, and counts all other nodes', () => {
     const net = new EchoNetwork({ nodes: 6, edges: ring(6), latency: () => 10 })
-    const id = net.ask(0)
+    const id = net.startQuestion(0)
     net.at(25, () => net.kill(3))
     net.run()
-    const outcome = net.answer(id)
+    const outcome = net.outcomeOf(id)
     assert.equal(outcome?.nodes, 5)
     assert.equal(sumOf(outcome as never), '12')
     assert.deepEqual(net.failures(outcome as never), [
@@ -293,11 +293,11 @@ describe('an echo when nodes die', () => {
 
   it('reports only the first broken link of a chain, because the nodes behind it are unknown', () => {
     const net = new EchoNetwork({ nodes: 6, edges: line(6), latency: () => 10 })
-    const id = net.ask(0)
+    const id = net.startQuestion(0)
     net.at(35, () => net.kill(2))
     net.run()
-    assert.deepEqual(net.failures(net.answer(id) as never), [[1, 2, 'gone']])
-    assert.equal(net.answer(id)?.nodes, 2)
+    assert.deepEqual(net.failures(net.outcomeOf(id) as never), [[1, 2, 'gone']])
+    assert.equal(net.outcomeOf(id)?.nodes, 2)
   })
 
   it('is complete when a link breaks between two counted nodes', () => {
@@ -306,11 +306,11 @@ describe('an echo when nodes die', () => {
       edges: ring(4),
       latency: (a, b) => (a + b === 5 ? 30 : 10)
     })
-    const id = net.ask(0)
+    const id = net.startQuestion(0)
     // By then nodes 2 and 3 have sent each other the question, and neither message will arrive.
-    net.at(25, () => net.cut(2, 3))
+    net.at(25, () => net.breakLink(2, 3))
     net.run()
-    const outcome = net.answer(id)
+    const outcome = net.outcomeOf(id)
     assert.deepEqual([outcome?.nodes, outcome?.failed], [4, []])
   })
 
@@ -326,10 +326,10 @@ describe('an echo when nodes die', () => {
           const edges = someGraph(nodes, extra, random)
           const victim = 1 + (seed % (nodes - 1))
           const net = new EchoNetwork({ nodes, edges, latency: jittery(seed), rttMs: () => 200 })
-          const id = net.ask(0)
+          const id = net.startQuestion(0)
           net.at(when, () => net.kill(victim))
           net.run()
-          const outcome = net.answer(id)
+          const outcome = net.outcomeOf(id)
           assert.ok(outcome !== undefined)
           const counted = outcome.contributions.map(({ peer }) => net.keys.indexOf(peer))
           assert.equal(outcome.nodes, new Set(counted).size)
@@ -347,7 +347,7 @@ describe('an echo when nodes die', () => {
 
   it('drops a question whose initiator has disconnected', () => {
     const net = new EchoNetwork({ nodes: 4, edges: line(4), latency: () => 10 })
-    net.ask(0)
+    net.startQuestion(0)
     net.at(15, () => net.kill(0))
     net.run()
     assert.equal(net.engine(1).drops.get('parent-gone'), 1)
@@ -370,7 +370,7 @@ describe('an echo when nodes die', () => {
     net.run()
     net.now = 10
     net.sent.length = 0
-    const outcome = net.asked(0)
+    const outcome = net.runQuestion(0)
     assert.deepEqual([outcome.nodes, outcome.failed], [3, []])
     assert.equal(net.mostPerLink, 2)
   })

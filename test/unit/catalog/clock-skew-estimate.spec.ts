@@ -11,10 +11,30 @@ describe('ClockSkewEstimate', () => {
     { name: 'the only neighbour', minutes: [11], neighbours: 1, expect: 11 },
     { name: 'one of many neighbours', minutes: [11], neighbours: 9, expect: 0 },
     { name: 'a few neighbours whose clocks are ahead', minutes: [11, 12, 13], neighbours: 9, expect: 12 },
-    { name: 'a few neighbours whose clocks are behind', minutes: [-60, -62, -61], neighbours: 9, expect: -61 },
-    { name: 'a few neighbours whose clocks differ only slightly', minutes: [10, 9, -10], neighbours: 9, expect: 0 },
-    { name: 'equal numbers of agreeing and disagreeing neighbours', minutes: [11, 11, 0, 0], neighbours: 9, expect: 0 },
-    { name: 'neighbours whose clocks disagree with each other', minutes: [-99, 11, 12, -50], neighbours: 9, expect: 0 },
+    {
+      name: 'a few neighbours whose clocks are behind',
+      minutes: [-60, -62, -61],
+      neighbours: 9,
+      expect: -61
+    },
+    {
+      name: 'a few neighbours whose clocks differ only slightly',
+      minutes: [10, 9, -10],
+      neighbours: 9,
+      expect: 0
+    },
+    {
+      name: 'equal numbers of agreeing and disagreeing neighbours',
+      minutes: [11, 11, 0, 0],
+      neighbours: 9,
+      expect: 0
+    },
+    {
+      name: 'neighbours whose clocks disagree with each other',
+      minutes: [-99, 11, 12, -50],
+      neighbours: 9,
+      expect: 0
+    },
     { name: 'many peers that are not neighbours', minutes: [0, 11, 11, 11], neighbours: 1, expect: 0 }
   ]
   for (const { name, minutes, neighbours, expect } of cases) {
@@ -40,7 +60,7 @@ describe('ClockSkewEstimate', () => {
     clocks.onHead('ana', NOW, NOW, true)
     assert.equal(clocks.differenceMs(['ana']), 0)
     clocks.onHead('ana', NOW + 11 * MINUTE_MS, NOW, true)
-    clocks.forget()
+    clocks.reset()
     assert.equal(clocks.differenceMs(['ana']), 0)
   })
 })

@@ -16,9 +16,9 @@ const ANA = 0
 const PROVIDER = peer('ana')
 
 interface Node {
-  catalogue: KnownCatalog
+  catalog: KnownCatalog
   /** The catalog version up to which each neighbour has been notified. */
-  told: Map<number, number>
+  notified: Map<number, number>
   /** The `seq` of each head received from the topic. */
   seen: Set<number>
 }
@@ -39,8 +39,8 @@ class Neighbourhood {
     this.#links = links
     for (const node of new Set(links.flat())) {
       if (node === ANA) continue
-      const catalogue = new KnownCatalog({ self: this.#key(node), store: new MemoryEntryStore(), now: NOW })
-      this.#nodes.set(node, { catalogue, told: new Map(), seen: new Set() })
+      const catalog = new KnownCatalog({ self: this.#key(node), store: new MemoryEntryStore(), now: NOW })
+      this.#nodes.set(node, { catalog, notified: new Map(), seen: new Set() })
     }
   }
 
@@ -49,11 +49,11 @@ class Neighbourhood {
   }
 
   hops(): Map<number, number | undefined> {
-    return new Map([...this.#nodes].map(([node, { catalogue }]) => [node, catalogue.hops(PROVIDER)]))
+    return new Map([...this.#nodes].map(([node, { catalog }]) => [node, catalog.hops(PROVIDER)]))
   }
 
   get isCachedByAll(): boolean {
-    return this.#nodes.values().every(({ catalogue }) => catalogue.hasAllOf(PROVIDER))
+    return this.#nodes.values().every(({ catalog }) => catalog.hasAllOf(PROVIDER))
   }
 
   async publish(): Promise<void> {
@@ -70,19 +70,19 @@ class Neighbourhood {
     const [message] = this.#onTopic.splice(index % Math.max(1, this.#onTopic.length), 1)
     if (message === undefined) return
     const { from, to, published } = message
-    const { catalogue, seen } = this.#nodes.get(to) as Node
+    const { catalog, seen } = this.#nodes.get(to) as Node
     if (seen.has(published.signed.head.seq)) return
     seen.add(published.signed.head.seq)
     const announcement = decodeAnnouncement(published.announcement)
-    const verdict = catalogue.onAnnouncement(published.signed, announcement, this.#key(from), NOW)
+    const verdict = catalog.onAnnouncement(published.signed, announcement, this.#key(from), NOW)
     if (verdict.kind === 'refused') return
-    catalogue.onForwarded(PROVIDER)
+    catalog.onForwarded(PROVIDER)
     this.#spread(to, published)
   }
 
   /** Sends the new heads of `from` to its neighbour `to`, and returns whether there were any. */
-  tell(from: number, to: number): boolean {
-    const receiver = this.#nodes.get(to)?.catalogue
+  notify(from: number, to: number): boolean {
+    const receiver = this.#nodes.get(to)?.catalog
     if (receiver === undefined) return false
     if (from === ANA) {
       const { current } = this.#ana
@@ -91,13 +91,13 @@ class Neighbourhood {
       receiver.onHead(current, 0, PROVIDER, NOW)
       return true
     }
-    const { catalogue, told } = this.#nodes.get(from) as Node
-    const before = told.get(to) ?? 0
-    const { heads, version } = catalogue.notices(this.#key(to), before, NOW, {
+    const { catalog, notified } = this.#nodes.get(from) as Node
+    const before = notified.get(to) ?? 0
+    const { heads, version } = catalog.notices(this.#key(to), before, NOW, {
       hasForwarded: before > 0,
       hasLibrary: this.#hasLibrary
     })
-    told.set(to, version)
+    notified.set(to, version)
     for (const { envelope, hops, noPages } of heads) {
       const signed = this.#heads.get(Buffer.from(envelope).toString('hex')) as SignedHead
       receiver.onHead(signed, hops, this.#key(from), NOW, noPages)
@@ -107,7 +107,7 @@ class Neighbourhood {
 
   /** Pulls the pages that `node` wants, and returns whether it made progress. */
   pull(node: number): boolean {
-    const catalogue = this.#nodes.get(node)?.catalogue
+    const catalogue = this.#nodes.get(node)?.catalog
     const [wanted] = catalogue?.wanted() ?? []
     if (catalogue === undefined || wanted?.seq !== this.#ana.current?.head.seq) return false
     const verdict = catalogue.onPageList(PROVIDER, wanted?.seq ?? 0, this.#ana.pageList()?.hashes ?? [])
@@ -116,13 +116,13 @@ class Neighbourhood {
     return true
   }
 
-  rest(): void {
+  settle(): void {
     for (let hasChanged = true; hasChanged; ) {
       hasChanged = this.#onTopic.length > 0
       while (this.#onTopic.length > 0) this.deliver(0)
       for (const [a, b] of this.#links) {
-        hasChanged = this.tell(a, b) || hasChanged
-        hasChanged = this.tell(b, a) || hasChanged
+        hasChanged = this.notify(a, b) || hasChanged
+        hasChanged = this.notify(b, a) || hasChanged
       }
       for (const node of this.#nodes.keys()) hasChanged = this.pull(node) || hasChanged
     }
@@ -179,10 +179,10 @@ describe('the distance of a provider', () => {
           const [a, b] = links[which % links.length] as readonly [number, number]
           if (kind === 'publish') await net.publish()
           else if (kind === 'deliver') net.deliver(which)
-          else if (kind === 'tell') net.tell(...((which % 2 === 0 ? [a, b] : [b, a]) as [number, number]))
+          else if (kind === 'tell') net.notify(...((which % 2 === 0 ? [a, b] : [b, a]) as [number, number]))
           else net.pull(b)
         }
-        net.rest()
+        net.settle()
         assert.deepEqual(new Map([...net.hops()].sort()), new Map([...distances(net)].sort()))
         assert.ok(net.isCachedByAll)
       }),

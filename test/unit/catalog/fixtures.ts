@@ -78,7 +78,7 @@ export function ownCatalog(name: string, ttlS = 600): TestCatalog {
 }
 
 export async function publishAll(own: OwnCatalog, now: number): Promise<PublishedHead> {
-  await own.settle()
+  await own.buildPages()
   return await own.publish(now)
 }
 

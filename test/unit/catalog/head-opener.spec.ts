@@ -21,7 +21,7 @@ describe('HeadOpener', () => {
     const opener = new HeadOpener({ ...seal, open })
     const head = await envelope(1)
     for (let i = 0; i < 3; i++) assert.equal((await opener.open(head)).kind, 'open')
-    assert.deepEqual([checks, opener.knows(head)], [1, true])
+    assert.deepEqual([checks, opener.isCached(head)], [1, true])
   })
 
   it('remembers the last two heads of a provider, even if each is opened twice concurrently', async () => {
@@ -30,7 +30,7 @@ describe('HeadOpener', () => {
     const other = await envelope(1, peer('bob'))
     for (const head of [other, ...heads]) await Promise.all([opener.open(head), opener.open(head)])
     assert.deepEqual(
-      [other, ...heads].map(head => opener.knows(head)),
+      [other, ...heads].map(head => opener.isCached(head)),
       [true, false, true, true]
     )
   })

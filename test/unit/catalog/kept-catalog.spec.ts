@@ -36,7 +36,7 @@ async function listOf(self: string, all: Entry[], now: number, isKept = true): P
 function keeper(init: Partial<KeptCatalogInit> = {}) {
   const store = new MemoryEntryStore()
   const open = () =>
-    new KeptCatalog({ self: SELF, store, isMember: () => true, hasRoom: () => true, ...init })
+    new KeptCatalog({ self: SELF, store, isMember: () => true, hasSpace: () => true, ...init })
   let catalog = open()
   return {
     store,
@@ -57,7 +57,7 @@ function keeper(init: Partial<KeptCatalogInit> = {}) {
       for (const head of heads) catalog.onHead(head, undefined, now)
     },
     shown: (provider = ANA) =>
-      catalog.isShown(provider) ? store.facts(provider).map(({ hash }) => hash) : []
+      catalog.isShown(provider) ? store.pageSummaries(provider).map(({ hash }) => hash) : []
   }
 }
 
@@ -111,7 +111,7 @@ describe('The kept catalog', () => {
 
   it('reports which lists are incomplete or do not fit', async () => {
     let hasRoom = true
-    const node = keeper({ limits: { memberEntries: 400, entries: 500 }, hasRoom: () => hasRoom })
+    const node = keeper({ limits: { memberEntries: 400, entries: 500 }, hasSpace: () => hasRoom })
     const stateAfter = async (name: string, count: number, maxPages?: number) => {
       node.offer(await listOf(peer(name), entries(count), NOW), NOW, maxPages)
       return node.catalog.stateOf(peer(name), NOW)

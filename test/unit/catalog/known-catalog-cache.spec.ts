@@ -7,13 +7,13 @@ import { MAX_PAGES } from '../../../src/wire/limits.ts'
 import type { TestCatalog } from './fixtures.ts'
 import { entries, headOver, peer, publishAll } from './fixtures.ts'
 import {
-  ANA_AGAIN,
+  ANA_UPDATED,
   announce,
   known,
   NEIGHBOUR,
   NOW,
-  offered,
   provider,
+  publishedProvider,
   pull,
   wantedOf
 } from './known-providers.ts'
@@ -22,7 +22,7 @@ describe('KnownCatalog', () => {
   describe('with a full cache', () => {
     it('does not pull a provider that is too large, and counts it as uncached', async () => {
       const { store, catalogue } = known({ maxProviderEntries: 50 })
-      const [ana, eve] = [await offered('ana', 51), await offered('eve', 50)]
+      const [ana, eve] = [await publishedProvider('ana', 51), await publishedProvider('eve', 50)]
       for (const { current } of [ana, eve]) catalogue.onHead(current as SignedHead, 1, NEIGHBOUR, NOW)
       assert.deepEqual(wantedOf(catalogue), [peer('eve')])
       for (const own of [ana, eve]) pull(catalogue, own)
@@ -33,7 +33,7 @@ describe('KnownCatalog', () => {
     it('pulls a provider only if it fits or is nearer than a cached one, and reconsiders when space is freed', async () => {
       const { catalogue } = known({ maxEntries: 100 })
       const receiveHead = async (name: string, count: number, hops: number) => {
-        const own = await offered(name, count)
+        const own = await publishedProvider(name, count)
         catalogue.onHead(own.current as SignedHead, hops, NEIGHBOUR, NOW)
         return own
       }
@@ -48,19 +48,19 @@ describe('KnownCatalog', () => {
 
     it('drops a provider whose delta does not fit, and reports the change', async () => {
       const { store, catalogue } = known({ maxBytes: 800 })
-      const ana = await offered('ana', 3)
+      const ana = await publishedProvider('ana', 3)
       catalogue.onHead(ana.current as SignedHead, 0, peer('ana'), NOW)
       pull(catalogue, ana)
       ana.change(entries(1, `${'a'.repeat(100)}/`.repeat(5)), [])
       const verdict = announce(catalogue, await publishAll(ana, NOW + 1))
-      assert.deepEqual(verdict, { ...ANA_AGAIN, changed: true, complete: false })
+      assert.deepEqual(verdict, { ...ANA_UPDATED, changed: true, complete: false })
       assert.equal(store.count(), 0)
     })
 
     it('evicts the farthest provider, and does not cache a new provider that is itself the farthest', async () => {
       const { store, catalogue } = known({ maxEntries: 800 })
       const add = async (name: string, hops: number) => {
-        const own = await offered(name, 190)
+        const own = await publishedProvider(name, 190)
         catalogue.onHead(own.current as PublishedHead['signed'], hops, peer(`teller of ${name}`), NOW)
         pull(catalogue, own)
       }
@@ -91,7 +91,7 @@ describe('KnownCatalog', () => {
       const kinds = Array.from({ length: 8 }, (_, i) => list(`empty ${i}`).kind)
       assert.equal(kinds.filter(kind => kind === 'pull').length > 0, true)
       assert.ok(catalogue.stats().partial >= 4)
-      const ana = await offered('ana', 900)
+      const ana = await publishedProvider('ana', 900)
       catalogue.onHead(ana.current as PublishedHead['signed'], 0, peer('ana'), NOW)
       pull(catalogue, ana)
       assert.equal(store.count(peer('ana')), 900)

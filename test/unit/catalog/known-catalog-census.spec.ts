@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict'
 import type { SignedHead } from '../../../src/wire/head.ts'
 import { entry, headOver, peer, publishAll } from './fixtures.ts'
-import { announce, known, NEIGHBOUR, NOW, offered, provider, pull } from './known-providers.ts'
+import { announce, known, NEIGHBOUR, NOW, provider, publishedProvider, pull } from './known-providers.ts'
 
 describe('KnownCatalog', () => {
   describe('census', () => {
     it('counts the files of a provider, excluding folders', async () => {
       const { catalogue } = known()
-      const ana = await offered('ana', 3)
+      const ana = await publishedProvider('ana', 3)
       ana.change([entry('ana', { mime: 'inode/directory' })], [])
       catalogue.onHead((await ana.publish(NOW + 1, 'partial')).signed, 2, NEIGHBOUR, NOW, true)
       assert.deepEqual(catalogue.census(), [
@@ -17,7 +17,7 @@ describe('KnownCatalog', () => {
           seq: NOW + 1,
           files: 3,
           listing: 'partial',
-          isReleased: false,
+          isLegacy: false,
           hops: 3,
           via: NEIGHBOUR,
           cacheStamp: undefined
@@ -30,7 +30,7 @@ describe('KnownCatalog', () => {
       const head = headOver('ana', ['00'.repeat(32)], NOW)
       catalogue.onHead({ head, envelope: Uint8Array.of(1) }, 0, peer('ana'), NOW)
       assert.deepEqual(
-        catalogue.census().map(({ isReleased, listing }) => [isReleased, listing]),
+        catalogue.census().map(({ isLegacy, listing }) => [isLegacy, listing]),
         [[true, 'whole']]
       )
     })
@@ -46,7 +46,7 @@ describe('KnownCatalog', () => {
 
     it('gives a provider a stamp only while it is fully cached, and a new stamp whenever its entries are replaced', async () => {
       const { catalogue } = known()
-      const ana = await offered('ana', 3)
+      const ana = await publishedProvider('ana', 3)
       const stamp = () => catalogue.census()[0]?.cacheStamp
       catalogue.onHead(ana.current as SignedHead, 0, peer('ana'), NOW)
       assert.equal(stamp(), undefined)

@@ -8,8 +8,8 @@ import {
   known,
   NEIGHBOUR,
   NOW,
-  offered,
   provider,
+  publishedProvider,
   pull,
   TTL_S,
   wantedOf
@@ -59,7 +59,7 @@ describe('KnownCatalog', () => {
       announce(catalogue, published)
       assert.deepEqual(wantedOf(catalogue), [])
       catalogue.onHead(published.signed, 1, NEIGHBOUR, NOW + 1)
-      assert.deepEqual([...catalogue.wanted()][0]?.tellers, [NEIGHBOUR])
+      assert.deepEqual([...catalogue.wanted()][0]?.senders, [NEIGHBOUR])
       const before = catalogue.notices(peer('bob'), version, NOW + 1)
       assert.deepEqual(before.heads, [])
       pull(catalogue, ana)
@@ -69,10 +69,10 @@ describe('KnownCatalog', () => {
 
     it('pulls from the forwarder of a delta that does not apply to the cached pages', async () => {
       const { catalogue } = known()
-      const ana = await offered('ana', 3)
+      const ana = await publishedProvider('ana', 3)
       ana.change([entry('late')], [])
       announce(catalogue, await publishAll(ana, NOW + 1), NOW + 1)
-      assert.deepEqual([...catalogue.wanted()][0]?.tellers, [NEIGHBOUR])
+      assert.deepEqual([...catalogue.wanted()][0]?.senders, [NEIGHBOUR])
     })
 
     it('sends a head that the topic forwarded only to neighbours outside the mesh, until the head changes', async () => {
@@ -107,7 +107,7 @@ describe('KnownCatalog', () => {
 
     it("sends a provider's distance once its pages are cached, even if the topic forwarded a newer head first", async () => {
       const { catalogue } = known()
-      const ana = await offered('ana', 3)
+      const ana = await publishedProvider('ana', 3)
       catalogue.onHead(ana.current as SignedHead, 0, peer('ana'), NOW)
       const { heads, version } = catalogue.notices(peer('bob'), 0, NOW, IN_MESH)
       assert.deepEqual(heads, [])
@@ -123,7 +123,7 @@ describe('KnownCatalog', () => {
 
     it("learns a provider's distance from a head that is older than the one from the topic", async () => {
       const { catalogue } = known()
-      const ana = await offered('ana', 3)
+      const ana = await publishedProvider('ana', 3)
       const first = ana.current as SignedHead
       ana.change([entry('late')], [])
       announce(catalogue, await publishAll(ana, NOW + 1))
@@ -136,7 +136,7 @@ describe('KnownCatalog', () => {
 
     it("sends a provider's distance to a neighbour that forwarded its head on the topic, which carries no distance", async () => {
       const { catalogue } = known()
-      const ana = await offered('ana', 3)
+      const ana = await publishedProvider('ana', 3)
       catalogue.onHead(ana.current as SignedHead, 0, peer('ana'), NOW)
       pull(catalogue, ana)
       ana.change([entry('late')], [])
@@ -180,7 +180,7 @@ describe('KnownCatalog', () => {
 
     it('go only to neighbours with the library protocol, and are resent once the pages are cached', async () => {
       const { catalogue } = known()
-      const ana = await offered('ana', 3)
+      const ana = await publishedProvider('ana', 3)
       const { envelope } = ana.current as SignedHead
       catalogue.onHead(ana.current as SignedHead, 1, NEIGHBOUR, NOW)
       assert.deepEqual(catalogue.notices(peer('old'), 0, NOW).heads, [])
@@ -194,12 +194,12 @@ describe('KnownCatalog', () => {
 
     it('are not pulled from their sender, which is notified once the pages are cached', async () => {
       const { catalogue } = known()
-      const ana = await offered('ana', 3)
+      const ana = await publishedProvider('ana', 3)
       catalogue.onHead(ana.current as SignedHead, 1, NEIGHBOUR, NOW, true)
       assert.deepEqual([wantedOf(catalogue), catalogue.stats().partial], [[], 1])
       assert.deepEqual(catalogue.notices(NEIGHBOUR, 0, NOW, WITH_LIBRARY).heads, [])
       catalogue.onHead(ana.current as SignedHead, 1, peer('cleo'), NOW)
-      assert.deepEqual([...catalogue.wanted()][0]?.tellers, [peer('cleo')])
+      assert.deepEqual([...catalogue.wanted()][0]?.senders, [peer('cleo')])
       pull(catalogue, ana)
       assert.equal(catalogue.notices(NEIGHBOUR, 0, NOW, WITH_LIBRARY).heads.length, 1)
     })
@@ -216,7 +216,7 @@ describe('KnownCatalog', () => {
 
     it('are forwarded beyond the hop limit', async () => {
       const { catalogue } = known()
-      const { envelope, head } = (await offered('ana', 3)).current as SignedHead
+      const { envelope, head } = (await publishedProvider('ana', 3)).current as SignedHead
       catalogue.onHead({ envelope, head }, MAX_HEAD_HOPS, NEIGHBOUR, NOW, true)
       assert.deepEqual(catalogue.notices(peer('bob'), 0, NOW, WITH_LIBRARY).heads, [
         { envelope, hops: MAX_HEAD_HOPS, noPages: true }
@@ -225,7 +225,7 @@ describe('KnownCatalog', () => {
 
     it('are sent for an evicted provider', async () => {
       const { catalogue } = known({ maxEntries: 5 })
-      const [far, near] = [await offered('far', 3), await offered('near', 3)]
+      const [far, near] = [await publishedProvider('far', 3), await publishedProvider('near', 3)]
       catalogue.onHead(far.current as SignedHead, 2, NEIGHBOUR, NOW)
       pull(catalogue, far)
       catalogue.onHead(near.current as SignedHead, 1, NEIGHBOUR, NOW)
@@ -243,7 +243,7 @@ describe('KnownCatalog', () => {
 
     it('are sent to a reconnected neighbour, even if it previously advertised the pages', async () => {
       const { catalogue } = known({ maxProviderEntries: 2 })
-      catalogue.onHead((await offered('ana', 3)).current as SignedHead, 1, peer('bob'), NOW)
+      catalogue.onHead((await publishedProvider('ana', 3)).current as SignedHead, 1, peer('bob'), NOW)
       assert.deepEqual(sentNicknames(catalogue), [])
       catalogue.onNeighbourLeft(peer('bob'))
       assert.deepEqual(sentNicknames(catalogue), ['ana'])
@@ -257,7 +257,13 @@ describe('KnownCatalog', () => {
         ['c', 9, 'liar'],
         ['d', 1, 'honest']
       ] as const)
-        catalogue.onHead((await offered(name, files)).current as SignedHead, 1, peer(sender), NOW, true)
+        catalogue.onHead(
+          (await publishedProvider(name, files)).current as SignedHead,
+          1,
+          peer(sender),
+          NOW,
+          true
+        )
       assert.deepEqual(sentNicknames(catalogue), ['b', 'c', 'd'])
       const { version } = catalogue
       catalogue.drop(peer('c'), NOW)
@@ -268,7 +274,7 @@ describe('KnownCatalog', () => {
       const { catalogue } = known({ maxUncachedHeads: 2 })
       const receiveHead = async (name: string, files: number, sender: string) =>
         catalogue.onHead(
-          (await offered(name, files)).current as SignedHead,
+          (await publishedProvider(name, files)).current as SignedHead,
           MAX_HEAD_HOPS,
           peer(sender),
           NOW,

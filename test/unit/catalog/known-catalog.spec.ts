@@ -4,14 +4,14 @@ import { decodeAnnouncement } from '../../../src/wire/announcement.ts'
 import { MAX_CLOCK_AHEAD_MS, MAX_HEAD_HOPS, MAX_HEAD_TTL_S } from '../../../src/wire/limits.ts'
 import { entries, entry, peer, publishAll } from './fixtures.ts'
 import {
-  ANA_AGAIN,
+  ANA_UPDATED,
   announce,
   DAY_MS,
   known,
   NEIGHBOUR,
   NOW,
-  offered,
   provider,
+  publishedProvider,
   pull,
   TTL_S
 } from './known-providers.ts'
@@ -19,12 +19,12 @@ import {
 describe('KnownCatalog', () => {
   it('wants the pages of a new head, and stores its entries once they arrive', async () => {
     const { store, catalogue } = known()
-    const ana = await offered('ana', 600)
+    const ana = await publishedProvider('ana', 600)
     const signed = ana.current as PublishedHead['signed']
     assert.equal(catalogue.onHead(signed, 0, peer('ana'), NOW).kind, 'learned')
     assert.deepEqual(
       [...catalogue.wanted()],
-      [{ provider: peer('ana'), seq: NOW, pages: undefined, tellers: [peer('ana')] }]
+      [{ provider: peer('ana'), seq: NOW, pages: undefined, senders: [peer('ana')] }]
     )
     assert.equal(catalogue.isComplete(), false)
     assert.ok(pull(catalogue, ana) > 1)
@@ -35,7 +35,7 @@ describe('KnownCatalog', () => {
 
   it('serves the pages of other providers byte for byte @slow', async () => {
     const { catalogue } = known()
-    const ana = await offered('ana', 600)
+    const ana = await publishedProvider('ana', 600)
     catalogue.onHead(ana.current as PublishedHead['signed'], 0, peer('ana'), NOW)
     assert.equal(catalogue.pageList(peer('ana')), undefined)
     pull(catalogue, ana)
@@ -48,19 +48,19 @@ describe('KnownCatalog', () => {
 
   it('applies a delta without pulling anything @slow', async () => {
     const { store, catalogue } = known()
-    const ana = await offered('ana', 600)
+    const ana = await publishedProvider('ana', 600)
     catalogue.onHead(ana.current as PublishedHead['signed'], 0, peer('ana'), NOW)
     pull(catalogue, ana)
     ana.change([entry('new')], entries(2, 'ana'))
     const verdict = announce(catalogue, await publishAll(ana, NOW + 1))
-    assert.deepEqual(verdict, { ...ANA_AGAIN, changed: true })
+    assert.deepEqual(verdict, { ...ANA_UPDATED, changed: true })
     assert.equal(store.count(peer('ana')), 599)
     assert.deepEqual(catalogue.pageList(peer('ana')), ana.pageList())
   })
 
   it('applies a delta whose head was pushed before it', async () => {
     const { store, catalogue } = known()
-    const ana = await offered('ana', 3)
+    const ana = await publishedProvider('ana', 3)
     catalogue.onHead(ana.current as PublishedHead['signed'], 0, peer('ana'), NOW)
     pull(catalogue, ana)
     ana.change([entry('new')], [])
@@ -68,13 +68,13 @@ describe('KnownCatalog', () => {
     catalogue.onHead(published.signed, 0, peer('ana'), NOW + 1)
     const verdict = announce(catalogue, published)
     const { provider } = published.signed.head
-    assert.deepEqual(verdict, { kind: 'known', provider, changed: true, complete: true, newTeller: true })
+    assert.deepEqual(verdict, { kind: 'known', provider, changed: true, complete: true, newSender: true })
     assert.equal(store.count(peer('ana')), 4)
   })
 
   it('pulls only the pages that differ when it missed a delta @slow', async () => {
     const { store, catalogue } = known()
-    const ana = await offered('ana', 2_000)
+    const ana = await publishedProvider('ana', 2_000)
     catalogue.onHead(ana.current as PublishedHead['signed'], 0, peer('ana'), NOW)
     pull(catalogue, ana)
     ana.change([entry('missed')], [])
@@ -90,7 +90,7 @@ describe('KnownCatalog', () => {
 
   it('rejects a delta whose resulting pages do not match the head', async () => {
     const { store, catalogue } = known()
-    const ana = await offered('ana', 3)
+    const ana = await publishedProvider('ana', 3)
     catalogue.onHead(ana.current as PublishedHead['signed'], 0, peer('ana'), NOW)
     pull(catalogue, ana)
     ana.change([entry('new')], [])
@@ -104,22 +104,22 @@ describe('KnownCatalog', () => {
 
   it('keeps everything on a refresh', async () => {
     const { catalogue } = known()
-    const ana = await offered('ana', 3)
+    const ana = await publishedProvider('ana', 3)
     catalogue.onHead(ana.current as PublishedHead['signed'], 0, peer('ana'), NOW)
     pull(catalogue, ana)
     const { signed } = await ana.publish(NOW + 1)
     const verdict = catalogue.onHead(signed, 0, peer('ana'), NOW + 1)
-    assert.deepEqual(verdict, { ...ANA_AGAIN, changed: false })
+    assert.deepEqual(verdict, { ...ANA_UPDATED, changed: false })
   })
 
   it('drops the entries on a goodbye, and refuses an older head even after the goodbye has expired', async () => {
     const { store, catalogue } = known()
-    const ana = await offered('ana', 3)
+    const ana = await publishedProvider('ana', 3)
     const old = ana.current as PublishedHead['signed']
     catalogue.onHead(old, 0, peer('ana'), NOW)
     pull(catalogue, ana)
     const verdict = announce(catalogue, await ana.goodbye(NOW + 1))
-    assert.deepEqual(verdict, { ...ANA_AGAIN, changed: true })
+    assert.deepEqual(verdict, { ...ANA_UPDATED, changed: true })
     assert.equal(store.count(), 0)
     assert.deepEqual(catalogue.onHead(old, 0, peer('ana'), NOW), { kind: 'refused', reason: 'old-seq' })
     catalogue.expire(NOW + 2 * TTL_S * 1_000)
@@ -129,7 +129,7 @@ describe('KnownCatalog', () => {
 
   it('forgets a provider whose head was not renewed in time', async () => {
     const { store, catalogue } = known()
-    const ana = await offered('ana', 3)
+    const ana = await publishedProvider('ana', 3)
     catalogue.onHead(ana.current as PublishedHead['signed'], 0, peer('ana'), NOW)
     pull(catalogue, ana)
     assert.deepEqual(catalogue.expire(NOW + TTL_S * 1_000 - 1), [])
@@ -139,7 +139,7 @@ describe('KnownCatalog', () => {
 
   it('does not expire providers early when the clock steps forward and back', async () => {
     const { store, catalogue } = known()
-    const ana = await offered('ana', 3)
+    const ana = await publishedProvider('ana', 3)
     catalogue.onHead(ana.current as PublishedHead['signed'], 0, peer('ana'), NOW)
     pull(catalogue, ana)
     const lifeMs = TTL_S * 1_000
@@ -156,14 +156,19 @@ describe('KnownCatalog', () => {
   it('confirms the local clock if a provider has recently created a head', async () => {
     const { catalogue } = known()
     assert.equal(catalogue.confirmsClock(NOW), false)
-    catalogue.onHead((await offered('ana', 3)).current as PublishedHead['signed'], 0, peer('ana'), NOW)
+    catalogue.onHead(
+      (await publishedProvider('ana', 3)).current as PublishedHead['signed'],
+      0,
+      peer('ana'),
+      NOW
+    )
     assert.equal(catalogue.confirmsClock(NOW + 1_000), true)
     assert.equal(catalogue.confirmsClock(NOW + MAX_HEAD_TTL_S * 1_000), false)
   })
 
   it('pulls all pages again after the store has lost them @slow', async () => {
     const { store, catalogue } = known()
-    const [ana, eve] = [await offered('ana', 600), await offered('eve', 0)]
+    const [ana, eve] = [await publishedProvider('ana', 600), await publishedProvider('eve', 0)]
     for (const own of [ana, eve]) {
       const signed = own.current as PublishedHead['signed']
       catalogue.onHead(signed, 0, signed.head.provider, NOW)
@@ -249,7 +254,7 @@ describe('KnownCatalog', () => {
 
     it('a page list that does not match the head, and unrequested pages', async () => {
       const { store, catalogue } = known()
-      const ana = await offered('ana', 3)
+      const ana = await publishedProvider('ana', 3)
       const [hash] = ana.pageList()?.hashes ?? []
       const page = ana.pageBytes(hash as string) as Uint8Array
       catalogue.onHead(ana.current as PublishedHead['signed'], 0, peer('ana'), NOW)

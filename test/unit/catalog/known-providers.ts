@@ -11,7 +11,7 @@ const SELF = peer('self')
 export const NEIGHBOUR = peer('neighbour')
 
 /** The verdict for a newer head of the known provider ana, with nothing to pull. */
-export const ANA_AGAIN = { kind: 'learned', provider: peer('ana'), complete: true, isNew: false }
+export const ANA_UPDATED = { kind: 'learned', provider: peer('ana'), complete: true, isNew: false }
 
 export function known(limits: KnownCatalogInit['limits'] = {}) {
   const store = new MemoryEntryStore()
@@ -33,7 +33,7 @@ export function pull(to: KnownCatalog, of: OwnCatalog): number {
 export const wantedOf = (catalogue: KnownCatalog): string[] =>
   Array.from(catalogue.wanted(), ({ provider }) => provider)
 
-export async function offered(name: string, count: number): Promise<TestCatalog> {
+export async function publishedProvider(name: string, count: number): Promise<TestCatalog> {
   const own = provider(name)
   own.change(entries(count, name), [])
   await publishAll(own, NOW)

@@ -27,7 +27,7 @@ function pagesBySpec(all: readonly Entry[], depth = 0): string[] {
 
 /** Builds a tree that reads its pages from a map, like a tree over another node's pages. */
 function overPages(pages: Map<string, readonly Entry[]>, hashes: string[]): PageTree | undefined {
-  return PageTree.over(
+  return PageTree.fromPages(
     hashes.map((hash): PageRef => {
       const entries = pages.get(hash) as readonly Entry[]
       return { hash, count: entries.length, bytes: 0, entries: () => entries }

@@ -23,7 +23,12 @@ describe('rank', () => {
       best: 'a/b red sea.txt',
       other: 'red/sea.txt'
     },
-    { name: 'words in query order before words in another order', text: 'red sea', best: 'red sea a b.txt', other: 'sea red.txt' },
+    {
+      name: 'words in query order before words in another order',
+      text: 'red sea',
+      best: 'red sea a b.txt',
+      other: 'sea red.txt'
+    },
     { name: 'a shorter name before a longer', text: 'sea', best: 'x/sea.txt', other: 'sea of red.txt' },
     {
       name: 'a shorter name first, even if its words split into more parts',
@@ -67,9 +72,24 @@ describe('rank', () => {
       best: 'z/Cure/07 Love Song.mp3',
       other: 'cure for a song of love.mp3'
     },
-    { name: 'the queried extension before other extensions', text: 'sea.mp3', best: 'z/sea.mp3', other: 'mp3/sea.jpg' },
-    { name: 'an exact name first, regardless of how its number is written', text: 'lab 3', best: 'z/Lab03.pdf', other: 'lab 3 notes.pdf' },
-    { name: 'the queried spelling before other spellings', text: 'lab 3', best: 'z/lab 3.pdf', other: 'Lab03.pdf' },
+    {
+      name: 'the queried extension before other extensions',
+      text: 'sea.mp3',
+      best: 'z/sea.mp3',
+      other: 'mp3/sea.jpg'
+    },
+    {
+      name: 'an exact name first, regardless of how its number is written',
+      text: 'lab 3',
+      best: 'z/Lab03.pdf',
+      other: 'lab 3 notes.pdf'
+    },
+    {
+      name: 'the queried spelling before other spellings',
+      text: 'lab 3',
+      best: 'z/lab 3.pdf',
+      other: 'Lab03.pdf'
+    },
     {
       name: 'an exact name first, treating "&" as "and"',
       text: 'salt and pepper',

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
-import { matches, nearEntries, parseQuery, suggestionsFrom } from '../../../src/catalog/index.ts'
+import { matches, parseQuery, similarEntries, suggestionsFrom } from '../../../src/catalog/index.ts'
 import { editDistance, variantsOf } from '../../../src/catalog/spelling.ts'
 import { MemoryEntryStore } from '../../support/memory-entry-store.ts'
 import { entries, entry } from './fixtures.ts'
@@ -22,7 +22,7 @@ describe('Suggestions', () => {
   store.putPage('ana', 'page', LIBRARY)
   const suggested = (text: string) => {
     const query = parseQuery(text, 0)
-    return suggestionsFrom(query, nearEntries(store, query, {}, 0), 0)
+    return suggestionsFrom(query, similarEntries(store, query, {}, 0), 0)
   }
 
   const cases: Record<string, string[]> = {

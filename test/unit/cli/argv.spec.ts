@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { Command } from 'commander'
 import { addSearchCommands } from '../../../src/cli/commands/search.ts'
-import { asksForJson, normaliseArgv, queryText } from '../../../src/cli/input/argv.ts'
+import { hasJsonFlag, normaliseArgv, queryText } from '../../../src/cli/input/argv.ts'
 
 describe('normaliseArgv', () => {
   const cases: [name: string, given: string, expected: string][] = [
@@ -60,9 +60,9 @@ describe('queryText', () => {
   }
 })
 
-describe('asksForJson', () => {
+describe('hasJsonFlag', () => {
   it('detects --json only before the -- separator', () => {
-    assert.ok(asksForJson(['serch', '--json']))
-    assert.ok(!asksForJson(['search', '--', '--json']))
+    assert.ok(hasJsonFlag(['serch', '--json']))
+    assert.ok(!hasJsonFlag(['search', '--', '--json']))
   })
 })

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { existsSync, readFileSync } from 'node:fs'
 import { parse } from 'yaml'
 import { run } from '../../../src/cli/main.ts'
-import { aWorld } from '../../support/cli-world.ts'
+import { aProcessContext } from '../../support/cli-context.ts'
 
 interface Compose {
   services: Record<string, { command: string; volumes: string[]; build?: string }>
@@ -17,7 +17,7 @@ describe('compose.yaml', () => {
     for (const { command } of Object.values(services)) {
       const [start, ...flags] = command.split(' ')
       assert.equal(start, 'start')
-      const context = aWorld()
+      const context = aProcessContext()
       assert.equal(await run(['--json', 'config', 'show', ...flags], context), 0, context.printed.err)
       const { settings } = JSON.parse(context.printed.out) as {
         settings: { name: string; value: string[] }[]

@@ -3,7 +3,7 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { run } from '../../../src/cli/main.ts'
-import { aWorld } from '../../support/cli-world.ts'
+import { aProcessContext } from '../../support/cli-context.ts'
 
 interface Row {
   name: string
@@ -23,7 +23,7 @@ describe('a config file', () => {
   const show = async (name: string, text: string, flags: string[] = [], env = {}) => {
     const path = join(folder, name)
     await writeFile(path, text)
-    const context = aWorld({ env, platform: process.platform })
+    const context = aProcessContext({ env, platform: process.platform })
     const code = await run(['--config', path, '--json', 'config', 'show', ...flags], context)
     if (code !== 0) return { code, message: JSON.parse(context.printed.err).message, row: () => undefined }
     const { settings } = JSON.parse(context.printed.out) as { settings: Row[] }
@@ -194,7 +194,7 @@ describe('a config file', () => {
   }
 
   it('must exist', async () => {
-    const context = aWorld()
+    const context = aProcessContext()
     assert.equal(await run(['--config', join(folder, 'none.yaml'), 'status'], context), 2)
     assert.match(context.printed.err, /none.yaml cannot be read/)
   })

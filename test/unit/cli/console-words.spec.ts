@@ -187,7 +187,7 @@ describe('completion in the console', () => {
     ])
       await writeFile(join(folder, name), '')
     known = {
-      typist: { cwd: folder, home: folder, platform: 'linux' },
+      pathContext: { cwd: folder, home: folder, platform: 'linux' },
       rows: [1, 2, 10],
       names: async () => ['nodes', 'rain', 'ra\x1b']
     }

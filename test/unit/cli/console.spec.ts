@@ -6,8 +6,8 @@ import { run } from '../../../src/cli/main.ts'
 import type { ProcessContext } from '../../../src/cli/process-context.ts'
 import { eventually } from '../../../src/testnet/eventually.ts'
 import { aDownload, aHit, anAnswer, aPeer, PEER } from '../../support/api-samples.ts'
+import { aProcessContext } from '../../support/cli-context.ts'
 import { type CliNode, startCliNode } from '../../support/cli-node.ts'
-import { aWorld } from '../../support/cli-world.ts'
 import type { FakeNode } from '../../support/fake-node.ts'
 
 describe('p2pnode console', () => {
@@ -24,7 +24,7 @@ describe('p2pnode console', () => {
 
   const runPiped = async (lines: string[], args: string[] = [], given: Partial<ProcessContext> = {}) => {
     const stdin = Readable.from(lines.map(line => `${line}\n`))
-    const world = aWorld({ stdin, home: data, ...given })
+    const world = aProcessContext({ stdin, home: data, ...given })
     const code = await run(['console', '--data', data, ...args], world)
     return { code, ...world.printed }
   }
@@ -33,7 +33,7 @@ describe('p2pnode console', () => {
   const startInteractive = (given: Partial<ProcessContext> = {}) => {
     const keys = new PassThrough()
     const stdin = Object.assign(keys, { isTTY: true })
-    const world = aWorld({ stdin, env: { TERM: 'dumb' }, home: data, ...given })
+    const world = aProcessContext({ stdin, env: { TERM: 'dumb' }, home: data, ...given })
     const ended = run(['console', '--data', data], world)
     const says = (pattern: RegExp) =>
       eventually(() => assert.match(world.printed.out + world.printed.err, pattern))
@@ -54,7 +54,7 @@ describe('p2pnode console', () => {
     const added = 'NAME   VALUE\nvalue     12\nvalue   -3.5\n'
     assert.equal(out, `${added}8.5\n8.5\n${added}`)
     assert.match(err, /> 3 nodes in 20 ms\n3 nodes in 20 ms\n$/)
-    assert.deepEqual(node.asked, [
+    assert.deepEqual(node.calls, [
       ['addValues', ['12', '-3.5']],
       ['aggregate', { op: 'sum' }],
       ['aggregate', { op: 'count', name: 'nodes' }]
@@ -73,17 +73,17 @@ describe('p2pnode console', () => {
     assert.equal(out, 'NOMBRE  VALOR\nlluvia     12\n8.5\n')
     assert.match(err, /Conectado a ana~\w{4}, que tiene 1 par\./)
     assert.match(err, /3 nodos en 20 ms\nNo existe la orden "xyz"/)
-    assert.deepEqual(node.held, [{ name: 'lluvia', value: '12' }])
+    assert.deepEqual(node.namedValues, [{ name: 'lluvia', value: '12' }])
   })
 
   it('prompts for a missing argument, and cancels the command on an empty answer', async () => {
     const { err } = await runPiped(['1', '7', 'share', '', 'get', '2'])
     assert.match(err, /> Cancelled\.\n/)
     assert.deepEqual(
-      node.asked.map(([what]) => what),
+      node.calls.map(([what]) => what),
       ['addValues', 'get']
     )
-    assert.deepEqual(node.asked.at(-1), ['get', { target: '2' }])
+    assert.deepEqual(node.calls.at(-1), ['get', { target: '2' }])
   })
 
   it("prints errors in the user's language", async () => {
@@ -100,18 +100,18 @@ describe('p2pnode console', () => {
 
   it('shares a path that contains spaces or starts with ~, and waits until it is hashed', async () => {
     node.scan = async id => {
-      node.asked.push(['scan', id])
-      for (const share of node.offered) Object.assign(share, { pending: 0, hashed: 1, state: 'ready' })
-      return node.offered
+      node.calls.push(['scan', id])
+      for (const share of node.shareList) Object.assign(share, { pending: 0, hashed: 1, state: 'ready' })
+      return node.shareList
     }
     const { out, err } = await runPiped(['share ~/my files', 'share relative', 'share missing'])
     assert.match(out, /12 B +ready +all +.*[/\\]my files\n.*\n.* ready +all +(\w:)?[/\\]here[/\\]relative\n$/)
     assert.ok(err.endsWith(`p2pnode: ${resolve('/here/missing')} does not exist\n`), err)
     assert.deepEqual(
-      node.offered.map(({ path }) => path),
+      node.shareList.map(({ path }) => path),
       [join(data, 'my files'), resolve('/here/relative')]
     )
-    assert.deepEqual(node.asked[1], ['scan', 's1'])
+    assert.deepEqual(node.calls[1], ['scan', 's1'])
   })
 
   it('lists the failed links of an incomplete aggregate', async () => {
@@ -141,7 +141,7 @@ describe('p2pnode console', () => {
     terminal.type('share ~ --yes\nquit\n')
     assert.equal(await terminal.ended, 0)
     assert.deepEqual(
-      node.offered.map(({ path }) => path),
+      node.shareList.map(({ path }) => path),
       [data]
     )
   })
@@ -175,7 +175,7 @@ describe('p2pnode console', () => {
       aDownload({ name: evil, path: evil }),
       aDownload({ name: evil, error: evil, state: 'failed' })
     ]
-    node.held = [{ name: evil, value: '1' }]
+    node.namedValues = [{ name: evil, value: '1' }]
     node.aggregate = async ({ op }) => anAnswer({ op, name: evil })
     node.get = async function* () {
       const download = aDownload({ name: evil, path: evil })
@@ -202,7 +202,7 @@ describe('p2pnode console', () => {
 
   it('shows the menu on a dumb terminal, without control characters', async () => {
     const terminal = startInteractive({
-      stdout: Object.assign(aWorld().stdout, { isTTY: true, columns: 80 })
+      stdout: Object.assign(aProcessContext().stdout, { isTTY: true, columns: 80 })
     })
     await terminal.says(/p2pnode> $/)
     terminal.type('status\n')
@@ -216,7 +216,7 @@ describe('p2pnode console', () => {
 
   it('fits each hit on one line of a narrow terminal', async () => {
     node.hits = [aHit({ name: 'a.txt', path: `${'deep/'.repeat(30)}a.txt` })]
-    const screen = aWorld()
+    const screen = aProcessContext()
     const terminal = startInteractive({ stdout: Object.assign(screen.stdout, { isTTY: true, columns: 60 }) })
     await terminal.says(/p2pnode> $/)
     terminal.type('search a\nquit\n')
@@ -232,7 +232,7 @@ describe('p2pnode console', () => {
     await terminal.says(/p2pnode> downloads\np2pnode> $/)
     terminal.type('sum \t\n')
     await terminal.says(/nodes {2}files {2}bytes\np2pnode> $/)
-    assert.deepEqual(node.asked, [])
+    assert.deepEqual(node.calls, [])
     terminal.close()
     assert.equal(await terminal.ended, 0)
   })
@@ -287,7 +287,7 @@ describe('p2pnode console', () => {
     const terminal = startInteractive({ stdout, env: { TERM: 'xterm' } })
     await terminal.says(/"quit" to exit/)
     terminal.type('search a\r')
-    await eventually(() => assert.equal(node.asked.length, 1))
+    await eventually(() => assert.equal(node.calls.length, 1))
     terminal.type('\x03')
     assert.equal(await terminal.ended, 130)
     await eventually(() => assert.equal(node.aborted, 1))

@@ -45,7 +45,7 @@ describe('the teaching commands', () => {
     for (const [text, numbers] of cases) {
       await writeFile(path, text)
       assert.equal((await cli.command(`value add --file ${path}`)).code, 0, text)
-      assert.deepEqual(cli.node.asked.at(-1), ['addValues', numbers])
+      assert.deepEqual(cli.node.calls.at(-1), ['addValues', numbers])
     }
     const refused = {
       abc: /"abc" is not a number/,
@@ -75,6 +75,6 @@ describe('the teaching commands', () => {
     const path = join(folder, 'numbers.txt')
     await writeFile(path, '1234567890\n'.repeat(10_000))
     assert.equal((await cli.command(`value add --file ${path}`)).code, 0)
-    assert.equal(cli.node.held.filter(({ value }) => value === '1234567890').length, 10_000)
+    assert.equal(cli.node.namedValues.filter(({ value }) => value === '1234567890').length, 10_000)
   })
 })

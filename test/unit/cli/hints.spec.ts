@@ -3,13 +3,13 @@ import { resolve } from 'node:path'
 import { commandFor, PROGRAM, withInvocation } from '../../../src/cli/invocation.ts'
 import { Output } from '../../../src/cli/output.ts'
 import { buildProgram } from '../../../src/cli/program.ts'
-import { aWorld } from '../../support/cli-world.ts'
+import { aProcessContext } from '../../support/cli-context.ts'
 
 const cwd = resolve(PROGRAM, '../..')
 
 describe('suggested commands', () => {
   it('include the program path and the data folder, except in a pipe', () => {
-    const context = aWorld({ cwd }, true)
+    const context = aProcessContext({ cwd }, true)
     const out = new Output(context, { json: false, quiet: false, verbose: false, dataFolder: '/a b' })
     const [text, pasteable] = ['see: p2pnode shares\n', "see: bin/p2pnode --data '/a b' shares\n"]
     out.note(text.trim())
@@ -20,7 +20,7 @@ describe('suggested commands', () => {
   })
 
   it('are rewritten for every command, and in a list of commands', () => {
-    const context = aWorld({ cwd })
+    const context = aProcessContext({ cwd })
     const { commands } = buildProgram(context, () => async () => undefined)
     for (const text of [
       ...commands.map(command => `see: p2pnode ${command.name()}`),
@@ -32,7 +32,7 @@ describe('suggested commands', () => {
   })
 
   it('are not confused with file names', () => {
-    const context = aWorld({ cwd })
+    const context = aProcessContext({ cwd })
     for (const name of [
       'a, p2pnode notes',
       'a, p2pnode shares',
@@ -47,7 +47,7 @@ describe('suggested commands', () => {
   })
 
   it('leave the names in a result unchanged, even if one reads like a suggestion', () => {
-    const context = aWorld({ cwd }, true)
+    const context = aProcessContext({ cwd }, true)
     Object.assign(context.stdout, { isTTY: true })
     const name = 'Lesson 2: p2pnode share'
     const out = new Output(context, { json: false, quiet: false, verbose: false })
@@ -56,7 +56,7 @@ describe('suggested commands', () => {
   })
 
   it('stay unchanged if they are meant for another user, or are already complete', () => {
-    const context = aWorld({ cwd })
+    const context = aProcessContext({ cwd })
     for (const text of [
       'they run: p2pnode group join LINK',
       'ask the founder to run p2pnode group internet on',

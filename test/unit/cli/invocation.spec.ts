@@ -3,7 +3,7 @@ import { mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { commandFor, invocation, PROGRAM } from '../../../src/cli/invocation.ts'
-import { aWorld } from '../../support/cli-world.ts'
+import { aProcessContext } from '../../support/cli-context.ts'
 import { requires } from '../../support/platform.ts'
 
 describe('invocation', () => {
@@ -57,13 +57,13 @@ describe('invocation', () => {
 
   it('uses docker exec for a node in a container', () => {
     const env = { P2PNODE_IMAGE: 'p2pnode', P2PNODE_DATA: '/data', HOSTNAME: '4f1c' }
-    const context = aWorld({ env, cwd: '/app' })
+    const context = aProcessContext({ env, cwd: '/app' })
     assert.equal(commandFor(context, '/data', 'stop'), 'docker exec 4f1c bin/p2pnode stop')
   })
 
   it('includes --data unless the data folder is the default', function () {
     requires(this, 'POSIX paths')
-    const context = aWorld({ cwd: join(PROGRAM, '../..') })
+    const context = aProcessContext({ cwd: join(PROGRAM, '../..') })
     assert.equal(commandFor(context, '/home/ana/.local/share/p2pnode', 'stop'), 'bin/p2pnode stop')
     assert.equal(commandFor(context, '/my data', 'stop'), "bin/p2pnode stop --data '/my data'")
   })

@@ -12,7 +12,7 @@ import { desktopEntry, menuPath } from '../../../src/cli/service/menu-entry.ts'
 import { isDisabled, runCommand } from '../../../src/cli/service/run-key.ts'
 import { checkStableProgramPath, stableNodePath } from '../../../src/cli/service/stable-paths.ts'
 import { openClient } from '../../../src/client/client.ts'
-import { aWorld } from '../../support/cli-world.ts'
+import { aProcessContext } from '../../support/cli-context.ts'
 import { requires } from '../../support/platform.ts'
 import { parsedPlist } from '../../support/plist.ts'
 
@@ -43,7 +43,11 @@ describe('the LaunchAgent', function () {
     env = {},
     platform: NodeJS.Platform = 'darwin'
   ) => {
-    const world = aWorld({ platform, home, env: { ...env, HOME: home, PATH: `${home}:/usr/bin:/bin` } })
+    const world = aProcessContext({
+      platform,
+      home,
+      env: { ...env, HOME: home, PATH: `${home}:/usr/bin:/bin` }
+    })
     const { signal } = world
     return {
       world,
@@ -174,7 +178,7 @@ describe('the LaunchAgent', function () {
       assert.equal((await stat(path)).mode & 0o777, 0o600)
       assert.deepEqual(await manager.variables(), {
         ...PROXY,
-        NODE_EXTRA_CA_CERTS: join(aWorld().cwd, 'ca.pem')
+        NODE_EXTRA_CA_CERTS: join(aProcessContext().cwd, 'ca.pem')
       })
       if (platform === 'linux') {
         const unit = await readFile(manager.location, 'utf8')

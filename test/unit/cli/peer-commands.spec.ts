@@ -68,12 +68,12 @@ describe('commands for peers and the node', () => {
     const { code, err } = await cli.command('search summer --svg=')
     assert.equal(code, 2)
     assert.match(err, /--svg must be a path, got ""/)
-    assert.ok(!cli.node.asked.some(([what]) => what === 'search'))
+    assert.ok(!cli.node.calls.some(([what]) => what === 'search'))
   })
 
   it('connect adds the default port to a host, and shows an example for an invalid address', async () => {
     await cli.command('connect 192.168.1.20')
-    assert.deepEqual(cli.node.asked.at(-1), ['connect', '/ip4/192.168.1.20/tcp/4801'])
+    assert.deepEqual(cli.node.calls.at(-1), ['connect', '/ip4/192.168.1.20/tcp/4801'])
     const { code, err } = await cli.command('connect bob')
     assert.equal(code, 2)
     assert.match(err, /got "bob"; for example: 192\.168\.1\.5:4801\n$/)

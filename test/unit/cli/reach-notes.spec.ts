@@ -8,7 +8,12 @@ const LAN = `/ip4/192.168.1.20/tcp/4801/p2p/${PEER}`
 
 describe('the reachability warning of the link command', () => {
   const cases: Array<[what: string, reach: Partial<Status['reach']>, addresses: string[], note: RegExp]> = [
-    ['reports a LAN-only link and suggests the next step', { advice: 'x' }, [LAN], /only nodes on this LAN.*send --internet/],
+    [
+      'reports a LAN-only link and suggests the next step',
+      { advice: 'x' },
+      [LAN],
+      /only nodes on this LAN.*send --internet/
+    ],
     [
       'reports a link that works only on this machine',
       { advice: 'x' },
@@ -22,7 +27,12 @@ describe('the reachability warning of the link command', () => {
       [LAN],
       /only nodes on this LAN/
     ],
-    ['is printed if the link omits the relay address', { by: 'relay', unreachedBootstrap }, [LAN], /only LAN addresses/],
+    [
+      'is printed if the link omits the relay address',
+      { by: 'relay', unreachedBootstrap },
+      [LAN],
+      /only LAN addresses/
+    ],
     [
       'is omitted for a node with a public address',
       { by: 'address', unreachedBootstrap },

@@ -5,7 +5,7 @@ import { PROGRAM } from '../../../src/cli/invocation.ts'
 import { readyText } from '../../../src/cli/render/ready-text.ts'
 import type { Share } from '../../../src/node/api/api.ts'
 import { PEER } from '../../support/api-samples.ts'
-import { aWorld } from '../../support/cli-world.ts'
+import { aProcessContext } from '../../support/cli-context.ts'
 
 const DATA = resolve('/home/ana/.local/share/p2pnode')
 const DOWNLOADS = resolve('/home/ana/Downloads/p2pnode')
@@ -26,7 +26,7 @@ function row(
   name: string,
   { addresses = [LAN], paths = [], env = {}, log, isTTY = true }: Given = {}
 ): string[] {
-  const context = aWorld({ env, cwd: join(PROGRAM, '../..') })
+  const context = aProcessContext({ env, cwd: join(PROGRAM, '../..') })
   context.stdout.isTTY = isTTY
   const ready = { peerId: PEER, nickname: 'ana', addresses, api: 'http://127.0.0.1:4800', data: DATA }
   const shares = paths.map(path => ({ path }) as Share)
@@ -92,7 +92,11 @@ describe('the output of start', () => {
       { addresses: [`/ip6/fd00::1/tcp/4801/p2p/${PEER}`] },
       [`bin/p2pnode --bootstrap /ip6/fd00::1/tcp/4801/p2p/${PEER}`, LAN_ONLY]
     ],
-    ['unavailable without a listen address', { addresses: [] }, ['unavailable: the node is not listening on any address']],
+    [
+      'unavailable without a listen address',
+      { addresses: [] },
+      ['unavailable: the node is not listening on any address']
+    ],
     [
       'Docker commands for a node in a container',
       { addresses: ['/ip4/172.17.0.2/tcp/4801/p2p/x'], env: { P2PNODE_IMAGE: 'p2pnode' } },

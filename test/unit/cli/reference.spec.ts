@@ -7,10 +7,10 @@ import { buildProgram } from '../../../src/cli/program.ts'
 import { commandTreeOf } from '../../../src/cli/reference/command-tree.ts'
 import { manualPage } from '../../../src/cli/reference/manual.ts'
 import { referencePages } from '../../../src/cli/reference/pages.ts'
-import { aWorld } from '../../support/cli-world.ts'
+import { aProcessContext } from '../../support/cli-context.ts'
 
 async function script(shell: string): Promise<string> {
-  const context = aWorld()
+  const context = aProcessContext()
   assert.equal(await run(['completion', shell], context), 0)
   return context.printed.out
 }
@@ -61,7 +61,7 @@ describe('completion', () => {
   }
 
   it('lists the supported shells when given an unknown shell', async () => {
-    const context = aWorld()
+    const context = aProcessContext()
     assert.equal(await run(['completion', 'tcsh'], context), 2)
     assert.match(context.printed.err, /bash, zsh, fish, powershell/)
   })
@@ -69,9 +69,9 @@ describe('completion', () => {
 
 describe('the manual page', () => {
   it('covers every command, and passes mandoc -Tlint', function () {
-    const program = buildProgram(aWorld(), () => async () => undefined)
+    const program = buildProgram(aProcessContext(), () => async () => undefined)
     const page = manualPage(commandTreeOf(program), '1.2.3', '2026-01-31')
-    for (const { names } of commandTreeOf(program).words)
+    for (const { names } of commandTreeOf(program).subcommands)
       assert.ok(page.replaceAll('\\-', '-').includes(`p2pnode ${names[0]}`), names[0])
     const { error, stdout } = spawnSync('mandoc', ['-Tlint', '-W', 'warning'], {
       input: page,
@@ -90,7 +90,7 @@ describe('the generated reference pages', () => {
     referencePages(commandTreeOf(buildProgram(context, () => async () => undefined)))
 
   it('are up to date', () => {
-    for (const [path, text] of Object.entries(pagesIn(aWorld()))) {
+    for (const [path, text] of Object.entries(pagesIn(aProcessContext()))) {
       const file = new URL(`../../../${path}`, import.meta.url)
       const committed = existsSync(file) ? readFileSync(file, 'utf8') : ''
       assert.equal(committed, text, `${path} is out of date; run: npm run docs`)
@@ -99,12 +99,12 @@ describe('the generated reference pages', () => {
 
   it('do not depend on the platform, home folder, environment or terminal width', () => {
     const other: ProcessContext = {
-      ...aWorld(),
+      ...aProcessContext(),
       platform: 'win32',
       home: 'C:\\Users\\ana',
       env: { P2PNODE_LANG: 'es', P2PNODE_NAME: 'ana' },
       stdout: { write: () => true, isTTY: true, columns: 40 }
     }
-    assert.deepEqual(pagesIn(other), pagesIn(aWorld()))
+    assert.deepEqual(pagesIn(other), pagesIn(aProcessContext()))
   })
 })

@@ -32,7 +32,7 @@ describe('put, replicas and leave', () => {
 
   it('replicas lists all files, or the holders of a given file', async () => {
     assert.match((await cli.command('replicas')).err, /p2pnode put PATH/)
-    cli.node.replicas.kept = [
+    cli.node.replicas.stored = [
       aReplica({ state: 'short', wanted: 3 }),
       aReplica({ cid: 'other', isOwn: false })
     ]
@@ -44,17 +44,17 @@ describe('put, replicas and leave', () => {
   })
 
   it('replicas --drop removes the given replicas, and exits with 2 if none match', async () => {
-    cli.node.replicas.kept = [aReplica({ isOwn: false })]
+    cli.node.replicas.stored = [aReplica({ isOwn: false })]
     const dropped = await cli.command('replicas --drop all')
     assert.deepEqual([dropped.code, dropped.out], [0, 'dropped 1 file, 12 B\n'])
     assert.equal((await cli.command('replicas --drop none')).code, 2)
   })
 
   it('leave refuses to stop a node whose files have no replica elsewhere, and suggests --now', async () => {
-    cli.node.replicas.kept = [aReplica({ state: 'short', copies: 0 })]
+    cli.node.replicas.stored = [aReplica({ state: 'short', copies: 0 })]
     const kept = await cli.command('leave')
     assert.equal(kept.code, 9)
     assert.match(kept.err, /no other node has confirmed a copy of a\.txt.*--pledge.*\n.*leave --now/)
-    assert.ok(!cli.node.asked.some(([method]) => method === 'leave'))
+    assert.ok(!cli.node.calls.some(([method]) => method === 'leave'))
   })
 })

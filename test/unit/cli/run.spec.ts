@@ -5,8 +5,8 @@ import { writeApiFile } from '../../../src/adapters/http/index.ts'
 import { run } from '../../../src/cli/main.ts'
 import type { AskOptions } from '../../../src/node/api/api.ts'
 import { aDownload, anEntry, CID, PEER } from '../../support/api-samples.ts'
+import { aProcessContext } from '../../support/cli-context.ts'
 import { type CliNode, startCliNode } from '../../support/cli-node.ts'
-import { aWorld } from '../../support/cli-world.ts'
 import type { FakeNode } from '../../support/fake-node.ts'
 import { IS_WINDOWS } from '../../support/platform.ts'
 
@@ -108,12 +108,12 @@ describe('the CLI', () => {
       sequential: true,
       timeoutMs: 60_000
     }
-    assert.deepEqual(node.asked, [['get', asked]])
+    assert.deepEqual(node.calls, [['get', asked]])
   })
 
   it('get accepts a row number from the last search', async () => {
     await command('get 3 --json')
-    assert.deepEqual(node.asked, [['get', { target: '3' }]])
+    assert.deepEqual(node.calls, [['get', { target: '3' }]])
   })
 
   const failures: [line: string, code: number, fault: string][] = [
@@ -162,7 +162,7 @@ describe('the CLI', () => {
   ]
   for (const [line, message, help] of usageErrors) {
     it(`${line} prints the error and the relevant help command`, async () => {
-      const context = aWorld()
+      const context = aProcessContext()
       assert.equal(await run(line.split(' '), context), 2)
       assert.equal(context.printed.err, `p2pnode: ${message}\nhelp: ${help}\n`)
     })
@@ -202,7 +202,7 @@ describe('the CLI', () => {
   it('unshare accepts an id or a relative path', async () => {
     await command('share music')
     await command('unshare music')
-    assert.deepEqual(node.asked.at(-1), ['unshare', resolve('/here/music')])
+    assert.deepEqual(node.calls.at(-1), ['unshare', resolve('/here/music')])
     await command('share music')
     assert.equal((await command('unshare s1 --json')).objects()[0].id, 's1')
     assert.equal((await command('unshare s1')).code, 2)
@@ -293,7 +293,7 @@ describe('the CLI', () => {
   })
 
   it('events prints events until the node ends the stream', async () => {
-    node.happened = [{ type: 'neighbour:left', peerId: PEER, nickname: 'bob' }]
+    node.eventLog = [{ type: 'neighbour:left', peerId: PEER, nickname: 'bob' }]
     const { objects } = await command('events --json')
     assert.deepEqual(objects(), [
       { type: 'neighbour:left', peerId: PEER, nickname: 'bob', at: 1_000 },

@@ -31,7 +31,7 @@ describe('the command', () => {
       objects().map(({ type }) => type),
       ['hit', 'done']
     )
-    assert.deepEqual(node.asked, [['search', { text: 'foo -bar "exact phrase"', limit: 3 }]])
+    assert.deepEqual(node.calls, [['search', { text: 'foo -bar "exact phrase"', limit: 3 }]])
   })
 
   it('search prints done and exits with 3 if nothing is found', async () => {
@@ -70,7 +70,7 @@ describe('the command', () => {
 
   it('search --explain --trace prints the peers per hop and the dropped hits and queries', async () => {
     const costs = { messages: 131, bytes: 4_096, hits: 0, elapsedMs: 40, nodes: 3, duplicates: 1 }
-    node.asking = [
+    node.networkStages = [
       {
         ...costs,
         stage: 'flood',
@@ -86,9 +86,9 @@ describe('the command', () => {
     assert.match(out, /^flood +peers by hop: 1: 1, 2: 2, hop unknown: 1$/m)
     assert.match(out, /^flood +hits dropped: 2 \(unasked-hits 2\)$/m)
     assert.match(out, /^flood +copies dropped: 1 \(no-report 1\), and possibly more at later hops$/m)
-    assert.deepEqual(node.asked, [['search', { text: 'a', trace: true, folders: true }]])
+    assert.deepEqual(node.calls, [['search', { text: 'a', trace: true, folders: true }]])
     const { objects } = await command('search a --json')
-    assert.deepEqual(objects().at(-1)?.stages.at(-1), node.asking[0])
+    assert.deepEqual(objects().at(-1)?.stages.at(-1), node.networkStages[0])
   })
 
   it('search warns about undecodable characters in the query', async () => {
@@ -101,14 +101,14 @@ describe('the command', () => {
 
   it('search warns that most nodes match whole words only, for a prefix query or an empty result', async () => {
     const note = /^most nodes in this network match whole words only: type the complete words$/m
-    node.said = { wholeWordsOnly: true }
+    node.doneOverrides = { wholeWordsOnly: true }
     assert.match((await command('search holid* -sea')).err, note)
     assert.doesNotMatch((await command('search holiday ext:*.jpg')).err, note)
     const { objects } = await command('search holid* --json')
     assert.equal(objects().at(-1)?.wholeWordsOnly, true)
     node.hits = []
     assert.match((await command('search holiday')).err, note)
-    node.said = {}
+    node.doneOverrides = {}
     assert.doesNotMatch((await command('search holid*')).err, note)
   })
 
@@ -116,7 +116,7 @@ describe('the command', () => {
     const lastLine = async (line: string) => (await command(line)).err.trimEnd().split('\n').at(-1)
     assert.equal(await lastLine('search img'), 'searched all 1,204,511 files on 23 nodes')
     const peers = ['ben', 'eve', 'joe', 'kim'].map(nickname => ({ peerId: `12D3${nickname}1`, nickname }))
-    node.said = {
+    node.doneOverrides = {
       coverage: { providers: 23, covered: 11, files: 61_000, filesCovered: 1_000 },
       gaps: [{ reason: 'unreachable', count: 12, peers }]
     }
@@ -125,7 +125,7 @@ describe('the command', () => {
       'searched 1,000 of 61,000 files; ben~ben1, eve~eve1, joe~joe1 and 9 more could not be reached: retry later, or add --wide'
     )
     assert.equal((await command('search img')).code, 0)
-    node.said = { gaps: [{ reason: 'more', count: 1, peers }], next: 'token' }
+    node.doneOverrides = { gaps: [{ reason: 'more', count: 1, peers }], next: 'token' }
     assert.equal(
       await lastLine('search img'),
       'there may be more matches: run p2pnode search --more, or repeat the search with --all'
@@ -133,16 +133,16 @@ describe('the command', () => {
   })
 
   it('search reports when it covered only restricted files, or a peer without files', async () => {
-    node.said = { coverage: { providers: 1, covered: 1, files: 0, filesCovered: 0 } }
+    node.doneOverrides = { coverage: { providers: 1, covered: 1, files: 0, filesCovered: 0 } }
     assert.match((await command('search img')).err, /searched all files that are shared with you\n$/)
-    node.said = { coverage: { providers: 0, covered: 0, files: 0, filesCovered: 0 } }
+    node.doneOverrides = { coverage: { providers: 0, covered: 0, files: 0, filesCovered: 0 } }
     assert.match((await command('search img --from ana')).err, /ana shares no public files\n$/)
   })
 
   it('search passes --more without words, --all and --from to the node', async () => {
     await command('search --more')
     assert.match((await command('search img --from ana --all')).out, /^ {2}1 /)
-    assert.deepEqual(node.asked, [
+    assert.deepEqual(node.calls, [
       ['search', { after: 'last', folders: true }],
       ['search', { text: 'img', all: true, from: 'ana', folders: true }]
     ])
@@ -161,8 +161,8 @@ describe('the command', () => {
 
   it('search does not retry a withheld query as a prefix query', async () => {
     node.hits = []
-    node.said = { gaps: [{ reason: 'withheld', count: 0, peers: [] }] }
+    node.doneOverrides = { gaps: [{ reason: 'withheld', count: 0, peers: [] }] }
     assert.match((await command('search banana-waffle')).err, /not sent to peers: add --network/)
-    assert.equal(node.asked.length, 1)
+    assert.equal(node.calls.length, 1)
   })
 })

@@ -85,7 +85,7 @@ describe('Search results on a terminal', () => {
     cli.node.hits = Array.from({ length: 40 }, (_, i) => hitAt(i + 1, `Music/${i}/song${i}.mp3`))
     const { out } = await cli.command('search song', {}, { isTTY: true, columns: 80, rows: 24 })
     assert.equal(out.match(/song\d+\.mp3/g)?.length, 40)
-    assert.deepEqual(cli.node.asked, [['search', { text: 'song', group: true, rows: true, offline: true }]])
+    assert.deepEqual(cli.node.calls, [['search', { text: 'song', group: true, rows: true, offline: true }]])
   })
 
   it('end with the members that are offline', () => {

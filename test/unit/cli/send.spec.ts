@@ -16,7 +16,7 @@ describe('send', () => {
   it("prints the receiver's command on stdout, and progress on stderr", async () => {
     const { code, out, err } = await cli.command('send photo.jpg notes')
     assert.deepEqual([code, out], [EXIT.done, `p2pnode get ${EXAMPLE_CODE}\n`])
-    assert.deepEqual(cli.node.asked, [
+    assert.deepEqual(cli.node.calls, [
       ['send', { paths: [resolve('/here/photo.jpg'), resolve('/here/notes')], keep: false }]
     ])
     assert.match(err, /^photo\.jpg: waiting for the receiver$/m)
@@ -95,10 +95,10 @@ describe('send', () => {
     ] as const) {
       const interrupt = new AbortController()
       const ended = cli.command(line, { signal: interrupt.signal })
-      while (cli.node.asked.length === 0) await new Promise(setImmediate)
+      while (cli.node.calls.length === 0) await new Promise(setImmediate)
       interrupt.abort()
       assert.equal((await ended).code, expected)
-      cli.node.asked.length = 0
+      cli.node.calls.length = 0
     }
   })
 
@@ -131,10 +131,10 @@ describe('get', () => {
     const { code, err } = await cli.command('get 4821 apricot fox violin')
     assert.equal(code, EXIT.done)
     assert.match(err, /looking for the sender/)
-    assert.deepEqual(cli.node.asked, [['get', { target: EXAMPLE_CODE }]])
-    cli.node.asked.length = 0
+    assert.deepEqual(cli.node.calls, [['get', { target: EXAMPLE_CODE }]])
+    cli.node.calls.length = 0
     const hidden = await cli.command('get -', { stdin: Readable.from([`${EXAMPLE_CODE}\n`]) })
-    assert.deepEqual([hidden.code, cli.node.asked], [EXIT.done, [['get', { target: EXAMPLE_CODE }]]])
+    assert.deepEqual([hidden.code, cli.node.calls], [EXIT.done, [['get', { target: EXAMPLE_CODE }]]])
     assert.match((await cli.command('get -')).err, /specify a link or a code, such as 4821/)
     const wrong = await cli.command('get 1 2')
     assert.equal(wrong.code, EXIT.usage)

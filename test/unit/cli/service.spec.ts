@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { PROGRAM } from '../../../src/cli/invocation.ts'
 import { run } from '../../../src/cli/main.ts'
 import { unitEntry, unitPath, unitText } from '../../../src/cli/service/systemd.ts'
-import { aWorld } from '../../support/cli-world.ts'
+import { aProcessContext } from '../../support/cli-context.ts'
 import { requires } from '../../support/platform.ts'
 
 describe('service', function () {
@@ -21,7 +21,7 @@ describe('service', function () {
 
   /** Returns the unit's lines that set PATH and the command. */
   const command = (PATH: string, args: string[] = []) =>
-    unitText(aWorld({ env: { PATH } }), args, '/opt/node 24/bin/node').match(
+    unitText(aProcessContext({ env: { PATH } }), args, '/opt/node 24/bin/node').match(
       /^(Environment="|ExecStart=).*$/gm
     )
 
@@ -41,13 +41,16 @@ describe('service', function () {
 
   it('reads back the program and flags that it wrote', () => {
     const args = ['--data=/home/zoë/my data', '--name=$HOME "%h"\\x41\n', '']
-    const entryWith = (PATH: string) => unitEntry(unitText(aWorld({ env: { PATH } }), args))
+    const entryWith = (PATH: string) => unitEntry(unitText(aProcessContext({ env: { PATH } }), args))
     assert.deepEqual(entryWith('/nowhere'), { program: PROGRAM, node: undefined, args })
     assert.deepEqual(entryWith(folder), { program: undefined, node: undefined, args })
   })
 
   it('limits the young generation of the heap', () => {
-    assert.match(unitText(aWorld(), [], '/node'), /^Environment=NODE_OPTIONS=--max-semi-space-size=8$/m)
+    assert.match(
+      unitText(aProcessContext(), [], '/node'),
+      /^Environment=NODE_OPTIONS=--max-semi-space-size=8$/m
+    )
   })
 
   it('puts the unit in the systemd user unit folder', () => {
@@ -59,7 +62,7 @@ describe('service', function () {
 
   for (const command of [['service'], ['service', 'install']]) {
     it(`reports on "${command.join(' ')}" that systemd is unavailable, and suggests a background start`, async () => {
-      const context = aWorld({ env: { PATH: '/nowhere' }, cwd: join(PROGRAM, '../..') })
+      const context = aProcessContext({ env: { PATH: '/nowhere' }, cwd: join(PROGRAM, '../..') })
       assert.equal(await run(command, context), 1)
       assert.equal(
         context.printed.err,

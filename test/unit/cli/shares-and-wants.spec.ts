@@ -29,7 +29,7 @@ describe('commands for shares and wants', () => {
       [`--to ${PEER} --to ${other}`, [PEER, other]]
     ] as const) {
       assert.equal((await command(`share /music ${flags} --json`)).code, 0)
-      assert.deepEqual(node.asked.at(-1), ['share', { to }])
+      assert.deepEqual(node.calls.at(-1), ['share', { to }])
     }
     const wrong = await command('share /music --to nobody --json')
     assert.equal(wrong.code, 2)
@@ -56,9 +56,9 @@ describe('commands for shares and wants', () => {
     const [id, twin] = [PEER, PEER.replace(/.{4}$/, '5wkM')]
     node.contacts = [id, twin].map(peerId => aPeer({ peerId, nickname: 'bob' }))
     assert.equal((await command('share /music --to bob~5wkM --json')).code, 0)
-    assert.deepEqual(node.asked.at(-1), ['share', { to: [twin] }])
+    assert.deepEqual(node.calls.at(-1), ['share', { to: [twin] }])
     assert.equal((await command(`share /music --to ~${id.slice(-4)} --json`)).code, 0)
-    assert.deepEqual(node.asked.at(-1), ['share', { to: [id] }])
+    assert.deepEqual(node.calls.at(-1), ['share', { to: [id] }])
     const either = await command('share /music --to bob')
     assert.match(either.err, /several peers are called bob; choose one: bob~zBHj, bob~5wkM/)
   })
@@ -67,7 +67,7 @@ describe('commands for shares and wants', () => {
     node.contacts = [aPeer({ peerId: PEER, nickname: 'ben' })]
     for (const rest of ['lan', 'all', 'to carl', 'ben', 'ben~zBHj', PEER]) {
       const { code, err } = await command(`share ${data} ${rest}`)
-      assert.deepEqual([code, node.offered], [2, []])
+      assert.deepEqual([code, node.shareList], [2, []])
       assert.match(err, /nothing was shared.*--to/)
     }
     await mkdir(join(data, 'lan'))
@@ -122,9 +122,9 @@ describe('commands for shares and wants', () => {
     let polls = 0
     node.shares = () => {
       if (++polls === 2) onReported()
-      return node.offered.map(share => ({ ...share, state: 'scanning', pending: 0 }))
+      return node.shareList.map(share => ({ ...share, state: 'scanning', pending: 0 }))
     }
-    node.confirmShares = () => reported.then(() => node.offered)
+    node.confirmShares = () => reported.then(() => node.shareList)
     assert.equal((await command('shares --confirm')).err, 'scanning music\n')
   })
 
@@ -169,7 +169,7 @@ describe('commands for shares and wants', () => {
   it('share --dry-run lists the included and excluded files, and shares nothing', async () => {
     const { code, out, err } = await command('share music --dry-run')
     assert.equal(code, 0)
-    assert.deepEqual(node.asked, [['previewShare', resolve('/here/music')]])
+    assert.deepEqual(node.calls, [['previewShare', resolve('/here/music')]])
     assert.deepEqual(out.split('\n').slice(0, 4), [
       'share   a.txt  12 B',
       'ignore  .git  hidden',
@@ -198,7 +198,7 @@ describe('commands for shares and wants', () => {
 
   it('share --with-secrets includes files that look like private keys', async () => {
     await command('share /music --with-secrets')
-    assert.deepEqual(node.asked[0], ['share', { secrets: true }])
+    assert.deepEqual(node.calls[0], ['share', { secrets: true }])
     assert.match((await command('share --help')).out, /--with-secrets +also share private keys/)
   })
 
@@ -230,9 +230,9 @@ describe('commands for shares and wants', () => {
       assert.equal(no.code, 130)
       assert.ok(no.err.startsWith(`${path} contains your entire home folder (1 file, 12 B)\n`), no.err)
       assert.ok(no.err.includes(`p2pnode share --dry-run ${path}\nshare all of it? [y/N] `), no.err)
-      assert.deepEqual(node.offered, [])
+      assert.deepEqual(node.shareList, [])
       const yes = await command(`share ${path}`, { stdin: typed('y\n') })
-      assert.deepEqual([yes.code, node.offered.length], [0, 1])
+      assert.deepEqual([yes.code, node.shareList.length], [0, 1])
     })
 
     it(`share ${path} requires --yes without a terminal`, async () => {
@@ -242,9 +242,9 @@ describe('commands for shares and wants', () => {
         err,
         /home folder \(1 file, 12 B\)\. To share it, add --yes\. To list the files, run: .*--dry-run/
       )
-      assert.deepEqual(node.offered, [])
+      assert.deepEqual(node.shareList, [])
       assert.equal((await command(`share ${path} --yes`)).code, 0)
-      assert.equal(node.offered.length, 1)
+      assert.equal(node.shareList.length, 1)
     })
   }
 
@@ -316,11 +316,11 @@ describe('commands for shares and wants', () => {
       let polls = 0
       node.shares = () => {
         if (++polls === 2) resolve()
-        return node.offered
+        return node.shareList
       }
       node.scan = async () => {
         await told
-        return node.offered
+        return node.shareList
       }
       const { code, err } = await command('scan')
       assert.equal(code, 0)
@@ -333,7 +333,7 @@ describe('commands for shares and wants', () => {
     assert.deepEqual([code, err], [0, 'hashing is paused; resume it with: p2pnode scan --resume\n'])
     assert.equal((await command('scan --resume --json')).objects()[0].type, 'done')
     assert.deepEqual(
-      node.asked.map(([what]) => what),
+      node.calls.map(([what]) => what),
       ['pauseHashing', 'resumeHashing']
     )
     assert.equal((await command('scan --pause --resume')).code, 2)
@@ -346,7 +346,7 @@ describe('commands for shares and wants', () => {
       assert.equal((await command(`link ${target}`)).code, 0)
     }
     const path = resolve('/here/music')
-    assert.deepEqual(node.asked.slice(1), [
+    assert.deepEqual(node.calls.slice(1), [
       ['scan', path],
       ['link', path],
       ['scan', path],
@@ -357,7 +357,7 @@ describe('commands for shares and wants', () => {
   it('link accepts the name of a share or of a shared file', async () => {
     await node.share('/far/music')
     assert.equal((await command('link music')).code, 0)
-    assert.deepEqual(node.asked.at(-1), ['link', '/far/music'])
+    assert.deepEqual(node.calls.at(-1), ['link', '/far/music'])
     const link = node.link.bind(node)
     node.link = async target => {
       if (isAbsolute(target)) throw new NodeError({ code: 'not-found', message: `${target} is in no share` })
@@ -366,7 +366,7 @@ describe('commands for shares and wants', () => {
     }
     for (const name of [anEntry().name, anEntry().path]) {
       assert.equal((await command(`link ${name}`)).code, 0)
-      assert.deepEqual(node.asked.at(-1), ['link', CID])
+      assert.deepEqual(node.calls.at(-1), ['link', CID])
     }
     node.own = [anEntry(), anEntry({ cid: CID.replace(/.$/, 'a'), path: 'old/a.txt' })]
     assert.match((await command('link a.txt')).err, /2 shared files are called a\.txt: .*old\/a\.txt/)
@@ -376,9 +376,9 @@ describe('commands for shares and wants', () => {
   it('link prints a link for a path or a cid, with a QR code only on a terminal', async () => {
     const plain = await command('link music')
     assert.match(plain.out, /^p2p:bafkrei\w+\+p=ip4\/[\w:/.+=-]+\n$/)
-    assert.deepEqual(node.asked, [['link', resolve('/here/music')]])
+    assert.deepEqual(node.calls, [['link', resolve('/here/music')]])
     const terminal = await command(`link ${CID}`, {}, { isTTY: true, columns: 120, rows: 40 })
-    assert.deepEqual(node.asked.at(-1), ['link', CID])
+    assert.deepEqual(node.calls.at(-1), ['link', CID])
     const [link, ...code] = terminal.out.trimEnd().split('\n')
     assert.equal(`${link}\n`, plain.out)
     assert.ok(code.length > 20 && /[▀▄█]/.test(code.join('')))
@@ -397,7 +397,7 @@ describe('commands for shares and wants', () => {
   it('link resolves a link, an upper-case cid or an IPFS address to its cid', async () => {
     for (const target of [`ipfs://${CID}`, `/ipfs/${CID}`, CID.toUpperCase(), `p2p:${CID}+size=7`]) {
       await command(`link ${target}`)
-      assert.deepEqual(node.asked.at(-1), ['link', CID])
+      assert.deepEqual(node.calls.at(-1), ['link', CID])
     }
   })
 
@@ -410,7 +410,7 @@ describe('commands for shares and wants', () => {
 
   it('want add, ls and rm manage a list of queries', async () => {
     assert.equal((await command('want add summer -live ext:flac --get')).code, 0)
-    assert.deepEqual(node.asked, [['addWant', { text: 'summer -live ext:flac', get: true }]])
+    assert.deepEqual(node.calls, [['addWant', { text: 'summer -live ext:flac', get: true }]])
     const match = { cid: CID, name: 'a\u202eb.flac', path: 'x', size: 12, mime: '', peerId: PEER, at: 1 }
     Object.assign(node.wanted[0]!, { count: 1, matches: [match] })
     const { out } = await command('want ls')

@@ -3,10 +3,10 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { run } from '../../../src/cli/main.ts'
-import { aWorld } from '../../support/cli-world.ts'
+import { aProcessContext } from '../../support/cli-context.ts'
 
 async function command(line: string) {
-  const world = aWorld()
+  const world = aProcessContext()
   const code = await run(line.split(' '), world)
   return { code, ...world.printed }
 }
@@ -61,7 +61,7 @@ describe('p2pnode simulate', () => {
     try {
       let out = ''
       const stdout = { isTTY: true, columns: 80, write: (text: string | Uint8Array) => (out += text) }
-      const world = aWorld({ home, stdout })
+      const world = aProcessContext({ home, stdout })
       await run('simulate --nodes 60 --queries 2 --out ~/results'.split(' '), world)
       for (const line of out.split('\n')) assert.ok(line.length <= 80, line)
       assert.match(out, /^STRATEGY {2}QUERIES +SUCCESS {2}MESSAGES +BYTES {2}FIRST HIT +P99 {2}FAKES\n/)

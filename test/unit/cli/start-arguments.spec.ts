@@ -4,7 +4,7 @@ import { Command } from 'commander'
 import { addStartOptions, daemonOptions, type StartFlags } from '../../../src/cli/input/start-options.ts'
 import { startArguments } from '../../../src/daemon/core/start-arguments.ts'
 import type { DaemonOptions } from '../../../src/daemon.ts'
-import { aWorld } from '../../support/cli-world.ts'
+import { aProcessContext } from '../../support/cli-context.ts'
 
 /** Returns the options that `start` parses from `args`, with an empty environment and a different working directory. */
 function parseStartArguments(args: readonly string[]): DaemonOptions {
@@ -13,7 +13,7 @@ function parseStartArguments(args: readonly string[]): DaemonOptions {
   return daemonOptions(
     flags,
     flags.data,
-    aWorld({ cwd: '/', home: '/home/nobody', platform: process.platform })
+    aProcessContext({ cwd: '/', home: '/home/nobody', platform: process.platform })
   )
 }
 
@@ -46,7 +46,11 @@ describe('startArguments', () => {
     'all options set': { ...env, ...off }
   })) {
     it(`reproduces the options in another folder and environment: ${what}`, () => {
-      const options = daemonOptions({}, resolve('/data'), aWorld({ env: given, cwd: resolve('/here') }))
+      const options = daemonOptions(
+        {},
+        resolve('/data'),
+        aProcessContext({ env: given, cwd: resolve('/here') })
+      )
       const withFixedKeys = (all: DaemonOptions) => ({ ...all, fixedBy: Object.keys(all.fixedBy ?? {}) })
       assert.deepEqual(withFixedKeys(parseStartArguments(startArguments(options))), withFixedKeys(options))
     })

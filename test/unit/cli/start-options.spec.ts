@@ -5,14 +5,14 @@ import { join, resolve } from 'node:path'
 import { contextOf } from '../../../src/cli/context.ts'
 import { defaultDataFolder, defaultDownloadsFolder } from '../../../src/cli/input/paths.ts'
 import { daemonOptions } from '../../../src/cli/input/start-options.ts'
-import { aWorld } from '../../support/cli-world.ts'
+import { aProcessContext } from '../../support/cli-context.ts'
 import { requires } from '../../support/platform.ts'
 
 const ADDRESS = '/ip4/10.0.0.1/tcp/4801'
 
 describe('daemonOptions', () => {
   it('has defaults for everything', () => {
-    assert.deepEqual(daemonOptions({}, '/data', aWorld()), {
+    assert.deepEqual(daemonOptions({}, '/data', aProcessContext()), {
       fixedBy: {},
       bootstrap: [],
       shares: [],
@@ -34,7 +34,10 @@ describe('daemonOptions', () => {
   })
 
   it('refuses an empty invitation, which would start the node in the open network', () => {
-    assert.throws(() => daemonOptions({ join: '' }, '/data', aWorld()), /--join must be an invitation link/)
+    assert.throws(
+      () => daemonOptions({ join: '' }, '/data', aProcessContext()),
+      /--join must be an invitation link/
+    )
   })
 
   it('falls back to environment variables for flags that are not given', () => {
@@ -47,7 +50,7 @@ describe('daemonOptions', () => {
       P2PNODE_DHT: '0',
       P2PNODE_LOG_LEVEL: 'debug'
     }
-    const options = daemonOptions({ name: 'bea' }, '/data', aWorld({ env }))
+    const options = daemonOptions({ name: 'bea' }, '/data', aProcessContext({ env }))
     assert.deepEqual(options.bootstrap, [ADDRESS, ADDRESS])
     assert.deepEqual(options.shares, [resolve('/here/music')])
     assert.equal(options.name, 'bea')
@@ -59,7 +62,7 @@ describe('daemonOptions', () => {
   it('parses rate limits as sizes per second', () => {
     const env = { P2PNODE_PEER_UPLOAD_RATE: '1MiB' }
     const flags = { uploadRate: '2MB/s', downloadRate: '500KB' }
-    const { rates } = daemonOptions(flags, '/data', aWorld({ env }))
+    const { rates } = daemonOptions(flags, '/data', aProcessContext({ env }))
     assert.deepEqual(rates, { upload: 2_000_000, peerUpload: 1_048_576, download: 500_000 })
   })
 
@@ -72,14 +75,16 @@ describe('daemonOptions', () => {
       '[::1]:4801',
       ADDRESS
     ])
-      assert.throws(() => daemonOptions({ relay }, '/data', aWorld()), {
+      assert.throws(() => daemonOptions({ relay }, '/data', aProcessContext()), {
         code: 'bad-input',
         field: 'relay',
         message: /--bootstrap/
       })
     for (const relay of ['much', '1.5XB'])
-      assert.throws(() => daemonOptions({ relay }, '/data', aWorld()), { message: /^(?!.*--bootstrap)/ })
-    assert.equal(daemonOptions({ relay: '1.5GB' }, '/data', aWorld()).relay, 1_500_000_000)
+      assert.throws(() => daemonOptions({ relay }, '/data', aProcessContext()), {
+        message: /^(?!.*--bootstrap)/
+      })
+    assert.equal(daemonOptions({ relay: '1.5GB' }, '/data', aProcessContext()).relay, 1_500_000_000)
   })
 
   const wrong: [object, Record<string, string>, string][] = [
@@ -102,7 +107,10 @@ describe('daemonOptions', () => {
   ]
   for (const [flags, env, field] of wrong) {
     it(`reports bad-input for an invalid ${field}`, () => {
-      assert.throws(() => daemonOptions(flags, '/data', aWorld({ env })), { code: 'bad-input', field })
+      assert.throws(() => daemonOptions(flags, '/data', aProcessContext({ env })), {
+        code: 'bad-input',
+        field
+      })
     })
   }
 })
@@ -119,7 +127,7 @@ describe('the daemonOptions error for an invalid value', () => {
     it(`includes the value and a valid example for ${field} ${value.slice(0, 40)}`, () => {
       const given = field === 'listen' ? [value] : value
       assert.throws(
-        () => daemonOptions({ [field]: given }, '/data', aWorld()),
+        () => daemonOptions({ [field]: given }, '/data', aProcessContext()),
         ({ message }: Error) => message.includes(value) && example.test(message)
       )
     })
@@ -127,12 +135,12 @@ describe('the daemonOptions error for an invalid value', () => {
 })
 
 it('the error for an invalid --aggregate lists the allowed values', () => {
-  const options = () => daemonOptions({ aggregate: 'maybe' }, '/data', aWorld())
+  const options = () => daemonOptions({ aggregate: 'maybe' }, '/data', aProcessContext())
   assert.throws(options, /--aggregate must be on or off, got "maybe"; for example: off/)
 })
 
 it('an empty --data is rejected instead of selecting the default folder', () => {
-  assert.throws(() => contextOf(aWorld(), { data: '' }), { code: 'bad-input', field: 'data' })
+  assert.throws(() => contextOf(aProcessContext(), { data: '' }), { code: 'bad-input', field: 'data' })
 })
 
 describe('path options', () => {
@@ -173,7 +181,7 @@ describe('path options', () => {
   })
 
   it('require --data if the user has no home folder', () => {
-    const withoutHome = aWorld({ home: '' })
+    const withoutHome = aProcessContext({ home: '' })
     assert.throws(() => contextOf(withoutHome, {}), {
       code: 'usage',
       message: /no home folder was found; set HOME, or use --data/
@@ -183,7 +191,7 @@ describe('path options', () => {
 
   it('expand ~ and strip quotes in environment variables', () => {
     const env = { P2PNODE_SHARE: '~/music', P2PNODE_DOWNLOADS: "'~/my files'" }
-    const { shares, downloads } = daemonOptions({}, '/data', aWorld({ env }))
+    const { shares, downloads } = daemonOptions({}, '/data', aProcessContext({ env }))
     assert.deepEqual([shares, downloads], [[resolve('/home/ana/music')], resolve('/home/ana/my files')])
   })
 })

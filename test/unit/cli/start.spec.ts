@@ -7,7 +7,7 @@ import type { DaemonOptions, RunningDaemon, runDaemon } from '../../../src/daemo
 import type { Share } from '../../../src/node/api/api.ts'
 import { eventually } from '../../../src/testnet/index.ts'
 import { PEER } from '../../support/api-samples.ts'
-import { aWorld, type KeptWorld } from '../../support/cli-world.ts'
+import { aProcessContext, type CapturingContext } from '../../support/cli-context.ts'
 import { FakeNode } from '../../support/fake-node.ts'
 
 const ready = {
@@ -21,7 +21,7 @@ const ready = {
 describe('start', () => {
   let node: FakeNode
   let interrupt: AbortController
-  let world: KeptWorld
+  let world: CapturingContext
   let stopped: number
   let closeDaemon: () => void
 
@@ -29,7 +29,7 @@ describe('start', () => {
     node = new FakeNode()
     node.endless = true
     interrupt = new AbortController()
-    world = aWorld({ signal: interrupt.signal })
+    world = aProcessContext({ signal: interrupt.signal })
     stopped = 0
   })
 
@@ -68,7 +68,7 @@ describe('start', () => {
   })
 
   it('prints ready, then events, and done at the end', async () => {
-    node.happened = [{ type: 'neighbour:left', peerId: PEER, nickname: 'bob' }]
+    node.eventLog = [{ type: 'neighbour:left', peerId: PEER, nickname: 'bob' }]
     world.stdout.write = text => {
       world.printed.out += text
       if (String(text).includes('neighbour:left')) interrupt.abort()
@@ -83,7 +83,7 @@ describe('start', () => {
   })
 
   it('prints the shared paths and the command to run on another machine', async () => {
-    node.offered = [{ path: '/home/ana/Music' } as Share]
+    node.shareList = [{ path: '/home/ana/Music' } as Share]
     world.stdout.write = text => {
       world.printed.out += text
       closeDaemon()

@@ -3,8 +3,8 @@ import { resolve, sep } from 'node:path'
 import type { Upload } from '../../../src/node/api/api.ts'
 import { NodeError } from '../../../src/node/api/errors.ts'
 import { aDownload } from '../../support/api-samples.ts'
+import { plainHints } from '../../support/cli-context.ts'
 import { startCliNode } from '../../support/cli-node.ts'
-import { plainHints } from '../../support/cli-world.ts'
 
 const CONTINUES_HINT = `the download continues in the background; see: p2pnode downloads
 cancel it with: p2pnode cancel d1
@@ -125,7 +125,7 @@ describe('transfer commands', () => {
   it('get with several result numbers sends one batch, then watches each download by id', async () => {
     await using cli = await startCliNode()
     assert.equal((await cli.command('get 1,3 --timeout 5s')).code, 0)
-    assert.deepEqual(cli.node.asked, [
+    assert.deepEqual(cli.node.calls, [
       ['getBatch', [{ target: '1' }, { target: '3' }]],
       ['watchDownload', { id: 'd1', timeoutMs: 5_000 }],
       ['watchDownload', { id: 'd3', timeoutMs: 5_000 }]
@@ -161,7 +161,7 @@ describe('transfer commands', () => {
   it('get expands ~ in the output path', async () => {
     await using cli = await startCliNode()
     await cli.command('get 1 -o ~/Music/')
-    assert.deepEqual(cli.node.asked, [['get', { target: '1', output: resolve('/home/ana/Music') + sep }]])
+    assert.deepEqual(cli.node.calls, [['get', { target: '1', output: resolve('/home/ana/Music') + sep }]])
   })
 
   it('get rejects -o - and suggests cat', async () => {
@@ -171,7 +171,7 @@ describe('transfer commands', () => {
       [code, err],
       [2, 'p2pnode: --output does not accept "-"; to print the file, use: p2pnode cat\n']
     )
-    assert.deepEqual(cli.node.asked, [])
+    assert.deepEqual(cli.node.calls, [])
   })
 
   it('uploads shows peers by nickname', async () => {

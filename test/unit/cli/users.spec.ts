@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { PassThrough, Readable } from 'node:stream'
 import { readNewPassword } from '../../../src/cli/input/secret.ts'
+import { aProcessContext } from '../../support/cli-context.ts'
 import { type CliNode, startCliNode } from '../../support/cli-node.ts'
-import { aWorld } from '../../support/cli-world.ts'
 
 describe('user', () => {
   let cli: CliNode
@@ -42,7 +42,7 @@ describe('user', () => {
 describe('the password prompt', () => {
   const type = async (...lines: string[]) => {
     const stdin = Object.assign(new PassThrough(), { isTTY: true })
-    const world = aWorld({ stdin })
+    const world = aProcessContext({ stdin })
     const password = readNewPassword(world)
     for (const line of lines) stdin.write(`${line}\r`)
     return { password: await password, shown: world.printed.err + world.printed.out }

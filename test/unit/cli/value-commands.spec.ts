@@ -22,7 +22,7 @@ describe('value and aggregate commands', () => {
       'value add --as t --json 12 -3.5 -.5',
       'value add --json -- 12 -3.5 -.5 --as t'.replace(' --as t', '')
     ]) {
-      node.held = []
+      node.namedValues = []
       const { code, objects } = await command(line)
       assert.equal(code, 0)
       const name = line.includes('--as') ? 't' : 'value'
@@ -64,7 +64,7 @@ describe('value and aggregate commands', () => {
     assert.deepEqual((await command('value rm --all --json')).objects(), [
       { values: [{ name: 'value', value: '1' }] }
     ])
-    assert.deepEqual(node.asked.at(-1), ['removeValues', 'all'])
+    assert.deepEqual(node.calls.at(-1), ['removeValues', 'all'])
     await command('value add 7 8')
     assert.match((await command('value rm --all')).err, /^removed 2 values$/m)
     assert.equal((await command('value rm')).code, 2)
@@ -77,7 +77,7 @@ describe('value and aggregate commands', () => {
       assert.equal(code, 0)
       assert.deepEqual(objects(), [anAnswer({ op: op as 'sum' })])
       await command(`${op} heat --timeout 1m`)
-      assert.deepEqual(node.asked, [
+      assert.deepEqual(node.calls, [
         ['aggregate', { op }],
         ['aggregate', { op, name: 'heat', timeoutMs: 60_000 }]
       ])

@@ -5,11 +5,12 @@ import { restoreTrailingBackslashes } from '../../../src/cli/input/argv.ts'
 import { expandWildcards } from '../../../src/cli/input/wildcards.ts'
 import { commandFor, invocation, PROGRAM, withInvocation } from '../../../src/cli/invocation.ts'
 import { temporaryFolder } from '../../disk/files/temporary.ts'
+import { aProcessContext } from '../../support/cli-context.ts'
 import { startCliNode } from '../../support/cli-node.ts'
-import { aWorld } from '../../support/cli-world.ts'
 
 const CHECKOUT = join(PROGRAM, '../..')
-const windows = (env: Record<string, string> = {}) => aWorld({ platform: 'win32', cwd: CHECKOUT, env })
+const windows = (env: Record<string, string> = {}) =>
+  aProcessContext({ platform: 'win32', cwd: CHECKOUT, env })
 
 describe('the command line on Windows', () => {
   describe('suggested commands', () => {
@@ -65,7 +66,7 @@ describe('the command line on Windows', () => {
       await using folder = await temporaryFolder()
       for (const name of ['d/a.md', 'd/B.MD', 'd/.c.md', 'd/[x].txt', 'e/a.md', 'e/bare'])
         await folder.write(name)
-      const world = aWorld({ platform: 'win32', cwd: folder.path })
+      const world = aProcessContext({ platform: 'win32', cwd: folder.path })
       const check = async (pattern: string, names: string[]): Promise<void> =>
         assert.deepEqual(
           await expandWildcards([pattern], world),
@@ -86,14 +87,14 @@ describe('the command line on Windows', () => {
       const paths = [await folder.write('a.md'), await folder.write('b.md')]
       const world = { platform: 'win32' as const, cwd: folder.path }
       await cli.command('send *.md', world)
-      assert.deepEqual(cli.node.asked, [['send', { paths, keep: false }]])
+      assert.deepEqual(cli.node.calls, [['send', { paths, keep: false }]])
       await cli.command('share *.md', world)
       assert.deepEqual(
-        cli.node.offered.map(({ path }) => path),
+        cli.node.shareList.map(({ path }) => path),
         paths
       )
       await cli.command('unshare *.md', world)
-      assert.deepEqual(cli.node.offered, [])
+      assert.deepEqual(cli.node.shareList, [])
     })
   })
 

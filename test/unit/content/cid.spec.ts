@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { ContentError, parseCid, sha256, sha256OfPieces } from '../../../src/content/index.ts'
+import { ContentError, parseCid, sha256, sha256OfChunks } from '../../../src/content/index.ts'
 
 const RAW = 'bafkreihdwdcefgh4dqkjv67uzcmw7ojee6xedzdetojuzjevtenxquvyku'
 
@@ -32,15 +32,15 @@ describe('parseCid', () => {
   }
 })
 
-describe('sha256OfPieces', () => {
+describe('sha256OfChunks', () => {
   it('returns the same hash however the input is chunked', () => {
     const bytes = Uint8Array.from({ length: 1_000 }, (_, i) => i)
     const whole = sha256(bytes)
     for (const cuts of [[], [0], [1], [1, 999], [333, 666]]) {
       const pieces = [0, ...cuts].map((from, i) => bytes.subarray(from, [...cuts, 1_000][i]))
-      assert.deepEqual(sha256OfPieces(pieces), whole)
+      assert.deepEqual(sha256OfChunks(pieces), whole)
     }
-    assert.deepEqual(sha256OfPieces([]), sha256(new Uint8Array()))
+    assert.deepEqual(sha256OfChunks([]), sha256(new Uint8Array()))
   })
 })
 

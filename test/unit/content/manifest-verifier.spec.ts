@@ -108,7 +108,11 @@ describe('ManifestVerifier', () => {
   const hostile: Array<{ name: string; node: Uint8Array; flaw: string }> = [
     { name: 'bytes that are not dag-pb', node: Uint8Array.from([1, 2, 3]), flaw: 'not-dag-pb' },
     { name: 'a node without UnixFS', node: dagPb.encode({ Links: [link(leaf)] }), flaw: 'not-unixfs' },
-    { name: 'a truncated UnixFS message', node: changed(n => (n.Data = n.Data.slice(0, -1))), flaw: 'not-unixfs' },
+    {
+      name: 'a truncated UnixFS message',
+      node: changed(n => (n.Data = n.Data.slice(0, -1))),
+      flaw: 'not-unixfs'
+    },
     {
       name: 'an unterminated varint',
       node: changed(n => (n.Data = new Uint8Array(200).fill(0x80).with(0, 8))),

@@ -20,7 +20,7 @@ describe('Unanswered offers', () => {
       onError: assert.ifError
     })
     const propose = (peer: string) =>
-      offers.answer(peer, { type: 'propose', code: '4821-apricot-fox-violin', size: 1 } as never).state
+      offers.respond(peer, { type: 'propose', code: '4821-apricot-fox-violin', size: 1 } as never).state
     offers.start()
     for (let i = 0; i < 64; i++) assert.equal(propose(`device ${i}`), 'pending')
     await clock.advance(20_000)

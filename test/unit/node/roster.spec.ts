@@ -38,7 +38,7 @@ class Mesh {
           this.now
         )
         for (const other of neighbours) {
-          const { states, records } = roster.newsFor(other, this.now)
+          const { states, records } = roster.updatesFor(other, this.now)
           const receiver = this.rosters.get(other)!
           for (const signer of records.map(String)) receiver.put(signer, record(signer))
           roster.onWanted(other, receiver.onStates(name, states, this.now))

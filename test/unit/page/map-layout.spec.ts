@@ -58,7 +58,7 @@ describe('the map layout', () => {
   })
 
   it('fills a roughly square box', () => {
-    const { seas: rings } = mapLayout('me', tree(3), { width: 560, height: 660, isNarrow: false })
+    const { rings } = mapLayout('me', tree(3), { width: 560, height: 660, isNarrow: false })
     const { rx = 0, ry = 0 } = rings.at(-1) ?? {}
     assert.ok(rx > 240 && ry > 290, `${rx} ${ry}`)
   })

@@ -27,23 +27,23 @@ describe('the flood replay', () => {
 
   it('moves the query outward one hop at a time', () => {
     const first = frameAt(layout, 0.5)
-    assert.deepEqual([first.questions.length, first.went.length, first.ahead.length], [2, 2, 3])
+    assert.deepEqual([first.queries.length, first.travelled.length, first.ahead.length], [2, 2, 3])
     const ann = positionOf('ann')
     const { x, y } = layout.middle
-    const [query] = first.questions
+    const [query] = first.queries
     assert.ok(query !== undefined)
     assert.deepEqual(query.at, { x: (x + ann.x) / 2, y: (y + ann.y) / 2 })
-    assert.equal(frameAt(layout, 1.5).questions.length, 1)
+    assert.equal(frameAt(layout, 1.5).queries.length, 1)
   })
 
   it('returns the response along the query’s route', () => {
-    assert.deepEqual(frameAt(layout, 1.9).answers, [])
-    assert.deepEqual(frameAt(layout, 2).answers, [positionOf('cat')])
+    assert.deepEqual(frameAt(layout, 1.9).responses, [])
+    assert.deepEqual(frameAt(layout, 2).responses, [positionOf('cat')])
     const later = frameAt(layout, 3)
-    assert.deepEqual(later.answers, [positionOf('ann')])
+    assert.deepEqual(later.responses, [positionOf('ann')])
     assert.equal(later.back.length, 2)
     assert.equal(lastMoment(deliveries), 4)
-    assert.deepEqual(frameAt(layout, 4).answers, [])
+    assert.deepEqual(frameAt(layout, 4).responses, [])
   })
 
   it('shows duplicate queries once per pair of nodes', () => {

@@ -4,7 +4,7 @@ import { drawnRange, MAX_DRAWN } from '../../../src/page/list/drawn-range.ts'
 import { filtered, NO_FILTER } from '../../../src/page/search/filter.ts'
 import { leftOutText } from '../../../src/page/shares/left-out.ts'
 import { graphPaths } from '../../../src/page/transfers/graph-paths.ts'
-import { kindOf, marked, viewOf } from '../../../src/page/ui/kinds.ts'
+import { kindOf, splitByMatches, viewOf } from '../../../src/page/ui/kinds.ts'
 import { avatarPath, stripPaths } from '../../../src/page/ui/shapes.ts'
 import { en } from '../../../src/page/words/en.ts'
 import { es } from '../../../src/page/words/es.ts'
@@ -33,9 +33,9 @@ describe('file display in the web page', () => {
   })
 
   it('highlights the search terms, even those with special characters', () => {
-    const parts = marked('Road (map) of Iceland.pdf', 'iceland "(map)" -winter ext:pdf')
+    const parts = splitByMatches('Road (map) of Iceland.pdf', 'iceland "(map)" -winter ext:pdf')
     assert.deepEqual(
-      parts.filter(({ isMeant }) => isMeant).map(({ part }) => part),
+      parts.filter(({ isMatch }) => isMatch).map(({ part }) => part),
       ['(map)', 'Iceland']
     )
     assert.equal(parts.map(({ part }) => part).join(''), 'Road (map) of Iceland.pdf')

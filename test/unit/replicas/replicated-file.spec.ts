@@ -39,12 +39,12 @@ describe('a replicated file', () => {
         const repairers = online.filter(({ peer, hasAll }) => {
           const others = all.filter(each => each.peer !== peer).map(each => holder(each.peer, each))
           const view = { ...file(others, { hasAll }), authorAwayMs }
-          return repairPlanOf(view, peer, REPLICA_DEFAULTS).isMine
+          return repairPlanOf(view, peer, REPLICA_DEFAULTS).isResponsible
         })
         const needsRepairer = authorAwayMs > 0 && online.some(({ hasAll }) => hasAll)
         assert.equal(repairers.length, needsRepairer ? 1 : 0)
         assert.ok(
-          repairPlanOf(file(all.map(each => holder(each.peer, each))), 'ann', REPLICA_DEFAULTS).isMine
+          repairPlanOf(file(all.map(each => holder(each.peer, each))), 'ann', REPLICA_DEFAULTS).isResponsible
         )
       })
     )

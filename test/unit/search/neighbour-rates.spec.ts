@@ -100,9 +100,9 @@ describe('NeighbourRates: received traffic', () => {
 
   it('counts towards a strike if unsolicited, but does not consume the query rate', () => {
     const link = rates()
-    assert.equal(link.receiveUnasked(20_480, 0), false)
+    assert.equal(link.receiveUnsolicited(20_480, 0), false)
     assert.equal(link.receive(1, 0), 'strike')
-    assert.equal(link.receiveUnasked(20_481, 0), true)
+    assert.equal(link.receiveUnsolicited(20_481, 0), true)
     assert.equal(link.receive(4_096, 0), 'carry')
   })
 })

@@ -12,13 +12,13 @@ function guard({ self = 'ann', keep = false, secret = SECRET } = {}): CodeGuard 
 }
 
 function initiator(asker: PeerKey, sender = 'ann', secret = SECRET): ExchangeInitiator {
-  return new ExchangeInitiator(secret, { asker, sender }, random)
+  return new ExchangeInitiator(secret, { initiator: asker, sender }, random)
 }
 
 /** Runs a complete exchange. Returns the sender's refusal, or whether the requester accepted its proof. */
 function run(sender: CodeGuard, asker: PeerKey, secret = SECRET, now = 0): string {
   const side = initiator(asker, 'ann', secret)
-  const share = sender.onAsk(asker, side.ask, now)
+  const share = sender.onRequest(asker, side.request, now)
   if (typeof share === 'string') return share
   const tag = sender.onTag(asker, side.prove(share))
   if (typeof tag === 'string') return tag
@@ -28,10 +28,10 @@ function run(sender: CodeGuard, asker: PeerKey, secret = SECRET, now = 0): strin
 describe('the code exchange', () => {
   it('proves to both sides that the other knows the code, and authorises only that requester', () => {
     const sender = guard()
-    assert.equal(sender.isFor('bob'), false)
+    assert.equal(sender.isAuthorised('bob'), false)
     assert.equal(run(sender, 'bob'), 'proved')
     assert.deepEqual(
-      ['bob', 'carl'].map(peer => sender.isFor(peer)),
+      ['bob', 'carl'].map(peer => sender.isAuthorised(peer)),
       [true, false]
     )
   })
@@ -39,14 +39,14 @@ describe('the code exchange', () => {
   it('rejects an impostor’s response and a replayed proof', () => {
     const side = initiator('bob')
     const eve = guard({ secret: 'fox-fox' })
-    const share = eve.onAsk('bob', side.ask, 0) as Uint8Array
+    const share = eve.onRequest('bob', side.request, 0) as Uint8Array
     assert.equal(eve.onTag('bob', side.prove(share)), 'wrong')
     assert.equal(side.isProof(new Uint8Array(64)), false)
     const sender = guard()
     const first = initiator('bob')
-    const tag = sender.onTag('bob', first.prove(sender.onAsk('bob', first.ask, 0) as Uint8Array))
+    const tag = sender.onTag('bob', first.prove(sender.onRequest('bob', first.request, 0) as Uint8Array))
     const second = initiator('bob')
-    second.prove(sender.onAsk('bob', second.ask, 0) as Uint8Array)
+    second.prove(sender.onRequest('bob', second.request, 0) as Uint8Array)
     assert.equal(second.isProof(tag as Uint8Array), false)
   })
 
@@ -54,18 +54,18 @@ describe('the code exchange', () => {
     const sender = guard()
     // Bob is connected to Mallory and takes her for the sender, while Ann takes her for the requester.
     const bob = initiator('bob', 'mallory')
-    const share = sender.onAsk('mallory', bob.ask, 0) as Uint8Array
+    const share = sender.onRequest('mallory', bob.request, 0) as Uint8Array
     assert.equal(sender.onTag('mallory', bob.prove(share)), 'wrong')
-    assert.deepEqual([sender.isFor('mallory'), sender.wrong], [false, 1])
+    assert.deepEqual([sender.isAuthorised('mallory'), sender.wrongTags], [false, 1])
   })
 
   it('rejects the sender’s own tag when it is reflected', () => {
     const sender = guard()
     const own = initiator('ann', 'ann')
-    const share = sender.onAsk('ann', own.ask, 0) as Uint8Array
+    const share = sender.onRequest('ann', own.request, 0) as Uint8Array
     // The sender's tag is not valid as a requester's tag.
     const tag = sender.onTag('ann', own.prove(share)) as Uint8Array
-    assert.equal(sender.onAsk('ann', own.ask, 0) instanceof Uint8Array, true)
+    assert.equal(sender.onRequest('ann', own.request, 0) instanceof Uint8Array, true)
     assert.equal(sender.onTag('ann', tag), 'wrong')
   })
 })
@@ -80,23 +80,23 @@ describe('a send code', () => {
   it('allows 100 concurrent guessers five attempts in total @slow', () => {
     const sender = guard()
     const sides = Array.from({ length: 100 }, (_, i) => initiator(`eve${i}`, 'ann', `fox-${i}`))
-    const shares = sides.map((side, i) => sender.onAsk(`eve${i}`, side.ask, 0))
+    const shares = sides.map((side, i) => sender.onRequest(`eve${i}`, side.request, 0))
     const tried = shares.flatMap((share, i) => (typeof share === 'string' ? [] : [i]))
     assert.equal(tried.length, MAX_WRONG_TAGS)
     assert.ok(shares.filter(share => typeof share === 'string').every(share => share === 'busy'))
     for (const i of tried)
       assert.equal(sender.onTag(`eve${i}`, sides[i]!.prove(shares[i] as Uint8Array)), 'wrong')
-    assert.equal(sender.wrong, MAX_WRONG_TAGS)
+    assert.equal(sender.wrongTags, MAX_WRONG_TAGS)
     assert.equal(run(sender, 'eve100'), 'over')
   })
 
   it('releases the attempt of a peer that leaves without a tag, and ignores a tag without an attempt', () => {
     const sender = guard()
-    for (let i = 0; i < MAX_WRONG_TAGS; i++) sender.onAsk(`eve${i}`, initiator(`eve${i}`).ask, 0)
+    for (let i = 0; i < MAX_WRONG_TAGS; i++) sender.onRequest(`eve${i}`, initiator(`eve${i}`).request, 0)
     assert.equal(run(sender, 'bob'), 'busy')
     assert.equal(sender.onTag('mallory', new Uint8Array(64)), 'busy')
-    sender.onGone('eve3')
-    assert.deepEqual([run(sender, 'bob'), sender.wrong], ['proved', 0])
+    sender.onAbort('eve3')
+    assert.deepEqual([run(sender, 'bob'), sender.wrongTags], ['proved', 0])
   })
 
   it('is bound to the first peer that uses it, which may use it again', () => {
@@ -110,7 +110,10 @@ describe('a send code', () => {
   it('goes to the faster of two peers that know it', () => {
     const sender = guard()
     const [bob, carl] = [initiator('bob'), initiator('carl')]
-    const shares = [sender.onAsk('bob', bob.ask, 0), sender.onAsk('carl', carl.ask, 0)] as Uint8Array[]
+    const shares = [
+      sender.onRequest('bob', bob.request, 0),
+      sender.onRequest('carl', carl.request, 0)
+    ] as Uint8Array[]
     assert.ok(sender.onTag('carl', carl.prove(shares[1]!)) instanceof Uint8Array)
     assert.equal(sender.onTag('bob', bob.prove(shares[0]!)), 'used')
   })
@@ -126,10 +129,10 @@ describe('a send code', () => {
 
   it('is rate-limited @slow', () => {
     const sender = guard()
-    const { ask } = initiator('eve')
+    const { request } = initiator('eve')
     const responses = Array.from({ length: 25 }, () => {
-      const response = sender.onAsk('eve', ask, 0)
-      sender.onGone('eve')
+      const response = sender.onRequest('eve', request, 0)
+      sender.onAbort('eve')
       return response
     })
     assert.equal(responses.filter(response => response === 'busy').length, 5)
@@ -138,8 +141,8 @@ describe('a send code', () => {
 
   it('stays usable after an invalid share is rejected', () => {
     const sender = guard()
-    const ask = { ...initiator('eve').ask, share: new Uint8Array(32) }
-    assert.throws(() => sender.onAsk('eve', ask, 0), CpaceError)
+    const ask = { ...initiator('eve').request, share: new Uint8Array(32) }
+    assert.throws(() => sender.onRequest('eve', ask, 0), CpaceError)
     assert.throws(() => initiator('bob').prove(new Uint8Array(32)), CpaceError)
     assert.equal(run(sender, 'eve'), 'proved')
   })

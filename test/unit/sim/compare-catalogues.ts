@@ -37,7 +37,7 @@ export function compareCatalogues(options: {
     node => Array.from(world.library.filesOf(node), entry),
     limits
   )
-  evolved.rest()
+  evolved.converge()
 
   let partialNodes = 0
   for (let node = 0; node < nodes; node++) {

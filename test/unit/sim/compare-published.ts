@@ -47,12 +47,12 @@ function chosenBy({ library, index }: World, node: number): Set<string> {
   )
   const publisher = new IndexPublisher<number, number, number>(
     {
-      keyOf: words => index.places.keyOf(words.map(text => numbers.get(text) as number)),
+      keyOf: words => index.keySpace.keyOf(words.map(text => numbers.get(text) as number)),
       wordsOf: file => Array.from(library.wordsOf(file), wordOf),
       idOf: String,
       modifiedOf: () => 0,
       sizeOf: () => 100,
-      space: index.places,
+      space: index.keySpace,
       random: seededRandom(1)
     },
     0

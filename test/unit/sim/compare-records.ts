@@ -42,17 +42,17 @@ function constructedHeld(nodes: number, wanted: number): boolean[][] {
   for (let seed = 1; held.length < wanted; seed++) {
     const enough = Math.min(wanted, held.length + 500)
     const world = new World({ nodes, seed, sessionMs: SESSION_MS })
-    const { places, records } = world.index
+    const { keySpace, records } = world.index
     for (let file = 0; file < world.library.files && held.length < enough; file++) {
       const [provider] = world.library.holdersOf(file)
       if (provider === undefined || world.library.holdersOf(file).length > 1) continue
       const words = [...world.library.wordsOf(file)]
       const [word = 0] = words
-      const key = places.keyOf([word])
+      const key = keySpace.keyOf([word])
       const matches = new QueryMatches(world, words)
       const near = Array.from({ length: nodes }, (_, node) => node)
         .filter(node => node !== provider)
-        .sort((a, b) => places.compare(key, a, b))
+        .sort((a, b) => keySpace.compare(key, a, b))
       held.push(
         near
           .slice(0, CHECKED_SERVERS)
@@ -68,10 +68,10 @@ function constructedHeld(nodes: number, wanted: number): boolean[][] {
 function evolvedHeld(nodes: number, words: number): boolean[][] {
   const { churn } = new World({ nodes, seed: 1, sessionMs: SESSION_MS }).index
   const index = new EvolvedRecords({ nodes, words, sessionMs: SESSION_MS, refreshMs: churn.refreshMs })
-  index.live(2 * SESSION_MS)
+  index.advance(2 * SESSION_MS)
   const held: boolean[][] = []
   for (let i = 0; i < 30; i++) {
-    index.live(SESSION_MS / 15)
+    index.advance(SESSION_MS / 15)
     held.push(...index.held(CHECKED_SERVERS))
   }
   return held

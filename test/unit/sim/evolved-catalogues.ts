@@ -6,7 +6,7 @@ import {
   type EntryStore,
   type FoundEntries,
   KnownCatalog,
-  type PageFacts
+  type PageSummary
 } from '../../../src/catalog/index.ts'
 import type { Graph } from '../../../src/sim/topology.ts'
 import type { Entry } from '../../../src/wire/entry.ts'
@@ -20,7 +20,7 @@ interface Node {
   catalogue: KnownCatalog
   store: PageStore
   /** The catalog version last sent to each neighbour. */
-  told: Map<number, number>
+  sentVersions: Map<number, number>
 }
 
 export class EvolvedCatalogues {
@@ -38,12 +38,12 @@ export class EvolvedCatalogues {
     this.#nodes = shares.map((_, node) => {
       const store = new PageStore()
       const catalogue = new KnownCatalog({ self: String(node), store, now: NOW, limits })
-      return { catalogue, store, told: new Map() }
+      return { catalogue, store, sentVersions: new Map() }
     })
   }
 
   /** Has every node send new heads to its neighbours and pull the pages that it wants, until nothing changes. */
-  rest(): void {
+  converge(): void {
     for (let hasChanged = true; hasChanged; ) {
       hasChanged = false
       for (let node = 0; node < this.#nodes.length; node++) {
@@ -64,13 +64,15 @@ export class EvolvedCatalogues {
   }
 
   #sendHeads(from: number, to: number): boolean {
-    const { catalogue, told } = this.#nodes[from] as Node
+    const { catalogue, sentVersions } = this.#nodes[from] as Node
     const receiver = (this.#nodes[to] as Node).catalogue
     const own = this.#heads[from] as SignedHead
-    const isFirst = !told.has(to)
+    const isFirst = !sentVersions.has(to)
     if (isFirst) receiver.onHead(own, 0, String(from), NOW)
-    const { heads, version } = catalogue.notices(String(to), told.get(to) ?? 0, NOW, { hasLibrary: true })
-    told.set(to, version)
+    const { heads, version } = catalogue.notices(String(to), sentVersions.get(to) ?? 0, NOW, {
+      hasLibrary: true
+    })
+    sentVersions.set(to, version)
     for (const { envelope, hops, noPages } of heads)
       receiver.onHead(this.#signed(envelope), hops, String(from), NOW, noPages)
     return isFirst || heads.length > 0
@@ -145,7 +147,7 @@ class PageStore implements EntryStore {
     return this.#pages.get(provider)?.has(hash) === true
   }
 
-  facts(): PageFacts[] {
+  pageSummaries(): PageSummary[] {
     return []
   }
 
@@ -158,7 +160,7 @@ class PageStore implements EntryStore {
   }
 
   search(): FoundEntries {
-    return { offers: [] }
+    return { matches: [] }
   }
 
   byCid(): [] {

@@ -64,7 +64,7 @@ export class EvolvedRecords implements IndexSpace<number, number> {
   }
 
   /** Advances virtual time by `ms`. */
-  live(ms: number): void {
+  advance(ms: number): void {
     for (const end = this.#now + ms; this.#now < end; this.#now += STEP_MS) {
       for (const { id, leavesAt } of [...this.#servers.values()]) {
         if (leavesAt > this.#now) continue

@@ -11,7 +11,7 @@ import { compareRecords } from './compare-records.ts'
 
 describe('contacts of a virtual node', () => {
   const world = new World({ nodes: 2_000, seed: 9, sessionMs: 3_600_000 })
-  const { places, contacts, churn } = world.index
+  const { keySpace, contacts, churn } = world.index
   const known = (node: number): number[] =>
     Array.from({ length: 32 }, (_, bits) => contacts.bucket(node, bits)).flat()
 
@@ -19,12 +19,12 @@ describe('contacts of a virtual node', () => {
     for (let node = 0; node < 20; node++) {
       const table = new ServerTable<number, number>({
         self: node,
-        space: places,
-        sharedBits: peer => sharedBits(places.prefixOf(node), places.prefixOf(peer))
+        space: keySpace,
+        sharedBits: peer => sharedBits(keySpace.prefixOf(node), keySpace.prefixOf(peer))
       })
       for (const peer of known(node)) table.add(peer, { isProven: true })
       for (let word = 0; word < 20; word++) {
-        const key = places.keyOf([word])
+        const key = keySpace.keyOf([word])
         assert.deepEqual(
           contacts.nearest(node, key, 16),
           table.nearest(key, 16),
@@ -39,7 +39,7 @@ describe('contacts of a virtual node', () => {
     const dead = all.filter(peer => !churn.isAlive(peer)).length / all.length
     assert.ok(dead > 0.09 && dead < 0.15, `${dead}`)
     const still = new World({ nodes: 500, seed: 9 }).index
-    assert.ok(still.contacts.nearest(3, still.places.keyOf([1]), 64).every(peer => peer < 500))
+    assert.ok(still.contacts.nearest(3, still.keySpace.keyOf([1]), 64).every(peer => peer < 500))
   })
 })
 
@@ -52,13 +52,13 @@ describe('the records that a virtual node publishes', () => {
 describe('index records', () => {
   it('are stored on the five servers closest to their word if there is no churn', () => {
     const world = new World({ nodes: 300, seed: 4 })
-    const { places, records } = world.index
+    const { keySpace, records } = world.index
     for (const file of [1, 50, 700]) {
       const words = [...world.library.wordsOf(file)]
       const matches = new QueryMatches(world, words)
       const [word = 0] = words
-      const key = places.keyOf([word])
-      const near = Array.from({ length: 300 }, (_, node) => node).sort((a, b) => places.compare(key, a, b))
+      const key = keySpace.keyOf([word])
+      const near = Array.from({ length: 300 }, (_, node) => node).sort((a, b) => keySpace.compare(key, a, b))
       const provider = world.library.holdersOf(file)[0] as number
       const has = near.slice(0, 12).map(node => {
         const { hits } = records.find(node, matches, [word])

@@ -63,8 +63,8 @@ describe('virtual queries', () => {
     for (const name of QUERY_CLASSES) {
       const queries = drawQueries(world, name, 40)
       assert.equal(queries.length, 40)
-      for (const { asker, target, words } of queries) {
-        assert.ok(world.isHonest(asker))
+      for (const { requester, target, words } of queries) {
+        assert.ok(world.isHonest(requester))
         assert.ok(words.length === 2 || words.length === 3)
         const { files } = new QueryMatches(world, words)
         if (target === undefined) {
@@ -73,7 +73,7 @@ describe('virtual queries', () => {
         }
         const holders = [...world.library.holdersOf(target)]
         assert.ok(files.includes(target))
-        assert.ok(!holders.includes(asker))
+        assert.ok(!holders.includes(requester))
         assert.ok(holders.some(holder => world.isHonest(holder)))
         if (name === 'singleton') assert.equal(holders.length, 1)
         if (name === 'rare') assert.ok(holders.length >= 2 && holders.length <= 9)

@@ -23,8 +23,8 @@ function aNetwork(nodes: number, nat: number): NatNetwork {
 describe('a virtual network with NAT', () => {
   it('links each NATed node to as many public nodes as a real node dials, with reservations on some of them', () => {
     const network = aNetwork(500, 0.8)
-    assert.equal(network.guests.length, 400)
-    for (const client of network.guests) {
+    assert.equal(network.natNodes.length, 400)
+    for (const client of network.natNodes) {
       const neighbours = [...network.graph.neighboursOf(client)]
       const relays = network.reservationsOf(client)
       assert.equal(new Set(neighbours).size, MAX_CHOSEN_NEIGHBOURS)
@@ -36,11 +36,14 @@ describe('a virtual network with NAT', () => {
 
   it('fills a single public node to its limits, preferring distinct networks', () => {
     const network = aNetwork(400, 0.999)
-    const { graph, guests, routers } = network
+    const { graph, natNodes, routers } = network
     assert.deepEqual(network.publicNodes, [0])
     assert.equal(graph.neighboursOf(0).length, MAX_PUBLIC_NEIGHBOURS)
     assert.equal(network.reservationsOf(0).length, MAX_RESERVATIONS)
-    assert.equal(guests.filter(client => network.reservationsOf(client).length > 0).length, MAX_RESERVATIONS)
+    assert.equal(
+      natNodes.filter(client => network.reservationsOf(client).length > 0).length,
+      MAX_RESERVATIONS
+    )
     const networks = new Set(Array.from(graph.neighboursOf(0), client => routers.networkOf(client)))
     assert.equal(networks.size, MAX_PUBLIC_NEIGHBOURS)
   })
@@ -49,7 +52,7 @@ describe('a virtual network with NAT', () => {
 describe('the path to a virtual provider', () => {
   const world = new World({ nodes: 1_000, filesPerNode: 1, nat: 0.8, sessionMs: 3_600_000 })
   const nat = world.nat as NatNetwork
-  const all = [...nat.publicNodes, ...nat.guests]
+  const all = [...nat.publicNodes, ...nat.natNodes]
 
   /**
    * Picks two nodes without a link or a common neighbour. The requester has the provider's current addresses unless `ageMs` is
@@ -102,7 +105,7 @@ describe('the path to a virtual provider', () => {
   it('costs a second dial, a second message and more time through a circuit', () => {
     const { asker, provider, routes } = aPair('punchable', 'punchable')
     const [direct, relayed] = [undefined, routes].map(known => {
-      const network = new VirtualNetwork({ world, nodeAt: () => undefined, onNews: () => {} })
+      const network = new VirtualNetwork({ world, nodeAt: () => undefined, onEngineEvent: () => {} })
       new Requests(world, network, asker, known).send('have', provider, 45, () => {})
       network.run()
       return { counts: [network.costs.dials, network.costs.messages.have], ms: network.now }
@@ -118,8 +121,8 @@ describe('the path to a virtual provider', () => {
   })
 
   it('never leads to a NATed node as an index server', () => {
-    const { contacts, places } = world.index
-    const servers = contacts.nearest(nat.guests[0] as number, places.keyOf([1]), 64)
+    const { contacts, keySpace } = world.index
+    const servers = contacts.nearest(nat.natNodes[0] as number, keySpace.keyOf([1]), 64)
     assert.equal(servers.length, 64)
     assert.ok(servers.every(server => nat.routers.isPublic(server)))
   })

@@ -16,10 +16,10 @@ function reportOf(options: SimulationOptions): SimReport {
 }
 
 /** Builds a query from `asker` for all words of a file that only `holder` has. */
-function queryFor(world: World, asker: number, holder: number): SimQuery {
+function queryFor(world: World, requester: number, holder: number): SimQuery {
   const target = world.library.filesOf(holder).find(file => world.library.holdersOf(file).length === 1)
   if (target === undefined) throw new Error(`node ${holder} has nothing of its own`)
-  return { class: 'singleton', asker, words: [...world.library.wordsOf(target)], target }
+  return { class: 'singleton', requester, words: [...world.library.wordsOf(target)], target }
 }
 
 /** Returns the first node, starting at `from`, with a file that no other node has. */
@@ -177,7 +177,7 @@ describe('virtual liars', () => {
 
   it('are never chosen as requesters', () => {
     const world = new World({ nodes: 400, seed: 2, spammers: 0.3, droppers: 0.3 })
-    for (const { asker } of drawQueries(world, 'rare', 30)) assert.ok(world.isHonest(asker))
+    for (const { requester } of drawQueries(world, 'rare', 30)) assert.ok(world.isHonest(requester))
   })
 })
 

@@ -24,10 +24,10 @@ function bitsetOf(size: number, ...blocks: number[]): Bitset {
 
 /** A bitset that counts the calls to `has`. */
 class CountedBitset extends Bitset {
-  looks = 0
+  reads = 0
 
   override has(i: number): boolean {
-    this.looks++
+    this.reads++
     return super.has(i)
   }
 }
@@ -172,10 +172,10 @@ describe('Swarm', () => {
       swarm.addSource('ann', have, 0)
       let ticks = 0
       for (let requests: number[] | undefined; requests === undefined; ticks++) {
-        have.looks = 0
+        have.reads = 0
         requests = requested(swarm, ticks * 250).get('ann')
         // Each slot in the source's window takes one search for the reader and one for the file.
-        assert.ok(have.looks <= START_WINDOW * 2 * PICK_STEPS, `${have.looks} looks`)
+        assert.ok(have.reads <= START_WINDOW * 2 * PICK_STEPS, `${have.reads} looks`)
         if (requests !== undefined) assert.deepEqual(requests, [blocks - 1])
       }
       assert.ok(ticks <= 6, `${ticks} ticks`)

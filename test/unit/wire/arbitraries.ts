@@ -318,7 +318,7 @@ const anyValueSummary: fc.Arbitrary<ValueSummary> = fc.array(anyDecimal, { maxLe
     max: sorted.at(-1) ?? null
   }
 })
-export const figures = fc.array(anyValueSummary, { maxLength: 8 })
+export const valueSummaries = fc.array(anyValueSummary, { maxLength: 8 })
 
 export const anyAggregateMessage: fc.Arbitrary<AggregateMessage> = fc.oneof(
   fc
@@ -347,7 +347,9 @@ export const anyAggregateMessage: fc.Arbitrary<AggregateMessage> = fc.oneof(
         }),
         { maxLength: 4, selector: contribution => contribution.peer }
       ),
-      subtotal: fc.option(fc.record({ nodes: fc.integer({ min: 1, max: 1_000_000_000 }), figures })),
+      subtotal: fc.option(
+        fc.record({ nodes: fc.integer({ min: 1, max: 1_000_000_000 }), figures: valueSummaries })
+      ),
       failed: fc.array(
         fc.record({
           from: peer,

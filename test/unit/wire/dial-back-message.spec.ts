@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import {
   type DialBackMessage,
-  decodeCallMessage,
-  encodeCallMessage
+  decodeDialBackMessage,
+  encodeDialBackMessage
 } from '../../../src/wire/dial-back-message.ts'
 import type { WireFault } from '../../../src/wire/errors.ts'
 import * as pb from '../../../src/wire/generated/call.js'
@@ -16,12 +16,12 @@ const GOLDEN: Array<[DialBackMessage, string]> = [
 ]
 
 const utf8 = (text: string) => new TextEncoder().encode(text)
-const read = (message: pb.CallMessage) => decodeCallMessage(pb.CallMessage.encode(message))
+const read = (message: pb.CallMessage) => decodeDialBackMessage(pb.CallMessage.encode(message))
 const call = (...addresses: string[]) => read({ call: { addresses: addresses.map(utf8) } })
 
 const REFUSED: Array<[name: string, code: WireFault['code'], field: string, decode: () => unknown]> = [
-  ['a frame of over 2 KiB', 'too-long', 'frame', () => decodeCallMessage(new Uint8Array(2_049))],
-  ['no message', 'unknown-message', 'frame', () => decodeCallMessage(new Uint8Array())],
+  ['a frame of over 2 KiB', 'too-long', 'frame', () => decodeDialBackMessage(new Uint8Array(2_049))],
+  ['no message', 'unknown-message', 'frame', () => decodeDialBackMessage(new Uint8Array())],
   ['four addresses', 'too-many', 'addresses', () => call('/a', '/b', '/c', '/d')],
   ['an address that is not a multiaddr', 'malformed', 'addresses', () => call('5.6.7.8:4801')],
   ['an address of over 512 bytes', 'too-long', 'addresses', () => call(`/${'a'.repeat(512)}`)],
@@ -31,8 +31,8 @@ const REFUSED: Array<[name: string, code: WireFault['code'], field: string, deco
 describe('dial-back messages', () => {
   for (const [message, golden] of GOLDEN) {
     it(`have a stable encoding: ${message.type}`, () => {
-      assert.equal(Buffer.from(encodeCallMessage(message)).toString('hex'), golden)
-      assert.deepEqual(decodeCallMessage(Buffer.from(golden, 'hex')), message)
+      assert.equal(Buffer.from(encodeDialBackMessage(message)).toString('hex'), golden)
+      assert.deepEqual(decodeDialBackMessage(Buffer.from(golden, 'hex')), message)
     })
   }
   for (const [name, code, field, decode] of REFUSED) {

@@ -27,14 +27,14 @@ import {
   CID_TEXT,
   ENTRY,
   entries,
-  FIGURE,
   HASH,
   HEAD,
   HIT,
   ID,
   PEER,
   peerOf,
-  QUERY
+  QUERY,
+  VALUE_SUMMARY
 } from './samples.ts'
 
 type Case = [name: string, code: WireFault['code'], field: string, encode: () => unknown]
@@ -58,7 +58,12 @@ const UNENCODABLE: Case[] = [
   ['a cid of a million characters', 'too-long', 'cid', () => checkEntry({ ...ENTRY, cid: 'b'.repeat(1e6) })],
   ['a long nickname', 'too-long', 'nickname', () => encodeHead({ ...HEAD, nickname: 'ñ'.repeat(33) })],
   ['an invalid PeerId', 'malformed', 'provider', () => encodeHead({ ...HEAD, provider: '0OIl' })],
-  ['a PeerId of a million characters', 'too-long', 'provider', () => encodeHead({ ...HEAD, provider: '1'.repeat(1e6) })],
+  [
+    'a PeerId of a million characters',
+    'too-long',
+    'provider',
+    () => encodeHead({ ...HEAD, provider: '1'.repeat(1e6) })
+  ],
   ['a long query', 'too-long', 'text', () => encodeSearchMessage({ ...QUERY, text: 'a'.repeat(129) })],
   ['an empty query', 'out-of-range', 'text', () => encodeSearchMessage({ ...QUERY, text: '' })],
   [
@@ -153,7 +158,7 @@ describe('the size of an aggregate answer', () => {
   }
 
   it('is estimated before encoding, and never underestimated', () => {
-    for (const figures of [[FIGURE], Array(8).fill(FIGURE)]) {
+    for (const figures of [[VALUE_SUMMARY], Array(8).fill(VALUE_SUMMARY)]) {
       for (const [nodes, links] of [
         [1, 0],
         [100, 5],
@@ -194,7 +199,7 @@ describe('the size of an aggregate answer', () => {
 
   it('is checked by the encoder, which rejects an oversized frame', () => {
     const statement = encodeStatement(
-      Array(8).fill({ ...FIGURE, values: 1, sum: widest.max, min: widest.max, max: widest.max })
+      Array(8).fill({ ...VALUE_SUMMARY, values: 1, sum: widest.max, min: widest.max, max: widest.max })
     )
     const contributions = [7, 8, 9].map(i => ({
       peer: peerOf(new Uint8Array(32).fill(i)),

@@ -61,7 +61,12 @@ const REFUSED: Array<[name: string, code: WireFault['code'], field: string, deco
     'hits',
     () => inFound({ hits: Array(201).fill({ entry, providers: [provider] }) })
   ],
-  ['a hit without providers', 'out-of-range', 'providers', () => inFound({ hits: [{ entry, providers: [] }] })],
+  [
+    'a hit without providers',
+    'out-of-range',
+    'providers',
+    () => inFound({ hits: [{ entry, providers: [] }] })
+  ],
   [
     'a hit with 9 providers',
     'too-many',

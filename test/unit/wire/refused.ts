@@ -102,7 +102,12 @@ export const REFUSED: Case[] = [
 
   ['an announcement without head', 'malformed', 'head', () => inAnnouncement({ head: zeros(0) })],
   ['an envelope of over 2 KiB', 'too-long', 'head', () => inAnnouncement({ head: zeros(2_049) })],
-  ['a delta without a base sequence number', 'malformed', 'baseSeq', () => inAnnouncement({ baseSeq: 0, added: [wireEntry] })],
+  [
+    'a delta without a base sequence number',
+    'malformed',
+    'baseSeq',
+    () => inAnnouncement({ baseSeq: 0, added: [wireEntry] })
+  ],
   [
     'over 1,600 added entries',
     'too-many',
@@ -240,12 +245,7 @@ export const REFUSED: Case[] = [
   ],
   ['a cursor of over 64 bytes in a response', 'too-long', 'cursor', () => inFound({ cursor: zeros(65) })],
 
-  [
-    'an unaligned window',
-    'malformed',
-    'first',
-    () => inFile({ getHave: { id: 1, root: cid, first: 8 } })
-  ],
+  ['an unaligned window', 'malformed', 'first', () => inFile({ getHave: { id: 1, root: cid, first: 8 } })],
   [
     'a window past the longest file',
     'out-of-range',
@@ -284,7 +284,12 @@ export const REFUSED: Case[] = [
     'roots',
     () => inFile({ getLeaves: { id: 1, roots: [cid, zeros(4)] } })
   ],
-  ['a root with an invalid cid', 'malformed', 'root', () => inFile({ getSources: { id: 1, root: zeros(4) } })],
+  [
+    'a root with an invalid cid',
+    'malformed',
+    'root',
+    () => inFile({ getSources: { id: 1, root: zeros(4) } })
+  ],
   ['a node of over 1 MiB', 'out-of-range', 'length', () => inFile({ node: { id: 1, length: 1_048_577 } })],
   ['an empty node', 'out-of-range', 'length', () => inFile({ node: { id: 1, length: 0 } })],
   [
@@ -339,15 +344,15 @@ export const REFUSED: Case[] = [
   ['a duplicate value name', 'malformed', 'names', () => inQuestion({ names: [utf8('a'), utf8('a')] })],
   ['an empty value name', 'malformed', 'names', () => inQuestion({ names: [zeros(0)] })],
   ['a value name of over 64 bytes', 'too-long', 'names', () => inQuestion({ names: [zeros(65)] })],
-  [
-    'a value name that is not UTF-8',
-    'malformed',
-    'names',
-    () => inQuestion({ names: [Uint8Array.of(255)] })
-  ],
+  ['a value name that is not UTF-8', 'malformed', 'names', () => inQuestion({ names: [Uint8Array.of(255)] })],
   ['a question after 64 hops', 'out-of-range', 'hops', () => inQuestion({ hops: 64 })],
   ['a question with no time left', 'out-of-range', 'timeLeftMs', () => inQuestion({ timeLeftMs: 0 })],
-  ['a question with over 120 s left', 'out-of-range', 'timeLeftMs', () => inQuestion({ timeLeftMs: 120_001 })],
+  [
+    'a question with over 120 s left',
+    'out-of-range',
+    'timeLeftMs',
+    () => inQuestion({ timeLeftMs: 120_001 })
+  ],
   ['an answer without contributions', 'out-of-range', 'contributions', () => inAnswer({})],
   [
     'over 256 contributions',
@@ -401,7 +406,12 @@ export const REFUSED: Case[] = [
     'reason',
     () => inSubtotalWith({ failed: [{ from: peer, to: peer, reason: 8 }] })
   ],
-  ['a decline with an unknown reason', 'out-of-range', 'reason', () => inAggregate({ declined: { id, reason: 4 } })],
+  [
+    'a decline with an unknown reason',
+    'out-of-range',
+    'reason',
+    () => inAggregate({ declined: { id, reason: 4 } })
+  ],
   ['more values than one node can hold', 'out-of-range', 'values', () => inFigure({ values: 10_001 })],
   ['a sum of zero values', 'malformed', 'figures', () => inFigure({ values: 0 })],
   ['values without a sum', 'malformed', 'figures', () => inFigure({ sum: zeros(0) })],

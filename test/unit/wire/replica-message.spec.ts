@@ -61,12 +61,7 @@ const REFUSED: Array<[name: string, code: WireFault['code'], field: string, deco
   ['101 files', 'too-many', 'items', () => read({ drop: { items: Array(101).fill(key) } })],
   ['a lease of zero seconds', 'out-of-range', 'lease', () => read({ accepted: { leaseS: 0 } })],
   ['a lease of over a week', 'out-of-range', 'lease', () => read({ accepted: { leaseS: 604_801 } })],
-  [
-    'an unknown state',
-    'out-of-range',
-    'state',
-    () => read({ kept: { items: [{ state: 4, bytes: 0 }] } })
-  ],
+  ['an unknown state', 'out-of-range', 'state', () => read({ kept: { items: [{ state: 4, bytes: 0 }] } })],
   ['an order for zero replicas', 'out-of-range', 'copies', () => ordered({ copies: 0 })],
   ['an order for 17 replicas', 'out-of-range', 'copies', () => ordered({ copies: 17 })],
   ['a timestamp beyond the range of Date', 'out-of-range', 'issuedAt', () => ordered({ issuedAt: 9e15 })],

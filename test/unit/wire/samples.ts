@@ -57,8 +57,8 @@ export const ANNOUNCEMENT: Announcement = {
 }
 
 /** The summary of the values 12 and -3.5. */
-export const FIGURE: ValueSummary = summaryOf(['12', '-3.5'])
-export const NO_FIGURE: ValueSummary = { values: 0, sum: ZERO, min: null, max: null }
+export const VALUE_SUMMARY: ValueSummary = summaryOf(['12', '-3.5'])
+export const EMPTY_VALUE_SUMMARY: ValueSummary = { values: 0, sum: ZERO, min: null, max: null }
 
 export const AGGREGATE: AggregateMessage[] = [
   {
@@ -75,11 +75,11 @@ export const AGGREGATE: AggregateMessage[] = [
     contributions: [
       {
         peer: PEER,
-        statement: encodeStatement([FIGURE, NO_FIGURE]),
+        statement: encodeStatement([VALUE_SUMMARY, EMPTY_VALUE_SUMMARY]),
         signature: new Uint8Array(64).fill(0x44)
       }
     ],
-    subtotal: { nodes: 300, figures: [FIGURE, NO_FIGURE] },
+    subtotal: { nodes: 300, figures: [VALUE_SUMMARY, EMPTY_VALUE_SUMMARY] },
     failed: [{ from: PEER, to: peerOf(new Uint8Array(32).fill(8)), reason: 'gone' }],
     moreFailed: 2
   },

@@ -62,8 +62,8 @@ const BACKUP = z.object({
 export type Backup = Omit<z.output<typeof BACKUP>, 'format'>
 
 /**
- * Writes a backup file that only its owner can read. @throws NodeError `conflict` if the file exists, unless `replace` is set;
- * `bad-input`; `disk`
+ * Writes a backup file that only its owner can read.
+ * @throws NodeError `conflict` if the file exists, unless `replace` is set; `bad-input`; `disk`
  */
 export async function writeBackup(path: string, backup: Backup, replace: boolean): Promise<void> {
   // Any failure of `stat` is reported by `open`.
@@ -104,9 +104,7 @@ export async function writeBackup(path: string, backup: Backup, replace: boolean
   }
 }
 
-/**
- * Reads and validates a backup file. @throws NodeError `not-found`, `bad-input` or `disk`. No error quotes the file's content.
- */
+/** Reads and validates a backup file. @throws NodeError `not-found`, `bad-input` or `disk`. No error quotes the file's content. */
 export async function readBackup(path: string): Promise<Backup> {
   let text = ''
   try {

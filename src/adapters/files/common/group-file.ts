@@ -63,7 +63,7 @@ export class GroupFile {
       return SAVED_GROUP.parse(JSON.parse(text))
     } catch {
       // The parser's error may quote the group key.
-      throw this.unusable('is damaged, or was written by a newer version')
+      throw this.unusableError('is damaged, or was written by a newer version')
     }
   }
 
@@ -73,12 +73,12 @@ export class GroupFile {
   }
 
   /** Returns the error for a missing identity key. Only the founder can issue itself another ticket. */
-  lacksIdentity(): NodeError {
+  missingIdentityError(): NodeError {
     const message = `the group file ${this.path} belongs to an identity key that is missing from the data folder; restore the file named key, or run: p2pnode group restore FILE; to join as a new device instead, run: p2pnode group leave --force, start the node, and join with an invitation`
     return new NodeError({ code: 'disk', message })
   }
 
-  unusable(why: string): NodeError {
+  unusableError(why: string): NodeError {
     const message = `the group file ${this.path} ${why}; restore it from a backup (p2pnode group restore FILE), or leave the group with: p2pnode group leave --force`
     return new NodeError({ code: 'disk', message })
   }

@@ -67,7 +67,8 @@ export class JournaledList<Item extends object> {
 
   /**
    * Saves changes and removals. The update is durable once the promise resolves, and not applied if it rejects. Concurrent calls
-   * share one write. @throws NodeError `disk`
+   * share one write.
+   * @throws NodeError `disk`
    */
   update(changed: readonly Item[], removedKeys: readonly string[] = []): Promise<void> {
     if (this.#next === undefined) {

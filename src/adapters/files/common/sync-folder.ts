@@ -13,9 +13,7 @@ export function syncFolder(path: string): Promise<void> {
   return onDisk(path, () => sync(path)).catch(error => Promise.reject(diskError(error, 'write', path)))
 }
 
-/**
- * Creates a folder like a recursive `mkdir`, but also accepts the root of a drive, for which `mkdir` fails with EPERM on Windows.
- */
+/** Creates a folder like a recursive `mkdir`, but also accepts the root of a drive, for which `mkdir` fails with EPERM on Windows. */
 export async function ensureFolder(path: string): Promise<string | undefined> {
   DataFolderGuard.checkWritable(path)
   if (dirname(path) !== path) return await mkdir(path, { recursive: true })
@@ -24,8 +22,8 @@ export async function ensureFolder(path: string): Promise<string | undefined> {
 }
 
 /**
- * Creates a missing folder and its ancestors, and syncs them to survive a power cut. @returns the first folder created, as
- * `mkdir` does
+ * Creates a missing folder and its ancestors, and syncs them to survive a power cut.
+ * @returns the first folder created, as `mkdir` does
  */
 export async function makeFolder(path: string): Promise<string | undefined> {
   const created = await ensureFolder(path)

@@ -8,8 +8,8 @@ import { createReadStream } from 'node:fs'
 const BYTE_ORDER_MARKS: Readonly<Record<string, string>> = { fffe: 'utf-16le', feff: 'utf-16be' }
 
 /**
- * Reads and decodes a text file. @throws Error if it is larger than `maxBytes`. Reading stops at the limit, even for a pipe or a
- * device.
+ * Reads and decodes a text file.
+ * @throws Error if it is larger than `maxBytes`. Reading stops at the limit, even for a pipe or a device.
  */
 export async function readText(path: string, maxBytes = Number.POSITIVE_INFINITY): Promise<string> {
   const bytes = Buffer.concat(await Array.fromAsync(createReadStream(path, { end: maxBytes })))

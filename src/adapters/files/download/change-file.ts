@@ -137,9 +137,7 @@ export function move(from: string, to: string, { expected, replaces }: MoveOptio
   return undefined
 }
 
-/**
- * Moves a trashed file back to `path`. @returns the numbered path to which a file that occupied `path` was moved, or else `path`
- */
+/** Moves a trashed file back to `path`. @returns the numbered path to which a file that occupied `path` was moved, or else `path` */
 export function restore(trashed: string, path: string): string {
   if (renameIfFree(trashed, path)) return path
   for (let number = 2; ; number++) {

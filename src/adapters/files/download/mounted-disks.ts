@@ -46,8 +46,8 @@ export class MountedDisks {
   }
 
   /**
-   * Checks that the disk and shared folder of `path` are present. Call it before writing at `path`. @throws NodeError `disk` with
-   * `isAway`
+   * Checks that the disk and shared folder of `path` are present. Call it before writing at `path`.
+   * @throws NodeError `disk` with `isAway`
    */
   async check(path: string): Promise<void> {
     // Any other problem with the path is reported by the write itself.

@@ -34,9 +34,7 @@ export class OriginMarks {
     this.#system = { ...SYSTEM, ...system }
   }
 
-  /**
-   * Marks the files, which on Windows changes their modification time. Never throws. @returns an error message for each failure
-   */
+  /** Marks the files, which on Windows changes their modification time. Never throws. @returns an error message for each failure */
   mark(paths: readonly string[]): string[] {
     const { platform, run } = this.#system
     if (platform === 'win32') return paths.flatMap(path => failureOf(() => this.#writeZone(path)))

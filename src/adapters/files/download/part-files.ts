@@ -144,9 +144,7 @@ async function openFolder(path: string, isPrivate = false): Promise<{ path: stri
   }
 }
 
-/**
- * Hashes an existing file of the given size. Does not follow a symbolic link, because its target was not written by a download.
- */
+/** Hashes an existing file of the given size. Does not follow a symbolic link, because its target was not written by a download. */
 async function hashExisting(
   path: string,
   size: number,

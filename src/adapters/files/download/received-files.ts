@@ -20,7 +20,7 @@ import { checkFreeSpace, newPartPath, writePart } from './added-file.ts'
 import type { MountedDisks } from './mounted-disks.ts'
 import { OriginMarks } from './origin-marks.ts'
 import { placeFile } from './place-file.ts'
-import { findCopy, foldedPath, UploadFolders } from './upload-destinations.ts'
+import { findDuplicate, foldedPath, UploadFolders } from './upload-destinations.ts'
 
 interface Options extends StateFileOptions {
   self: string
@@ -100,7 +100,7 @@ export class DiskReceivedFiles implements ReceivedFiles {
     const { folder, subfolders, name, modified, signal } = file
     const { onError } = this.#options
     const requestedPath = join(folder, ...subfolders, name)
-    const duplicate = await findCopy(part, requestedPath, { signal, onError })
+    const duplicate = await findDuplicate(part, requestedPath, { signal, onError })
     if (duplicate !== undefined) return { path: duplicate, duplicate: true }
     for (const reason of this.#marks.mark([part.path])) onError(new Error(reason))
     // Set the time before the file is recorded as private, because on some file systems that record includes the modification
@@ -110,7 +110,7 @@ export class DiskReceivedFiles implements ReceivedFiles {
     const isReserved = (path: string): boolean => reserved.has(foldedPath(path))
     const target = join(await this.#folders.open(folder, subfolders, isReserved), name)
     const duplicateAtTarget =
-      target === requestedPath ? undefined : await findCopy(part, target, { signal, onError })
+      target === requestedPath ? undefined : await findDuplicate(part, target, { signal, onError })
     if (duplicateAtTarget !== undefined) return { path: duplicateAtTarget, duplicate: true }
     const { path } = await placeFile(part.path, target, 'rename', isReserved)
     await syncFolder(dirname(path))

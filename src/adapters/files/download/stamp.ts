@@ -22,9 +22,7 @@ export function stampOf(stats: Stats | BigIntStats): string {
   return [stable.inode ? inode : 0, stats.size, mtimeMs, stable.ctime ? ctimeMs : 0].join(' ')
 }
 
-/**
- * Returns the unsigned inode number. Node reports one of 2^63 or more as negative in `BigIntStats`, and as positive in `Stats`.
- */
+/** Returns the unsigned inode number. Node reports one of 2^63 or more as negative in `BigIntStats`, and as positive in `Stats`. */
 export function inodeOf({ ino }: BigIntStats): bigint {
   return BigInt.asUintN(64, ino)
 }

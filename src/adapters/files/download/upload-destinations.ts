@@ -58,7 +58,7 @@ export class UploadFolders {
 }
 
 /** Finds a file with the same bytes as `part`, at `target` or under a numbered form of that name. */
-export async function findCopy(
+export async function findDuplicate(
   part: { path: string; size: number },
   target: string,
   options: { signal: AbortSignal; onError(error: unknown): void }

@@ -104,7 +104,7 @@ export class WriteThread {
     await Promise.all(this.#threads.values().map(thread => thread.stop()))
   }
 
-  async #placeOn(gate: DiskGate | undefined, files: FileToPlace[]): Promise<BatchResponse['answers']> {
+  async #placeOn(gate: DiskGate | undefined, files: FileToPlace[]): Promise<BatchResponse['results']> {
     // One buffer is transferred, instead of one being cloned for each file.
     const memory = Buffer.allocUnsafeSlow(files.reduce((sum, { bytes }) => sum + (bytes?.length ?? 0), 0))
     let end = 0
@@ -118,9 +118,7 @@ export class WriteThread {
       bytes: file.bytes && moved(file.bytes),
       isOnNetwork: gate !== undefined
     }))
-    const { answers: results, unmarked } = (await this.#request(gate, batch, [
-      memory.buffer
-    ])) as BatchResponse
+    const { results, unmarked } = (await this.#request(gate, batch, [memory.buffer])) as BatchResponse
     for (const reason of new Set(unmarked))
       this.#onError?.(new Error(`cannot mark a file as downloaded: ${reason}`))
     return results
@@ -131,7 +129,7 @@ export class WriteThread {
     request: WriteRequest,
     transfer?: ArrayBuffer[]
   ): Promise<WriteResponse> {
-    return this.#threadOf(gate).ask(request, transfer, gate)
+    return this.#threadOf(gate).request(request, transfer, gate)
   }
 
   #threadOf(gate: DiskGate | undefined): RequestThread<WriteRequest, WriteResponse> {
@@ -148,9 +146,7 @@ function trashOf({ onExists }: FileToPlace): string | undefined {
   return typeof onExists === 'string' ? undefined : onExists.replaces && dirname(onExists.replaces.trashed)
 }
 
-/**
- * Sends one request per disk, because another disk may be mounted inside a folder. @returns the results in the order of the items
- */
+/** Sends one request per disk, because another disk may be mounted inside a folder. @returns the results in the order of the items */
 async function byDisk<Item, Result>(
   items: Item[],
   pathOf: (item: Item) => string,

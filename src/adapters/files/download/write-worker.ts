@@ -76,7 +76,7 @@ export interface FaultResponse {
 }
 export type PlaceResponse = PlaceResult | FaultResponse
 export interface BatchResponse {
-  answers: PlaceResponse[]
+  results: PlaceResponse[]
   /** Reasons why files were not marked as downloaded. */
   unmarked: string[]
 }
@@ -124,7 +124,7 @@ function writeBlock({ fd, path, position, bytes, digest, key }: BlockToWrite): b
 /** Places a batch of files. All are written before the first is synced, so that the file system can flush them together. */
 async function placeAll(files: readonly FileToPlace[]): Promise<BatchResponse> {
   const fault = freeSpaceFaultFor(files)
-  if (fault !== undefined) return { answers: files.map(() => ({ fault })), unmarked: [] }
+  if (fault !== undefined) return { results: files.map(() => ({ fault })), unmarked: [] }
   const written = files.map(file => attempt(file, () => prepare(file)))
   // Free the one buffer that all files share. See `writeBlock`.
   ;(files[0]?.bytes?.buffer as ArrayBuffer | undefined)?.transfer(0)
@@ -137,7 +137,7 @@ async function placeAll(files: readonly FileToPlace[]): Promise<BatchResponse> {
   )
   // Place the files concurrently, so that the waits for files that are open elsewhere overlap.
   const results = await Promise.all(files.map((file, i) => place(file, written[i]!, failures[i])))
-  return { answers: results, unmarked }
+  return { results, unmarked }
 }
 
 async function place(

@@ -35,10 +35,10 @@ class SharedWatch implements FolderListener {
 
   onEvent(type: 'change' | 'rename', name: string | null): void {
     this.#onWatchEvent(this, name)
-    this.tell(type, name)
+    this.notify(type, name)
   }
 
-  tell(type: 'change' | 'rename', name: string | null): void {
+  notify(type: 'change' | 'rename', name: string | null): void {
     const named = name === null ? this.named?.values() : this.named?.get(name)
     for (const listener of [...this.listeners, ...(named ?? [])]) listener.onEvent(type, name)
   }
@@ -108,7 +108,7 @@ export class FolderWatches {
     const eventCount = this.#eventCount
     this.#eventCount = 0
     if (eventCount < MANY_EVENTS) return
-    for (const watched of [...this.#watched.values()]) watched.tell('rename', null)
+    for (const watched of [...this.#watched.values()]) watched.notify('rename', null)
   }
 }
 

@@ -49,7 +49,7 @@ interface Task {
   unit: HashUnit
   gate: DiskGate | undefined
   /** Whether the file has failed or is no longer wanted, so that its remaining units need not be hashed. */
-  isDead(): boolean
+  isCancelled(): boolean
   resolve(response: HashResponse): void
 }
 
@@ -118,10 +118,8 @@ export class HashPool implements FileHasher {
     this.#dispatch()
   }
 
-  /**
-   * Throttles hashing while the user waits for other work that needs the CPU or disk. Call it repeatedly while that work lasts.
-   */
-  giveWay(): void {
+  /** Throttles hashing while the user waits for other work that needs the CPU or disk. Call it repeatedly while that work lasts. */
+  throttle(): void {
     this.#throttledUntil = performance.now() + THROTTLE_MS
   }
 
@@ -183,11 +181,11 @@ export class HashPool implements FileHasher {
     return digests
   }
 
-  #submit(unit: HashUnit, isDead: () => boolean): Promise<HashResponse> {
+  #submit(unit: HashUnit, isCancelled: () => boolean): Promise<HashResponse> {
     if (this.#stopping.signal.aborted)
       return Promise.resolve({ kind: 'failed', code: STOPPING_ERROR.message })
     return new Promise(resolve => {
-      this.#queue.push({ unit, gate: gateOfReal(unit.file.absolute), isDead, resolve })
+      this.#queue.push({ unit, gate: gateOfReal(unit.file.absolute), isCancelled, resolve })
       // All units submitted in this event-loop tick are dispatched together.
       if (this.#queue.length === 1) setImmediate(() => this.#dispatch())
       else if (this.#queue.length >= MAX_BATCH_UNITS * this.#maxThreads) this.#dispatch()
@@ -210,7 +208,7 @@ export class HashPool implements FileHasher {
     const isShared = thread === sharedReadThread
     if (isShared) this.#usesSharedThread = true
     const responses = await thread
-      .ask({ call: 'hash', items: batch.map(({ unit }) => unit) }, [], batch[0]?.gate)
+      .request({ call: 'hash', items: batch.map(({ unit }) => unit) }, [], batch[0]?.gate)
       .then(({ results }) => results)
       .catch((error: Error) => batch.map((): HashResponse => ({ kind: 'failed', code: error.message })))
     if (isShared) this.#usesSharedThread = false
@@ -255,7 +253,7 @@ export class HashPool implements FileHasher {
       if (batch.length > 0 && task.gate !== batch[0]?.gate) break
       taken++
       // No caller needs the result, but the promise must still settle.
-      if (task.isDead()) task.resolve({ kind: 'failed', code: 'cancelled' })
+      if (task.isCancelled()) task.resolve({ kind: 'failed', code: 'cancelled' })
       else blocks += batch.push(task) && task.unit.blocks
     }
     this.#queue = this.#queue.slice(taken)

@@ -109,8 +109,8 @@ export function rulesDigest(files: readonly IgnoreFile[]): string | undefined {
 }
 
 /**
- * Returns a function that finds the rules of a folder inside `root`, reading each ignore file only once. @throws as
- * `readIgnoreFiles`
+ * Returns a function that finds the rules of a folder inside `root`, reading each ignore file only once.
+ * @throws as `readIgnoreFiles`
  */
 export function rulesReader(root: string): (folder: string) => Promise<IgnoreRules> {
   const known = new Map<string, Promise<IgnoreRules>>()
@@ -127,9 +127,7 @@ export function rulesReader(root: string): (folder: string) => Promise<IgnoreRul
   return rulesIn
 }
 
-/**
- * The ignore rules for the contents of one folder. Its own rules follow those of its ancestors, and the last matching rule wins.
- */
+/** The ignore rules for the contents of one folder. Its own rules follow those of its ancestors, and the last matching rule wins. */
 export class IgnoreRules {
   /** The matcher for the owner's rules. Undefined if there are none, because the library caches every path that it has tested. */
   readonly #ownerRules: Ignore | undefined
@@ -148,28 +146,28 @@ export class IgnoreRules {
 
   /** Whether a path, or a folder above it, is ignored. @param path - the path inside the share, separated by `/` */
   ignores(path: string, isFolder: boolean): boolean {
-    return this.why(path, isFolder) != null
+    return this.ignoreReason(path, isFolder) != null
   }
 
   /** Returns the reason why `path` is ignored, or undefined if it is not. */
-  why(path: string, isFolder: boolean): string | undefined {
+  ignoreReason(path: string, isFolder: boolean): string | undefined {
     const names = path.split('/')
     for (const [i, name] of names.entries()) {
       const reason = builtInReason(name, isFolder || i < names.length - 1)
       if (reason != null) return reason
     }
-    return this.whyListed(path, isFolder)
+    return this.ignoreFileReason(path, isFolder)
   }
 
   /** Like `ignoreReason`, but considers only the owner's ignore files. */
-  whyListed(path: string, isFolder: boolean): string | undefined {
+  ignoreFileReason(path: string, isFolder: boolean): string | undefined {
     if (this.#ownerRules === undefined) return undefined
     const { ignored, rule } = this.#ownerRules.test(path.normalize('NFC') + (isFolder ? '/' : ''))
     return ignored ? `in ${rule?.mark}` : undefined
   }
 
   /** Whether the owner has re-included the file with a negated (`!`) rule. */
-  bringsBack(path: string): boolean {
+  isReincluded(path: string): boolean {
     return this.#ownerRules?.test(path.normalize('NFC')).unignored === true
   }
 }

@@ -10,9 +10,7 @@ const ASIAN_ENCODINGS = ['gb18030', 'shift_jis', 'big5', 'euc-kr']
 export interface IgnoreLine {
   /** The line number, starting at 1. */
   number: number
-  /**
-   * The line's text: a .gitignore rule, a comment or empty. Has several decodings, which all apply, if the encoding is unknown.
-   */
+  /** The line's text: a .gitignore rule, a comment or empty. Has several decodings, which all apply, if the encoding is unknown. */
   texts: string[]
   /** The assumed text of the line, if its encoding had to be guessed. */
   guess?: string

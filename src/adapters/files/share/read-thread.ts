@@ -40,7 +40,7 @@ export function batched<Item extends CallRequest['items'][number], Result>(
       const calls = new Map(Array.from(new Set(items), item => [item, direct(item)]))
       return (item: Item) => calls.get(item) as Promise<Result>
     }
-    const { results, failures } = await sharedReadThread.ask({ call, items })
+    const { results, failures } = await sharedReadThread.request({ call, items })
     return (_: Item, index: number) => {
       if (failures.has(index)) throw Object.assign(new Error(), failures.get(index))
       return results[index] as Result

@@ -64,8 +64,8 @@ export class ScanCalls {
   }
 
   /**
-   * Checks whether a file is a group backup. @returns also the digest of a small file, if it was read completely and still
-   * matches `file`
+   * Checks whether a file is a group backup.
+   * @returns also the digest of a small file, if it was read completely and still matches `file`
    */
   async peek(file: FileMetadata): Promise<{ isGroupBackup: boolean; digest?: Uint8Array | undefined }> {
     const { absolute } = file

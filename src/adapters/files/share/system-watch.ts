@@ -7,9 +7,7 @@ import type { DiskGate } from '../../os/disk-gate.ts'
 import { RequestThread } from '../../os/request-thread.ts'
 import { workerScript } from '../../os/workers.ts'
 
-/**
- * Receives the events of a folder. It is an object rather than a closure, because a node may watch a hundred thousand folders.
- */
+/** Receives the events of a folder. It is an object rather than a closure, because a node may watch a hundred thousand folders. */
 export interface FolderListener {
   /** If set, the listener receives events only for this file name. */
   readonly only?: string | undefined
@@ -69,14 +67,14 @@ export function startWatchOn(
   const id = ++lastId
   listeners.set(id, listener)
   return {
-    started: thread.ask({ id, start: [folder, recursive] }, [], gate).then(code => {
+    started: thread.request({ id, start: [folder, recursive] }, [], gate).then(code => {
       if (code !== undefined) throw Object.assign(new Error(`${code}: cannot watch ${folder}`), { code })
     }),
     close() {
       if (!listeners.delete(id)) return
       if (listeners.size === 0) threads.delete(gate)
       // The request fails only if the worker has exited, which also closes its watches.
-      void Promise.allSettled([listeners.size === 0 ? thread.stop() : thread.ask({ id })])
+      void Promise.allSettled([listeners.size === 0 ? thread.stop() : thread.request({ id })])
     }
   }
 }

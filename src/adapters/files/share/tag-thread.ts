@@ -33,7 +33,7 @@ export class TagThread implements TagReader {
       this.#threads.set(gate, thread)
       // On a network disk, send one file per request, because the gate would mistake a long request for a hung disk.
       for (const batch of gate === undefined ? [all] : all.map(each => [each])) {
-        const responses = await abortable(thread.ask(batch, [], gate), signal)
+        const responses = await abortable(thread.request(batch, [], gate), signal)
         for (const [i, each] of batch.entries())
           read.set(each, this.#accept(each, responses[i] as TagResponse))
       }

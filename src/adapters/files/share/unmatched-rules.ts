@@ -15,7 +15,7 @@ interface LiteralRule {
   /** The file or folder name, or the path inside the share, that the rule matches. */
   name: string
   isFolder: boolean
-  isMet: boolean
+  isMatched: boolean
   remark: string
 }
 
@@ -38,17 +38,17 @@ export class UnmatchedRules {
   }
 
   /** Records that a path exists, whether or not it is shared. */
-  meet(path: string, isFolder: boolean): void {
+  recordPath(path: string, isFolder: boolean): void {
     if (this.#rules.length === 0) return
     const folded = fold(path)
     for (const key of [folded, `**${folded.slice(folded.lastIndexOf('/') + 1)}`]) {
       for (const rule of this.#byName.get(key) ?? [])
-        if ((isFolder || !rule.isFolder) && `/${path}`.startsWith(below(rule.folder))) rule.isMet = true
+        if ((isFolder || !rule.isFolder) && `/${path}`.startsWith(below(rule.folder))) rule.isMatched = true
     }
   }
 
   remarks(): string[] {
-    const unmatched = this.#rules.filter(rule => !rule.isMet && !isIgnoredAnyway(rule))
+    const unmatched = this.#rules.filter(rule => !rule.isMatched && !isIgnoredAnyway(rule))
     const all = [...this.#guesses, ...unmatched.map(({ remark }) => remark)]
     const more = all.length - MAX_REMARKS
     return more <= 0
@@ -69,16 +69,14 @@ export class UnmatchedRules {
     const name = isPath ? `${below(scope.folder)}${bare.replace(/^\//, '')}`.slice(1) : bare
     let hint = isPath ? ' (paths are relative to the folder that contains this file)' : ''
     if (rule.includes('\\')) hint = ' (use / as the path separator)'
-    const named = { ...scope, name, isFolder, isMet: false, remark: `${remark}: ${rule}${hint}` }
+    const named = { ...scope, name, isFolder, isMatched: false, remark: `${remark}: ${rule}${hint}` }
     this.#rules.push(named)
     const key = isPath ? fold(name) : `**${fold(name)}`
     this.#byName.set(key, [...(this.#byName.get(key) ?? []), named])
   }
 }
 
-/**
- * Whether a rule's target is ignored anyway: by default, like `.DS_Store`, or because its folder is ignored and was not scanned.
- */
+/** Whether a rule's target is ignored anyway: by default, like `.DS_Store`, or because its folder is ignored and was not scanned. */
 function isIgnoredAnyway({ name, isFolder, rules }: LiteralRule): boolean {
   const folder = name.slice(0, Math.max(0, name.lastIndexOf('/')))
   return new IgnoreRules().ignores(name, isFolder) || (folder !== '' && rules.ignores(folder, true))

@@ -12,8 +12,8 @@ import { HttpError } from '../errors.ts'
 import { Passwords } from './passwords.ts'
 
 /** Failed logins allowed per minute, both per account and per client address. */
-export const MAX_TRIES = 5
-const LOGIN_RATE = { perSecond: MAX_TRIES / 60, burst: MAX_TRIES }
+export const MAX_LOGIN_ATTEMPTS = 5
+const LOGIN_RATE = { perSecond: MAX_LOGIN_ATTEMPTS / 60, burst: MAX_LOGIN_ATTEMPTS }
 /** The maximum number of account names, and of addresses, whose login attempts are tracked. */
 const MAX_TRACKED = 10_000
 export const MAX_ACCOUNTS = 256
@@ -36,9 +36,7 @@ export class Accounts {
   readonly #passwords: Passwords
   readonly #byAccount = new PeerBuckets(LOGIN_RATE, MAX_TRACKED)
   readonly #byAddress = new PeerBuckets(LOGIN_RATE, MAX_TRACKED)
-  /**
-   * Cache of verified passwords, as HMACs under an in-memory key, because a monitoring tool sends its password every few seconds.
-   */
+  /** Cache of verified passwords, as HMACs under an in-memory key, because a monitoring tool sends its password every few seconds. */
   readonly #verified = new WeakMap<SavedAccount, Buffer>()
   readonly #key = randomBytes(32)
   #accounts: SavedAccount[]
@@ -127,7 +125,7 @@ export class Accounts {
     if (!isCorrect || saved === undefined || !this.#accounts.includes(saved))
       throw new HttpError('not-authorised', 'incorrect name or password')
     this.#verified.set(saved, digest)
-    for (const bucket of buckets) bucket.giveBack(1, this.#now())
+    for (const bucket of buckets) bucket.refund(1, this.#now())
     return toPublicAccount(saved)
   }
 

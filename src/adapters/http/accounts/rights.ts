@@ -30,7 +30,7 @@ const ROOT_ROUTE_ROLES: Readonly<Record<string, Role>> = {
  * @param url - the route's URL pattern
  * @param prefix - the API's path prefix
  */
-export function leastRole(method: string, url: string, prefix: string): Role {
+export function minimumRole(method: string, url: string, prefix: string): Role {
   if (!url.startsWith(`${prefix}/`)) return ROOT_ROUTE_ROLES[url] ?? 'admin'
   const operations: Partial<Record<string, Operation>> = OPERATIONS
   return operations[`${method === 'HEAD' ? 'GET' : method} ${url.slice(prefix.length)}`]?.role ?? 'admin'

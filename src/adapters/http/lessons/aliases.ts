@@ -223,9 +223,7 @@ export function addAliases(app: Api, node: NodeApi, responses: Responses, caller
   }))
 }
 
-/**
- * Returns the fields of the request body. A body that is not an object, such as a JSON array, counts as one field named `body`.
- */
+/** Returns the fields of the request body. A body that is not an object, such as a JSON array, counts as one field named `body`. */
 async function postedFields(
   request: FastifyRequest,
   onFile?: (file: FileToAdd) => Promise<void>

@@ -39,9 +39,7 @@ const resumeSchema = z.object({
 
 type Body = Omit<FileToAdd, 'path'>
 
-/**
- * @param owner - the unrestricted node API. It orders the replicas of an upload, even for a caller that may not put local paths
- */
+/** @param owner - the unrestricted node API. It orders the replicas of an upload, even for a caller that may not put local paths */
 export function fileHandlers(
   owner: NodeApi,
   responses: Responses,
@@ -67,7 +65,7 @@ export function fileHandlers(
     const id = JSON.stringify([accountOf(request), url, size, data['upload-id']])
     if ('upload-cancel' in headers) uploads.cancel(id)
     prune()
-    const chunk = { ...bodyOf(request), id, file: id, size, cut: () => destroyIfIncomplete(raw) }
+    const chunk = { ...bodyOf(request), id, file: id, size, abort: () => destroyIfIncomplete(raw) }
     // A browser may repeat a request whose response was lost.
     const state = await (offset === undefined || uploads.hasEnded(id)
       ? uploads.get(id)

@@ -28,6 +28,6 @@ export class OpenRequests {
 
   endOrphans(): void {
     const live = new Set(this.#sessions.hashes)
-    for (const [reply, session] of this.#open) if (!live.has(session)) this.#responses.cut(reply)
+    for (const [reply, session] of this.#open) if (!live.has(session)) this.#responses.interrupt(reply)
   }
 }

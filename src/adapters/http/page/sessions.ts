@@ -88,11 +88,11 @@ export class Sessions {
         'not-authorised',
         `this login code was already used or expired after ${CODE_MS / 1_000} s: run \`p2pnode open\` again`
       )
-    return await this.begin()
+    return await this.create()
   }
 
   /** @param account - the authenticated account; undefined for the owner */
-  async begin(account?: { user: string; role: Role; stamp?: string | undefined }): Promise<NewSession> {
+  async create(account?: { user: string; role: Role; stamp?: string | undefined }): Promise<NewSession> {
     const token = randomBytes(TOKEN_BYTES).toString('base64url')
     const endsAt = this.#now() + SESSION_MS
     const limit = account === undefined ? MAX_SESSIONS : MAX_USER_SESSIONS

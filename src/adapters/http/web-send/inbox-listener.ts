@@ -81,8 +81,8 @@ function addRoutes(app: FastifyInstance, inbox: WebInbox): void {
   // After a reload, the page resumes a paused upload of the same path and size if the checksum matches its file.
   app.get('/:path/paused', ({ query }) => {
     const { data } = querySchema.safeParse(query)
-    const found = data && uploads.paused().find(({ piece }) => piece.file === fileKey(data))
-    return found ? { id: found.piece.id, offset: found.offset, checksum: found.checksum } : {}
+    const found = data && uploads.paused().find(({ chunk }) => chunk.file === fileKey(data))
+    return found ? { id: found.chunk.id, offset: found.offset, checksum: found.checksum } : {}
   })
   app.route<{ Params: { id: string } }>({
     method: ['PUT', 'GET'],
@@ -120,7 +120,7 @@ function put(
   if (size === undefined)
     return query.offset > 0 ? Promise.resolve(BROKEN) : uploads.remember(id, save(bytes))
   return uploads.put(
-    { ...query, id, size, file: fileKey(query), bytes, cut: () => destroyIfIncomplete(body) },
+    { ...query, id, size, file: fileKey(query), bytes, abort: () => destroyIfIncomplete(body) },
     save
   )
 }

@@ -2,7 +2,7 @@
  * The page that the QR code of `send --web` opens. It shows the sender, the file name and a download button.
  */
 import { formatBytes } from '../../../base/format-bytes.ts'
-import { asText, BASE_STYLE, languageOf, phonePage, policyFor } from './phone-page.ts'
+import { BASE_STYLE, escapeHtml, languageOf, phonePage, policyFor } from './phone-page.ts'
 
 export interface Landing {
   /** The sender's nickname. */
@@ -25,8 +25,8 @@ export const POLICY = policyFor(BASE_STYLE)
 export function landingPage({ nickname, name, size, link, language: accepted }: Landing): string {
   const language = languageOf(accepted)
   const words = WORDS[language]
-  const body = `<p><bdi>${asText(nickname)}</bdi> ${words.sends}</p>
-<h1><bdi>${asText(name)}</bdi></h1>
+  const body = `<p><bdi>${escapeHtml(nickname)}</bdi> ${words.sends}</p>
+<h1><bdi>${escapeHtml(name)}</bdi></h1>
 <p><a class="button" href="${link}" download>${words.save} (${formatBytes(size)})</a></p>`
   return phonePage({ language, title: name, style: BASE_STYLE, body })
 }

@@ -46,7 +46,7 @@ export function phonePage(page: {
 <html lang="${page.language}">
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width, initial-scale=1">
-<title>${asText(page.title)}</title>
+<title>${escapeHtml(page.title)}</title>
 <style>${page.style}</style>
 <main>
 ${page.body}
@@ -56,6 +56,6 @@ ${page.body}
 `
 }
 
-export function asText(text: string): string {
+export function escapeHtml(text: string): string {
   return text.replace(/[&<>"']/g, letter => `&#${letter.charCodeAt(0)};`)
 }

@@ -5,7 +5,7 @@
 import { UPLOAD_WORDS } from '../../../node/api/upload-words.ts'
 import { EXPIRY_GRACE_MS, type UploadAudience } from '../../../node/receive/receive-ports.ts'
 import { readPageFile } from '../page/page-files.ts'
-import { asText, BASE_STYLE, type PhoneLanguage, phonePage, policyFor } from './phone-page.ts'
+import { BASE_STYLE, escapeHtml, type PhoneLanguage, phonePage, policyFor } from './phone-page.ts'
 
 const STYLE = `${BASE_STYLE}
 body { padding: 24px }
@@ -41,8 +41,8 @@ export async function uploadPage(
   const words = UPLOAD_WORDS[language]
   const folder = audience?.kind === 'share' ? undefined : audience
   const [action, name] = folder ? [words.addTo, folder.name] : [words.title, nickname]
-  const recipient = `<bdi>${asText(folder?.recipient ?? '')}</bdi>`
-  const body = `<h1>${action} <bdi>${asText(name)}</bdi></h1>
+  const recipient = `<bdi>${escapeHtml(folder?.recipient ?? '')}</bdi>`
+  const body = `<h1>${action} <bdi>${escapeHtml(name)}</bdi></h1>
 ${audience ? `<p><b>${words.audience[audience.kind].replace('{name}', () => recipient)}</b></p>` : ''}
 <noscript><p>${words.needsScript}</p></noscript>
 <input id="picker" type="file" multiple hidden>
@@ -52,7 +52,7 @@ ${audience ? `<p><b>${words.audience[audience.kind].replace('{name}', () => reci
 <p><small>${words.converted}</small></p>
 <div id="status"><p id="summary" role="status" tabindex="-1"></p><p id="notice" role="alert"></p></div>
 <button id="retry-all" hidden>${words.retryAll}</button>
-<ul id="uploads" data-grace="${EXPIRY_GRACE_MS}" data-remaining="${remainingMs}" data-words="${asText(JSON.stringify(words))}"></ul>
+<ul id="uploads" data-grace="${EXPIRY_GRACE_MS}" data-remaining="${remainingMs}" data-words="${escapeHtml(JSON.stringify(words))}"></ul>
 <form>
 <label for="text">${words.text}</label>
 <textarea id="text" rows="3" required></textarea>

@@ -68,7 +68,7 @@ export class AccessWatch extends HostService<AccessWatchOptions> {
 
   #enforce(connection: Connection): void {
     for (const ip of this.#aliases.get(connection) ?? [])
-      this.options.access.blocks.locate(connection.remotePeer.toString(), ip)
+      this.options.access.blocks.recordAddress(connection.remotePeer.toString(), ip)
     if (connection.status === 'open' && !this.admits(connection))
       connection.abort(new Error('the peer is blocked'))
   }

@@ -23,9 +23,7 @@ import { type ArpTable, readArpTable, solicitArp } from './arp-table.ts'
 
 /** A longer gap between two checks, in ms, means that the machine may have slept and moved to another network. */
 const MAX_GAP_MS = 30_000
-/**
- * A connection is classified only by a reading of the routing and ARP tables that began at most this many ms before it opened.
- */
+/** A connection is classified only by a reading of the routing and ARP tables that began at most this many ms before it opened. */
 const MAX_READING_AGE_MS = 5_000
 /** Backoff bounds for re-reading the tables after a change, in ms. A route or a hardware address may appear late. */
 const FIRST_INTERVAL_MS = 5_000
@@ -122,9 +120,7 @@ export class LocalNetworks {
     this.#readAt = startedAt
   }
 
-  /**
-   * Reads the default gateway and the ARP table. `gateway` is empty if there is none, and undefined if the routes cannot be read.
-   */
+  /** Reads the default gateway and the ARP table. `gateway` is empty if there is none, and undefined if the routes cannot be read. */
   async #readTables(own: Interface[]): Promise<{ gateway: string | undefined; table: ArpTable }> {
     const { mayProbe, onError } = this.#options
     const gateway = await defaultGateway().then(

@@ -130,7 +130,7 @@ export class CatalogExchange extends HostService<CatalogExchangeInit> implements
       await this.#server.onHeads(from, message)
       return
     }
-    for await (const response of this.#server.answer(from, message, signal)) {
+    for await (const response of this.#server.respond(from, message, signal)) {
       await this.#send(frames, response, signal)
     }
   }

@@ -32,7 +32,7 @@ export const FOLLOW: RequestProtocol<FollowMessage> = {
 export interface FollowStreamsOptions {
   dial: Libp2p['dialProtocol']
   protocols: Protocols
-  answer(
+  onRequest(
     request: VersionRequest,
     requester: PeerKey,
     signal: AbortSignal
@@ -46,13 +46,17 @@ export class FollowStreams extends HostService<FollowStreamsOptions> implements 
   async start(): Promise<void> {
     await this.respond(this.options.protocols, FOLLOW, async (message, { peer, signal }) => {
       if (message.type !== 'ask') throw new WireError({ code: 'unknown-message', field: 'frame' })
-      if (message.stored === undefined) return await this.options.answer(message, peer, signal)
+      if (message.stored === undefined) return await this.options.onRequest(message, peer, signal)
       if ('share' in message.folder) await this.onReceipt?.(peer, message.folder.share, message.stored)
       return { type: 'no-newer', reason: 'unknown' } as const
     })
   }
 
-  async ask(peer: PeerKey, request: VersionRequest, signal: AbortSignal): ReturnType<VersionLinks['ask']> {
+  async request(
+    peer: PeerKey,
+    request: VersionRequest,
+    signal: AbortSignal
+  ): ReturnType<VersionLinks['request']> {
     const { dial, protocols } = this.options
     const remotePeer = peerIdFromString(peer)
     const newStream = (): ReturnType<typeof dial> => dial(remotePeer, FOLLOW.id, { signal })

@@ -51,7 +51,7 @@ export class RemovalExchange extends HostService<RemovalExchangeOptions> {
     await this.respond(protocols, GROUP, async ({ digest, removals }, { peer }) => {
       if (digest !== undefined) this.#digests.set(peer, digest)
       await membership.merge(removals)
-      if (digest !== undefined) membership.noteDigest(peer, digest)
+      if (digest !== undefined) membership.recordDigest(peer, digest)
       // The response confirms the removal to the sender.
       await membership.settled()
       return { digest: membership.digest, removals: [] }
@@ -60,7 +60,7 @@ export class RemovalExchange extends HostService<RemovalExchangeOptions> {
 
   #recordDigest(peer: PeerKey, digest: string): void {
     this.#digests.set(peer, digest)
-    this.options.membership.noteDigest(peer, digest)
+    this.options.membership.recordDigest(peer, digest)
   }
 
   #syncAll(): void {

@@ -46,9 +46,9 @@ export interface TwinWatchOptions {
   protocols: Protocols
   privateKey: PrivateKey
   /** Called when a twin is detected while none was known. */
-  onFound(): void
+  onTwinDetected(): void
   /** Called when no twin responds any more. */
-  onGone(): void
+  onTwinLost(): void
 }
 
 export class TwinWatch extends HostService<TwinWatchOptions> {
@@ -111,10 +111,10 @@ export class TwinWatch extends HostService<TwinWatchOptions> {
     const opened = proof && (await this.#seal.open(proof))
     this.#checks.delete(connection)
     if (opened?.signer !== this.options.host.peerId.toString() || !nonce.equals(opened.payload)) {
-      if (this.#witnesses.delete(connection) && !this.hasTwin) this.options.onGone()
+      if (this.#witnesses.delete(connection) && !this.hasTwin) this.options.onTwinLost()
       return
     }
-    if (!this.hasTwin) this.options.onFound()
+    if (!this.hasTwin) this.options.onTwinDetected()
     this.#witnesses.add(connection)
   }
 

@@ -159,9 +159,7 @@ export function isLan({ address, internal, mac }: Interface): boolean {
   return internal || (mac !== NO_HARDWARE && !CARRIER.check(address))
 }
 
-/**
- * Returns the zone id that follows `%` in an IPv6 link-local address: the scope id on Windows, and the interface name elsewhere.
- */
+/** Returns the zone id that follows `%` in an IPv6 link-local address: the scope id on Windows, and the interface name elsewhere. */
 export function zoneOf(own: Interface): string {
   return process.platform === 'win32' ? `${own.scopeid}` : own.name
 }
@@ -204,7 +202,7 @@ export function isInNetworkOf(ip: string, own: readonly Interface[]): boolean {
 }
 
 /** Whether the address is on this machine or on an attached LAN. */
-export function isNear(address: Multiaddr): boolean {
+export function isLocalAddress(address: Multiaddr): boolean {
   if (scopeOf(address) === 'memory') return true
   const ip = ipOf(address)
   return ip !== undefined && !isNeverLocal(address) && isOnOurLan(ip)

@@ -16,7 +16,7 @@ import {
   hasZone,
   ipOf,
   isCircuit,
-  isNear,
+  isLocalAddress,
   isPublicDirectAddress,
   isPunchedPath,
   scopeOf
@@ -70,9 +70,7 @@ export class HostContacts extends HostService<HostContactsOptions> implements Co
     })
   }
 
-  /**
-   * Returns one contact per peer, based on its oldest open connection. A direct connection takes precedence over a relayed one.
-   */
+  /** Returns one contact per peer, based on its oldest open connection. A direct connection takes precedence over a relayed one. */
   list(): ContactView[] {
     const byPeer = new Map<PeerKey, Connection>()
     for (const connection of this.options.host.getConnections()) {
@@ -103,7 +101,7 @@ export class HostContacts extends HostService<HostContactsOptions> implements Co
     const hasAddress = address !== undefined && address.getComponents()[0]?.name !== 'p2p'
     if (address && this.options.policy.isBlocked(address))
       throw new Error('it is blocked; see: p2pnode blocks')
-    if (hasAddress) this.options.policy.name(address)
+    if (hasAddress) this.options.policy.allowExplicit(address)
     const peer = target.peer ?? (address && peerAtEnd(address))
     try {
       const dialTarget = hasAddress ? address : peerIdFromString(peer as PeerKey)
@@ -127,7 +125,7 @@ export class HostContacts extends HostService<HostContactsOptions> implements Co
   }
 
   /** Aborts all connections to a peer immediately, without a graceful close. */
-  cut(peer: PeerKey, reason: string): void {
+  abortConnections(peer: PeerKey, reason: string): void {
     for (const connection of this.options.host.getConnections(peerIdFromString(peer)))
       connection.abort(new Error(reason))
   }
@@ -138,7 +136,7 @@ export class HostContacts extends HostService<HostContactsOptions> implements Co
 
   async remember(peer: PeerKey, addresses: string[]): Promise<void> {
     const multiaddrs = addresses.map(text => multiaddr(text))
-    for (const address of multiaddrs) this.options.policy.name(address)
+    for (const address of multiaddrs) this.options.policy.allowExplicit(address)
     await this.options.host.peerStore.merge(peerIdFromString(peer), { multiaddrs })
   }
 
@@ -191,7 +189,7 @@ export class HostContacts extends HostService<HostContactsOptions> implements Co
     const { remoteAddr } = connection
     const endpoint = this.#endpoints.get(connection) ?? {
       address: withPeer(remoteAddr, peer),
-      path: isCircuit(remoteAddr) ? 'relayed' : isNear(remoteAddr) ? 'lan' : 'direct'
+      path: isCircuit(remoteAddr) ? 'relayed' : isLocalAddress(remoteAddr) ? 'lan' : 'direct'
     }
     this.#endpoints.set(connection, endpoint)
     return {

@@ -11,9 +11,7 @@ import { type Interface, ipOf, isInNetworkOf, scopeOf } from './addresses.ts'
 const NETSTAT_TIMEOUT_MS = 3_000
 /** Gateway and metric of a default route in /proc/net/route. */
 const LINUX_ROUTE = /^\S+\t00000000\t(?!00000000)([0-9A-F]{8})\t\w+\t\d+\t\d+\t(\d+)\t00000000/gm
-/**
- * Gateway and metric of a default route in the output of netstat. macOS prints no metric, and lists the preferred route first.
- */
+/** Gateway and metric of a default route in the output of netstat. macOS prints no metric, and lists the preferred route first. */
 const NETSTAT_ROUTE = /^\s*(?:default|0\.0\.0\.0\s+0\.0\.0\.0)\s+(\d+\.\d+\.\d+\.\d+)\s+(?:[\d.]+ +(\d+))?/gm
 
 /**

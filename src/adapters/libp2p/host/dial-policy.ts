@@ -25,7 +25,7 @@ export class DialPolicy {
   }
 
   /** Allows dials to an address that the user specified, regardless of its range. */
-  name(address: Multiaddr): void {
+  allowExplicit(address: Multiaddr): void {
     if (this.#explicit.size < MAX_EXPLICIT) this.#explicit.add(endpointOf(address))
   }
 
@@ -45,7 +45,7 @@ export class DialPolicy {
       canResolve: address => dnsaddrResolver.canResolve(address),
       resolve: async (address, options) => {
         const found = await dnsaddrResolver.resolve(address, options)
-        if (this.#isExplicit(address)) for (const each of found) this.name(each)
+        if (this.#isExplicit(address)) for (const each of found) this.allowExplicit(each)
         return found
       }
     }
@@ -57,7 +57,7 @@ export class DialPolicy {
     const isDenied = (id: PeerId, connection?: { remoteAddr: Multiaddr }): boolean =>
       access?.mayConnect(id.toString(), connection && ipOf(connection.remoteAddr)) === false
     const isUnwanted: typeof isDenied = (id, connection) =>
-      isDenied(id, connection) || access?.shunned.has(id.toString()) === true
+      isDenied(id, connection) || access?.disconnected.has(id.toString()) === true
     const isRefused: typeof isDenied = (id, connection) =>
       isDenied(id, connection) || access?.isAdmitted(id.toString()) === false
     return {
@@ -80,7 +80,7 @@ export class DialPolicy {
   }
 
   /** Whether an explicitly allowed address has the same host. */
-  hasNamedHost(address: Multiaddr): boolean {
+  hasExplicitHost(address: Multiaddr): boolean {
     const host = address.getComponents()[0]?.value
     return this.#explicit.values().some(allowed => allowed.split('/')[2] === host)
   }

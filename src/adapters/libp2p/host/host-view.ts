@@ -70,7 +70,7 @@ export class Libp2pHostView extends HostService<HostViewOptions> implements Host
   }
 
   /** @param failures - the dial error of each bootstrap or group member address that could not be reached */
-  facts(failures: ReadonlyMap<string, Error> = new Map()): HostStatus {
+  status(failures: ReadonlyMap<string, Error> = new Map()): HostStatus {
     const own = listenAddresses(this.options.host)
     const external = interfaces().filter(({ internal, address }) => !internal && !isLinkLocal(address))
     return {

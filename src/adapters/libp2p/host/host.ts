@@ -32,11 +32,11 @@ import { withPacing } from '../pacing/paced-connection.ts'
 import { addressFilteringDht } from './address-filtering-dht.ts'
 import { hasZone, isWebSocket } from './addresses.ts'
 import type { DialPolicy } from './dial-policy.ts'
-import { cacheReads } from './fewer-reads.ts'
-import { skipIdleWrites } from './fewer-writes.ts'
 import { composeGaters } from './gaters.ts'
 import { identifyServices } from './identify.ts'
 import { lanTcp } from './lan-tcp.ts'
+import { cacheReads } from './peer-store-cache.ts'
+import { skipRedundantWrites } from './peer-store-writes.ts'
 import { hostLogger } from './quiet-logger.ts'
 import { dialOrder, TcpFirst } from './tcp-first.ts'
 import { tolerantUnhandle } from './tolerant-unhandle.ts'
@@ -67,9 +67,7 @@ const MAX_PENDING_CONNECTIONS = 12 * INBOUND_PER_SECOND_AND_IP
 const PEER_AGE_MS = 28 * 24 * 60 * 60_000
 /** The size limit of a gossipsub RPC, which may contain several announcements. A longer RPC resets the peer's stream. */
 const MAX_GOSSIP_RPC_BYTES = 16 * MAX_ANNOUNCEMENT_BYTES
-/**
- * kad-dht republishes provider records a day before they expire. Each one queries about twenty peers, so they run one at a time.
- */
+/** kad-dht republishes provider records a day before they expire. Each one queries about twenty peers, so they run one at a time. */
 const REPROVIDE = { concurrency: 1 }
 
 /** The components needed to upgrade a stream that libp2p did not dial into a host connection. */
@@ -124,7 +122,7 @@ export interface HostOptions {
   /** The addresses that the node listened on before a restart. */
   listenedOn?: readonly string[] | undefined
   /** Called for each address in `listen` that cannot be bound. */
-  onDeaf?: (address: Multiaddr, error: Error) => void
+  onListenError?: (address: Multiaddr, error: Error) => void
   dht: boolean
   policy: DialPolicy
   /** A gater that is consulted before `policy`. */
@@ -177,11 +175,15 @@ export async function createHost(options: HostOptions): Promise<Host> {
         ? []
         : [
             tcpFirst.limit(
-              lanTcp({ anyPort: !options.strictListen, earlier: options.listenedOn, onDeaf: options.onDeaf })
+              lanTcp({
+                anyPort: !options.strictListen,
+                earlier: options.listenedOn,
+                onListenError: options.onListenError
+              })
             ),
             webSocketTransport({
               trustedProxies: options.trustedProxies,
-              isNamed: address => options.policy.hasNamedHost(address)
+              isExplicit: address => options.policy.hasExplicitHost(address)
             })
           ]),
       ...(options.reach === undefined || onlyInMemory ? [] : [options.reach.transport])
@@ -244,7 +246,7 @@ export async function createHost(options: HostOptions): Promise<Host> {
     }
   })
   cacheReads(host.peerStore)
-  skipIdleWrites(host.peerStore)
+  skipRedundantWrites(host.peerStore)
   return host as unknown as Host
 }
 

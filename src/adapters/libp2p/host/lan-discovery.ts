@@ -80,8 +80,8 @@ export interface LanSystem {
 interface Link {
   own: Interface
   socket: MulticastDNS
-  turns: MdnsSchedule
-  heard: MdnsCache
+  schedule: MdnsSchedule
+  cache: MdnsCache
   timer?: NodeJS.Timeout
   /** The send error of the last packet, if it failed. */
   failure?: NodeJS.ErrnoException | undefined
@@ -123,10 +123,10 @@ export class LanDiscovery {
   }
 
   /** Clears the caches and queries again soon. Called when all discovered peers have been lost. */
-  startOver(): void {
+  rediscover(): void {
     for (const link of this.#links.values()) {
-      if (!link.turns.startOver(performance.now())) continue
-      link.heard.clear()
+      if (!link.schedule.restartIfBackedOff(performance.now())) continue
+      link.cache.clear()
       this.#sendDue(link)
     }
   }
@@ -162,7 +162,7 @@ export class LanDiscovery {
     this.#ownIps = ownIps
     // This node also responds to its own query, which announces its new addresses.
     for (const link of this.#links.values()) {
-      link.turns.restart(performance.now())
+      link.schedule.restart(performance.now())
       this.#sendDue(link)
     }
   }
@@ -177,7 +177,7 @@ export class LanDiscovery {
       port: MDNS_PORT
     })
     const schedule = new MdnsSchedule(this.#options.random, performance.now())
-    const link: Link = { own, socket, turns: schedule, heard: new MdnsCache(this.#newNodeBudget) }
+    const link: Link = { own, socket, schedule, cache: new MdnsCache(this.#newNodeBudget) }
     this.#links.set(key, link)
     socket.on('error', err => {
       if (this.#links.get(key) !== link) return this.#options.onDebug(err, `multicast DNS on ${own.address}`)
@@ -204,11 +204,11 @@ export class LanDiscovery {
   /** Sends the packets that are due, and sets a timer for the next ones. */
   #sendDue(link: Link): void {
     const now = performance.now()
-    const { asks, answers } = link.turns.take(now)
+    const { asks, answers } = link.schedule.take(now)
     if (asks) this.#query(link, now)
     if (answers) void this.#respond(link, TTL_S)
     clearTimeout(link.timer)
-    link.timer = setTimeout(() => this.#sendDue(link), Math.max(1, link.turns.nextAt - now))
+    link.timer = setTimeout(() => this.#sendDue(link), Math.max(1, link.schedule.nextAt - now))
     link.timer.unref()
   }
 
@@ -217,7 +217,7 @@ export class LanDiscovery {
    * (section 7.2).
    */
   #query(link: Link, now: number): void {
-    const { socket, heard: cache } = link
+    const { socket, cache } = link
     const name = this.#options.service
     const known = cache.known(now)
     for (let i = 0; i === 0 || i < known.length; i += KNOWN_PER_PACKET) {
@@ -261,7 +261,7 @@ export class LanDiscovery {
     this.#options.onDebug(error, `multicast DNS from ${link.own.address}`)
     // The query interval grows to an hour, but a lifted firewall block should be noticed within about a minute.
     const isOpen = [...this.#links.values()].includes(link)
-    if (isOpen && isLan(link.own) && link.turns.startOver(performance.now())) this.#sendDue(link)
+    if (isOpen && isLan(link.own) && link.schedule.restartIfBackedOff(performance.now())) this.#sendDue(link)
   }
 
   #onQuery(link: Link, { questions, answers, flags }: QueryPacket, sender: RemoteInfo): void {
@@ -272,15 +272,11 @@ export class LanDiscovery {
     )
     const isQuestion = questions.some(({ name, type }) => name === service && type === 'PTR')
     const isUnfinished = ((flags ?? 0) & TRUNCATED_FLAG) !== 0
-    link.turns.onQuestion({ from: sender.address, isQuestion, isUnfinished, knowsUs }, performance.now())
+    link.schedule.onQuery({ from: sender.address, isQuestion, isUnfinished, knowsUs }, performance.now())
     this.#sendDue(link)
   }
 
-  #onResponse(
-    { own, heard: cache }: Link,
-    { answers, additionals }: ResponsePacket,
-    sender: RemoteInfo
-  ): void {
+  #onResponse({ own, cache }: Link, { answers, additionals }: ResponsePacket, sender: RemoteInfo): void {
     if (!isOnLink(sender, own)) return
     for (const pointer of answers) {
       if (pointer.type !== 'PTR' || pointer.name !== this.#options.service) continue
@@ -291,7 +287,7 @@ export class LanDiscovery {
       )
       const data = txtRecord?.type === 'TXT' && Array.isArray(txtRecord.data) ? txtRecord.data : []
       const texts = data.slice(0, MAX_ADDRESSES).map(String)
-      if (!cache.onAnswer({ name, ttl: pointer.ttl ?? 0, text: texts.join() }, performance.now())) continue
+      if (!cache.onResponse({ name, ttl: pointer.ttl ?? 0, text: texts.join() }, performance.now())) continue
       const addresses = texts.flatMap(text => parseDnsaddr(text, own))
       const peer = addresses[0] && peerAtEnd(addresses[0])
       if (peer === undefined || peer === this.#options.self) continue

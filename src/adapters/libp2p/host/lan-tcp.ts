@@ -17,7 +17,7 @@ export interface LanTcpOptions {
   /** The listen addresses of an earlier run, which peers will redial. A request for port 0 tries their port first. */
   earlier?: readonly string[] | undefined
   /** Called for each address that cannot be bound. */
-  onDeaf?: ((address: Multiaddr, error: Error) => void) | undefined
+  onListenError?: ((address: Multiaddr, error: Error) => void) | undefined
 }
 
 export function lanTcp(options: LanTcpOptions = {}): ReturnType<typeof tcp> {
@@ -45,7 +45,7 @@ export function lanTcp(options: LanTcpOptions = {}): ReturnType<typeof tcp> {
         } catch (err) {
           const { code = '' } = err as NodeJS.ErrnoException
           const isMissing = address.getComponents()[0]?.name === 'ip6' && NO_IPV6.includes(code)
-          if (!isMissing) options.onDeaf?.(address, err as Error)
+          if (!isMissing) options.onListenError?.(address, err as Error)
           throw err
         }
       }

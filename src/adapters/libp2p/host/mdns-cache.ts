@@ -25,7 +25,7 @@ interface CacheEntry {
   text: string
   at: number
   lifeMs: number
-  toldAt: number
+  reportedAt: number
 }
 
 export class MdnsCache {
@@ -38,7 +38,7 @@ export class MdnsCache {
   }
 
   /** Stores a record, and returns whether the caller should process it. */
-  onAnswer({ name, ttl, text }: MdnsRecord, now: number): boolean {
+  onResponse({ name, ttl, text }: MdnsRecord, now: number): boolean {
     const known = this.#nodes.get(name)
     if (ttl === 0) {
       if (known !== undefined) Object.assign(known, { at: now, lifeMs: GOODBYE_MS })
@@ -47,8 +47,8 @@ export class MdnsCache {
     const isKnown = known?.text === text
     // A rate-limited node is not cached, so it responds to the next query and counts as new then.
     if (!isKnown && !this.#newNodeBudget.take(1, now)) return false
-    const reportedAt = isKnown && now - known.toldAt < REPEAT_MS ? known.toldAt : now
-    setMostRecent(this.#nodes, name, { text, at: now, lifeMs: ttl * 1_000, toldAt: reportedAt }, MAX_NODES)
+    const reportedAt = isKnown && now - known.reportedAt < REPEAT_MS ? known.reportedAt : now
+    setMostRecent(this.#nodes, name, { text, at: now, lifeMs: ttl * 1_000, reportedAt }, MAX_NODES)
     return reportedAt === now
   }
 
@@ -57,9 +57,7 @@ export class MdnsCache {
     this.#nodes.clear()
   }
 
-  /**
-   * Returns the nodes whose record has at least half of its TTL left (RFC 6762, section 7.1), with the remaining TTL in seconds.
-   */
+  /** Returns the nodes whose record has at least half of its TTL left (RFC 6762, section 7.1), with the remaining TTL in seconds. */
   known(now: number): Array<{ name: string; ttl: number }> {
     const known: Array<{ name: string; ttl: number }> = []
     for (const [name, { at, lifeMs }] of this.#nodes) {

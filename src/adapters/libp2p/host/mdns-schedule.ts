@@ -52,7 +52,7 @@ export class MdnsSchedule {
   }
 
   /** Resets the query backoff, unless it was reset within about the last minute. Returns whether it did. */
-  startOver(now: number): boolean {
+  restartIfBackedOff(now: number): boolean {
     if (this.#intervalMs <= STARTUP_INTERVAL_MS) return false
     this.restart(now)
     return true
@@ -83,7 +83,7 @@ export class MdnsSchedule {
     return { asks, answers }
   }
 
-  onQuestion({ from, isQuestion, isUnfinished, knowsUs }: MdnsQuestion, now: number): void {
+  onQuery({ from, isQuestion, isUnfinished, knowsUs }: MdnsQuestion, now: number): void {
     if (isQuestion && !knowsUs) {
       const at = now + this.#randomDelay(isUnfinished ? TRUNCATED_DELAY_MS : DELAY_MS)
       this.#respondAt = Math.min(this.#respondAt, Math.max(at, this.#respondedAt + RESPONSE_INTERVAL_MS))

@@ -18,7 +18,7 @@ const POLL_INTERVAL_MS = 1_000
 export interface OwnAddressesOptions {
   host: Host
   /** Called when a new address appears, because more peers may now be reachable. */
-  onNew: () => void
+  onAddressAdded: () => void
   onError: (error: Error) => void
   /** Default: the addresses of the system's interfaces. */
   current?: () => ReadonlySet<string>
@@ -47,7 +47,7 @@ export class OwnAddresses extends HostService<OwnAddressesOptions> {
         connection.abort(new Error(`this machine is no longer ${address}`))
     }
     await this.#announce()
-    if (isNew) this.options.onNew()
+    if (isNew) this.options.onAddressAdded()
   }
 
   async #announce(): Promise<void> {

@@ -13,9 +13,7 @@ type Store = Pick<Libp2p, 'peerStore'>
 const LAST_SEEN_KEY = 'p2pnode-met'
 /** libp2p's own metadata key, used as a fallback for records written by versions without `LAST_SEEN_KEY`. */
 const LAST_DIAL_KEY = 'last-dial-success'
-/**
- * The maximum number of stored peers. libp2p reads and decodes all of them regardless of a query's limit, at about 0.15 ms each.
- */
+/** The maximum number of stored peers. libp2p reads and decodes all of them regardless of a query's limit, at about 0.15 ms each. */
 const MAX_STORED = 2_000
 
 /** @param addresses - the peer's addresses; defaults to the stored ones */

@@ -9,9 +9,7 @@ import { setMostRecent } from '../../../base/set-most-recent.ts'
 import { isWebSocket } from './addresses.ts'
 import { peerAtEnd } from './dial-policy.ts'
 
-/**
- * The total connect time for the TCP addresses of a peer that also has a WebSocket address, in ms. It allows for one lost SYN.
- */
+/** The total connect time for the TCP addresses of a peer that also has a WebSocket address, in ms. It allows for one lost SYN. */
 const HEAD_START_MS = 2_000
 /** The connect timeout per address once the head start is used up, in ms. It is enough on a LAN. */
 const MIN_CONNECT_MS = 200

@@ -36,7 +36,7 @@ export class Traffic implements Pick<Metrics, 'trackMultiaddrConnection' | 'trac
   }
 
   /** Starts counting a socket directly, because its traffic bypasses libp2p from now on. */
-  follow(socket: CountedSocket): void {
+  trackSocket(socket: CountedSocket): void {
     this.#sockets.set(socket, { sent: socket.bytesWritten, received: socket.bytesRead })
     socket.once('close', () => {
       this.#count(socket)

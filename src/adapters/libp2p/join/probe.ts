@@ -34,7 +34,7 @@ export async function probeGroup(options: ProbeOptions): Promise<boolean> {
   const { privateKey, membership, addresses, onFailure } = options
   const host = await createBareHost({
     privateKey,
-    transports: [memory(), tcp(), webSocketTransport({ isNamed: () => true })],
+    transports: [memory(), tcp(), webSocketTransport({ isExplicit: () => true })],
     encrypter: new GroupAdmission(membership).wrap(noise())
   })
   const settled = new AbortController()
@@ -73,7 +73,7 @@ async function probeDht(
   })
   const dials: Promise<void>[] = []
   const dial = async (key: string): Promise<void> => {
-    const connection = await rendezvous.dial(key, { maxPauseMs: 0 })
+    const connection = await rendezvous.dial(key, { maxBackoffMs: 0 })
     // Closes gracefully, because the member admits this node only after it has received the last admission message.
     await connection.close({ signal: limit.signal })
     admitted.abort()

@@ -153,7 +153,7 @@ export class PacedConnection implements ConnectionActivity {
 
   #onPong(): void {
     this.#pongs++
-    this.#window.onAnswer(performance.now())
+    this.#window.onResponse(performance.now())
     this.#muxer.rtt = Math.max(MIN_YAMUX_RTT_MS, this.#window.rttMs ?? 0)
     this.#probeIfDue()
     const waiting = [...this.#waiting]

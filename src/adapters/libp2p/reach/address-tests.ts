@@ -8,7 +8,7 @@ import type { Connection, IdentifyResult } from '@libp2p/interface'
 import type { Multiaddr } from '@multiformats/multiaddr'
 import type { Clock } from '../../../base/ports.ts'
 import { Reachability, type Tester } from '../../../reach/reachability.ts'
-import { ipOf, isNear, isPublicDirectAddress, isPunchedPath, isWebSocket } from '../host/addresses.ts'
+import { ipOf, isLocalAddress, isPublicDirectAddress, isPunchedPath, isWebSocket } from '../host/addresses.ts'
 import type { Host } from '../host/host.ts'
 import { networkOf } from './circuits.ts'
 import { DIAL_BACK_PROTOCOL, type DialBacks, dialableAddressGroups } from './dial-backs.ts'
@@ -22,7 +22,7 @@ export interface OwnAddress {
 
 export interface AddressTestsOptions {
   host: Host
-  calls: Pick<DialBacks, 'ask'>
+  dialBacks: Pick<DialBacks, 'requestDialBack'>
   clock: Pick<Clock, 'now'>
   onDebug(error: unknown, what: string): void
 }
@@ -38,7 +38,7 @@ export class AddressTests {
   }
 
   /** Returns this node's public addresses, IPv4 first. An address that has changed starts as untested. */
-  own(): OwnAddress[] {
+  ownAddresses(): OwnAddress[] {
     const own = dialableAddressGroups(this.#options.host.getMultiaddrs()).map(addresses => ({
       addresses,
       isIPv4: hasIPv4(addresses[0] as Multiaddr),
@@ -61,10 +61,10 @@ export class AddressTests {
       direction !== 'inbound' ||
       !isPublicDirectAddress(remoteAddr) ||
       isPunchedPath(remoteAddr) ||
-      isNear(remoteAddr)
+      isLocalAddress(remoteAddr)
     )
       return
-    const own = this.own().find(({ isIPv4 }) => isIPv4 === hasIPv4(remoteAddr))
+    const own = this.ownAddresses().find(({ isIPv4 }) => isIPv4 === hasIPv4(remoteAddr))
     if (own === undefined) return
     const ip = ipOf(own.addresses[0] as Multiaddr)
     // A connection from this node's own IP address is only hairpinned by the router, and proves nothing.
@@ -74,14 +74,14 @@ export class AddressTests {
 
   /** Runs the tests that are due. */
   async run(signal: AbortSignal): Promise<void> {
-    const { calls, clock, onDebug } = this.#options
-    for (const own of this.own()) {
+    const { dialBacks, clock, onDebug } = this.#options
+    for (const own of this.ownAddresses()) {
       const testers = this.#testers(own)
       const requestedAt = clock.now()
       const tester = own.reachability.nextTester(testers, requestedAt)
       if (tester === undefined) continue
-      const result = await calls
-        .ask(tester.connection, own.addresses, signal)
+      const result = await dialBacks
+        .requestDialBack(tester.connection, own.addresses, signal)
         .catch(error => onDebug(error, `dial-back by ${tester.peer}`))
       if (result === 'called') own.reachability.onDialled(tester.peer, clock.now())
       else if (result === 'unreachable') own.reachability.onFailed(tester.peer, requestedAt)
@@ -95,7 +95,7 @@ export class AddressTests {
       const { remoteAddr, remotePeer } = connection
       if (!isPublicDirectAddress(remoteAddr) || hasIPv4(remoteAddr) !== own.isIPv4) continue
       // Skips peers on the same LAN: they have public IPv6 addresses too, but no firewall separates them from this node.
-      if (!own.isIPv4 && isNear(remoteAddr)) continue
+      if (!own.isIPv4 && isLocalAddress(remoteAddr)) continue
       if (!this.#supportsDialBack.has(connection)) continue
       testers.push({
         peer: remotePeer.toString(),

@@ -49,9 +49,7 @@ export async function relayEndpointOf(
   return known && { ...known, peer }
 }
 
-/**
- * Returns a peer's network, which it cannot cheaply vary: its IPv4 address or its IPv6 /48. Empty without a direct connection.
- */
+/** Returns a peer's network, which it cannot cheaply vary: its IPv4 address or its IPv6 /48. Empty without a direct connection. */
 export function networkOf(host: Pick<Libp2p, 'getConnections'>, peer: PeerKey): string {
   const address = directConnectionTo(host, peer)?.remoteAddr
   return address === undefined ? '' : networkOfAddress(address)

@@ -13,8 +13,8 @@ import { DialBackLimits } from '../../../reach/dial-back-limits.ts'
 import {
   type DialBackMessage,
   type DialBackRefusal,
-  decodeCallMessage,
-  encodeCallMessage
+  decodeDialBackMessage,
+  encodeDialBackMessage
 } from '../../../wire/dial-back-message.ts'
 import { MAX_DIAL_BACK_ADDRESSES, MAX_DIAL_BACK_FRAME_BYTES } from '../../../wire/limits.ts'
 import { ipOf, isWebSocket, scopeOf } from '../host/addresses.ts'
@@ -35,8 +35,8 @@ const DIAL_BACK: RequestProtocol<DialBackMessage> = {
   maxStreams: 2,
   maxFrameBytes: MAX_DIAL_BACK_FRAME_BYTES,
   timeoutMs: RESPONSE_TIMEOUT_MS,
-  encode: encodeCallMessage,
-  decode: decodeCallMessage
+  encode: encodeDialBackMessage,
+  decode: decodeDialBackMessage
 }
 
 export interface DialBacksOptions {
@@ -67,7 +67,7 @@ export class DialBacks extends HostService<DialBacksOptions> {
    * @param own - this node's addresses, all with the same IP
    * @throws if the peer does not respond, or does not support the protocol
    */
-  async ask(
+  async requestDialBack(
     connection: Connection,
     own: readonly Multiaddr[],
     signal: AbortSignal

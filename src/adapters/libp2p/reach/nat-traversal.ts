@@ -39,8 +39,8 @@ export interface NatTraversalOptions {
   relayBytes: number
   /** Whether this node is in a group. All peers are then members, and only the total relay quota applies. */
   isGroup?: boolean
-  meet?: PeerDialerOptions['meet']
-  isOurs(peer: PeerKey): boolean
+  dialViaDht?: PeerDialerOptions['dialViaDht']
+  mayRelay(peer: PeerKey): boolean
   isNeighbour(peer: PeerKey): boolean
   /** Reports an expected failure, such as a direct path that the routers do not allow. */
   onDebug(error: unknown, what: string): void
@@ -65,13 +65,13 @@ export class NatTraversal extends HostService<NatTraversalOptions> {
 
   constructor(options: NatTraversalOptions) {
     super(options)
-    const { clock, relayBytes, isOurs: mayRelay, isNeighbour, onError, onDebug } = options
+    const { clock, relayBytes, mayRelay, isNeighbour, onError, onDebug } = options
     const isKnown = (peer: PeerKey): boolean => isNeighbour(peer) || mayRelay(peer)
     const onReservation = (): void => void this.#dialer?.renewPaths()
-    this.#reservations = new RelayReservations({ clock, isKnown, onPlace: onReservation, onError, onDebug })
+    this.#reservations = new RelayReservations({ clock, isKnown, onReservation, onError, onDebug })
     const quota = relayBytes > 0 ? new RelayQuota(relayBytes, clock.now(), options.isGroup) : undefined
     this.#quota = quota
-    this.#server = new RelayServer({ quota, clock, isOurs: mayRelay, onDebug })
+    this.#server = new RelayServer({ quota, clock, mayRelay, onDebug })
     this.#mapping = new PortMapping(onDebug)
     this.#stun = new StunServer(clock)
   }
@@ -92,7 +92,7 @@ export class NatTraversal extends HostService<NatTraversalOptions> {
 
   /** Attaches to the host, and returns the dialer for file transfers. */
   attach(host: Host, policy: DialPolicy, protocols: Protocols): PeerDialer {
-    const { clock, dial, bulk, meet: dialViaDht, onDebug } = this.options
+    const { clock, dial, bulk, dialViaDht, onDebug } = this.options
     this.#host = host
     this.#dialBacks = new DialBacks({ host, clock, dial, protocols })
     const components = this.#components as ReachComponents
@@ -100,7 +100,7 @@ export class NatTraversal extends HostService<NatTraversalOptions> {
     const punches = new TcpPunches({ host, components, policy, clock, dial, protocols })
     this.#punches = punches
     const [dialBacks, paths, relays] = [this.#dialBacks, this.#paths, () => this.#reservations.relays()]
-    this.#tests = new AddressTests({ host, calls: dialBacks, clock, onDebug })
+    this.#tests = new AddressTests({ host, dialBacks, clock, onDebug })
     const dialableAddresses = (): Multiaddr[][] =>
       this.#ownAddresses().flatMap(({ addresses, reachability }) =>
         reachability.verdict === 'unreachable' ? [] : [addresses]
@@ -108,14 +108,14 @@ export class NatTraversal extends HostService<NatTraversalOptions> {
     this.#dialer = new PeerDialer({
       host,
       policy,
-      callable: dialableAddresses,
-      calls: dialBacks,
+      dialableAddresses,
+      dialBacks,
       punches,
       paths,
       relays,
       clock,
       bulk,
-      meet: dialViaDht,
+      dialViaDht,
       onDebug
     })
     return this.#dialer
@@ -129,7 +129,7 @@ export class NatTraversal extends HostService<NatTraversalOptions> {
     await this.#paths?.start()
     this.#reservations.start(host)
     this.listen(host, 'connection:open', ({ detail }) => this.#dialer?.onConnection(detail))
-    this.listen(host, 'peer:disconnect', ({ detail }) => this.#server.onGone(detail))
+    this.listen(host, 'peer:disconnect', ({ detail }) => this.#server.removeReservation(detail))
     this.listen(host, 'peer:identify', this.#onIdentify)
     this.every(CHECK_INTERVAL_MS, this.#triggerCheck)
   }
@@ -140,13 +140,13 @@ export class NatTraversal extends HostService<NatTraversalOptions> {
     await this.#reservations.stop()
     await this.#mapping.stop()
     this.#stun.stop()
-    await this.#server.turn('off')
+    await this.#server.setState('off')
     await this.#paths?.stop()
     await this.#punches?.stop()
     await this.#dialBacks?.stop()
   }
 
-  facts(): ReachStatus {
+  status(): ReachStatus {
     const host = this.#host as Host
     const tcp = listenAddresses(host)[0]?.getComponents()[1]
     const addresses = this.#publicAddresses()
@@ -169,7 +169,7 @@ export class NatTraversal extends HostService<NatTraversalOptions> {
           ? addresses.every(isWebSocket)
           : publicRemotes.length > 0 && publicRemotes.every(isWebSocket),
       test: this.#testResult(),
-      relays: this.#reservations.places(),
+      relays: this.#reservations.reservedRelays(),
       findsPaths: CAN_FIND_PATHS,
       randomPorts: this.#punches?.obstacle(),
       mappedPort: this.#mapping.mapped(),
@@ -180,7 +180,7 @@ export class NatTraversal extends HostService<NatTraversalOptions> {
   }
 
   warnings(): string[] {
-    return this.#quota === undefined ? [] : quotaWarnings(this.#quota.use(this.options.clock.now()))
+    return this.#quota === undefined ? [] : quotaWarnings(this.#quota.usage(this.options.clock.now()))
   }
 
   /** Whether peers can dial this node, as far as it knows. Announced names and WebSockets are not tested. */
@@ -201,9 +201,7 @@ export class NatTraversal extends HostService<NatTraversalOptions> {
     return isFirewalled ? addresses.filter(isWebSocket) : addresses
   }
 
-  /**
-   * Returns the reachability test result: a success if any address is reachable, or a failure if all are known to be unreachable.
-   */
+  /** Returns the reachability test result: a success if any address is reachable, or a failure if all are known to be unreachable. */
   #testResult(): Observation | undefined {
     const all = this.#ownAddresses().map(({ reachability }) => reachability)
     const proven = all.find(({ verdict }) => verdict === 'reachable')
@@ -222,7 +220,7 @@ export class NatTraversal extends HostService<NatTraversalOptions> {
   }
 
   #ownAddresses(): OwnAddress[] {
-    return this.#tests?.own() ?? []
+    return this.#tests?.ownAddresses() ?? []
   }
 
   readonly #onIdentify = ({ detail }: CustomEvent<IdentifyResult>): void => {
@@ -243,7 +241,7 @@ export class NatTraversal extends HostService<NatTraversalOptions> {
   async #check(): Promise<void> {
     if (this.#host?.status !== 'started') return
     this.#dialer?.retryRelayed()
-    if (this.options.mapPorts) this.#mapping.follow(this.#host, this.options.clock.now())
+    if (this.options.mapPorts) this.#mapping.update(this.#host, this.options.clock.now())
     // Not awaited, because a test takes seconds and relay clients must be served in the meantime.
     this.#testing ??= this.#tests
       ?.run(this.stopped)
@@ -252,9 +250,9 @@ export class NatTraversal extends HostService<NatTraversalOptions> {
         this.#testing = undefined
       })
     const isPublic = this.isPublic()
-    await this.#server.turn(isPublic ? 'on' : 'off')
+    await this.#server.setState(isPublic ? 'on' : 'off')
     await this.#updateStunServer(isPublic && this.options.relayBytes > 0)
-    await this.#reservations.follow(!this.#needsRelay())
+    await this.#reservations.update(!this.#needsRelay())
   }
 
   /** Starts or stops the STUN server, which this relay's clients use to find a direct path. */

@@ -29,9 +29,7 @@ import type { DirectPaths } from './direct/direct-paths.ts'
 import type { TcpPunches } from './direct/tcp-punches.ts'
 import { NoRouteError } from './no-route.ts'
 
-/**
- * The minimum remaining circuit limit for a file transfer, in bytes. A relay grants less than one block to peers without quota.
- */
+/** The minimum remaining circuit limit for a file transfer, in bytes. A relay grants less than one block to peers without quota. */
 const MIN_TRANSFER_BYTES = 1024 * 1024
 const CONNECT_TIMEOUT_MS = 15_000
 /**
@@ -59,18 +57,18 @@ const MAX_RELAYED_DIALS = 2
 export interface PeerDialerOptions {
   host: Pick<Libp2p, 'dial' | 'getConnections' | 'peerStore'>
   policy: Pick<DialPolicy, 'allowRelay'>
-  calls: Pick<DialBacks, 'ask'>
+  dialBacks: Pick<DialBacks, 'requestDialBack'>
   punches: Pick<TcpPunches, 'open'>
   paths: Pick<DirectPaths, 'open'>
   clock: Clock
   /** Returns the addresses of the connected relays, ending in `/p2p-circuit`. */
   relays(): readonly Multiaddr[]
   /** Returns this node's addresses that may be reachable, grouped by IP. */
-  callable(): Multiaddr[][]
+  dialableAddresses(): Multiaddr[][]
   /** The file transfer protocol, which needs more bytes than a relay grants to peers without quota. */
   bulk: string
   /** Dials through a DHT. Undefined for a peer that cannot be found there. */
-  meet?: ((peer: PeerKey) => Promise<Connection> | undefined) | undefined
+  dialViaDht?: ((peer: PeerKey) => Promise<Connection> | undefined) | undefined
   onDebug(error: unknown, what: string): void
 }
 
@@ -113,15 +111,19 @@ export class PeerDialer {
    * Opens a stream for one short request, without upgrading a relayed connection. Peers allow few upgrades per minute, and file
    * transfers need them.
    */
-  readonly dialBriefly: Libp2p['dialProtocol'] = async (id, protocols, options = {}): Promise<Stream> => {
-    const connection = await this.connectBriefly(
+  readonly dialWithoutUpgrade: Libp2p['dialProtocol'] = async (
+    id,
+    protocols,
+    options = {}
+  ): Promise<Stream> => {
+    const connection = await this.connectWithoutUpgrade(
       String(id),
       options.signal ?? AbortSignal.timeout(CONNECT_TIMEOUT_MS)
     )
     return await connection.newStream(protocols, { ...options, runOnLimitedConnection: true })
   }
 
-  async connectBriefly(peer: PeerKey, signal: AbortSignal): Promise<Connection> {
+  async connectWithoutUpgrade(peer: PeerKey, signal: AbortSignal): Promise<Connection> {
     return directConnection(this.#options.host, peer) ?? (await this.#dial(peer, signal))
   }
 
@@ -253,11 +255,11 @@ export class PeerDialer {
     relayed: Connection,
     signal: AbortSignal
   ): Promise<Connection | undefined> {
-    const { host, calls: dialBacks, callable: dialableAddresses, onDebug } = this.#options
+    const { host, dialBacks, dialableAddresses, onDebug } = this.#options
     // The circuit does not show which address family the peer has.
     for (const own of dialableAddresses()) {
       const result = await dialBacks
-        .ask(relayed, own, signal)
+        .requestDialBack(relayed, own, signal)
         .catch(error => onDebug(error, `dial-back by ${peer}`))
       const direct = result === 'called' ? directConnection(host, peer) : undefined
       if (direct !== undefined && !isCircuit(direct.remoteAddr)) return direct
@@ -286,7 +288,7 @@ export class PeerDialer {
   }
 
   async #dial(peer: PeerKey, signal: AbortSignal): Promise<Connection> {
-    const dhtDial = this.#options.meet?.(peer)
+    const dhtDial = this.#options.dialViaDht?.(peer)
     if (dhtDial === undefined) return await this.#dialAddresses(peer, signal)
     try {
       return await abortable(Promise.any([this.#dialAddresses(peer, signal), dhtDial]), signal)

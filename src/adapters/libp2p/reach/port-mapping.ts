@@ -19,9 +19,7 @@ import { type Host, listenAddresses } from '../host/host.ts'
 import { type Gateway, isHomeRouter } from './router/gateway.ts'
 import { MappingKeeper } from './router/mapping-keeper.ts'
 
-/**
- * The TTL of the confirmed address, in ms. It is very long, because libp2p withdraws an address whose confirmation has expired.
- */
+/** The TTL of the confirmed address, in ms. It is very long, because libp2p withdraws an address whose confirmation has expired. */
 const FOREVER_MS = 365 * 24 * 60 * 60_000
 
 interface Mapped {
@@ -45,7 +43,7 @@ export class PortMapping {
   }
 
   /** Sends a request when one is due, our addresses have changed or the clock was set back. Call it every few seconds. */
-  follow(host: Host, now: number): void {
+  update(host: Host, now: number): void {
     const own = listenAddresses(host)
     const key = own.join()
     const isDue = now >= this.#keeper.dueAt || now < this.#lastRequest.at || key !== this.#lastRequest.own

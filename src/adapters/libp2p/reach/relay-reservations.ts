@@ -37,9 +37,7 @@ const RELAY_TAG = { 'relay-reservation': { value: 1, ttl: 2 * RENEW_MS } }
 const RETRY_MS = 10_000
 /** The delay after the first refusal, in ms. It is short because the relay has usually just not identified this node yet. */
 const FIRST_RETRY_MS = 500
-/**
- * The TCP keep-alive delay, in ms. When a router's public address changes, only an outgoing packet reveals the broken connection.
- */
+/** The TCP keep-alive delay, in ms. When a router's public address changes, only an outgoing packet reveals the broken connection. */
 const KEEP_ALIVE_MS = 4_000
 
 /** A filter that reports every peer as seen. It disables libp2p's own relay discovery, which would interfere. */
@@ -57,7 +55,7 @@ interface Reservation {
 interface RelayReservationsOptions {
   clock: Clock
   isKnown(peer: PeerKey): boolean
-  onPlace(): void
+  onReservation(): void
   onDebug(error: unknown, what: string): void
   onError(error: unknown): void
 }
@@ -125,7 +123,7 @@ export class RelayReservations extends HostService<RelayReservationsOptions> {
   }
 
   /** Returns the relays through which this node is reached. Empty if it needs none. */
-  places(): PeerKey[] {
+  reservedRelays(): PeerKey[] {
     return this.#isNeeded ? [...this.#reservations.keys()] : []
   }
 
@@ -143,7 +141,7 @@ export class RelayReservations extends HostService<RelayReservationsOptions> {
    *
    * @param isPublic - whether peers can dial this node without a relay
    */
-  async follow(isPublic: boolean): Promise<void> {
+  async update(isPublic: boolean): Promise<void> {
     this.#isNeeded = !isPublic
     await this.#reconcile()
   }
@@ -178,7 +176,7 @@ export class RelayReservations extends HostService<RelayReservationsOptions> {
       // it.
       const hasWebSocket = isWebSocket(address) || this.#alternatives.has(connection as Connection)
       if (!this.#isNeeded && !hasWebSocket) continue
-      if (await this.#request(peer, address, connection as Connection)) this.options.onPlace()
+      if (await this.#request(peer, address, connection as Connection)) this.options.onReservation()
     }
   }
 

@@ -43,7 +43,7 @@ export interface RelayServerOptions {
   quota: RelayQuota | undefined
   clock: Pick<Clock, 'now'>
   /** Whether the peer may use this relay: it is admitted, not blocked, and runs p2pnode. */
-  isOurs(peer: PeerKey): boolean
+  mayRelay(peer: PeerKey): boolean
   onDebug?(error: unknown, what: string): void
 }
 
@@ -66,7 +66,7 @@ export class RelayServer {
   }
 
   /** Starts or stops the relay. Idempotent. */
-  async turn(state: 'on' | 'off'): Promise<void> {
+  async setState(state: 'on' | 'off'): Promise<void> {
     const components = this.#components
     if (state === 'on' && this.#service === undefined && components !== undefined) {
       if (this.#options.quota === undefined) return
@@ -84,7 +84,7 @@ export class RelayServer {
   }
 
   /** Removes a peer's reservation, e.g. because the peer has disconnected and can no longer be reached. */
-  onGone(peer: PeerId): void {
+  removeReservation(peer: PeerId): void {
     const { reservations } = this.#service ?? {}
     const reservation = reservations?.get(peer)
     if (reservation === undefined) return
@@ -101,12 +101,12 @@ export class RelayServer {
 
   #mayReserve(source: PeerId): boolean {
     const { connectionManager } = this.#components as CircuitRelayServerComponents
-    if (!this.#options.isOurs(source.toString())) return false
+    if (!this.#options.mayRelay(source.toString())) return false
     const network = (peer: PeerId): string => networkOf(connectionManager, peer.toString())
     const others = [...(this.#service?.reservations.keys() ?? [])].filter(other => !other.equals(source))
     const evicted = fairEvictions(others, MAX_RESERVATIONS, network, network(source))
     for (const peer of evicted ?? []) {
-      this.onGone(peer)
+      this.removeReservation(peer)
       // The protocol cannot withdraw a reservation, but a client knows that its reservation ends with the connection.
       for (const connection of connectionManager.getConnections(peer))
         connection.abort(new Error('its reservation was reassigned to a network with fewer reservations'))
@@ -119,7 +119,7 @@ export class RelayServer {
    * then reads the circuit's limits from that reservation.
    */
   #mayRelay(source: PeerId, destination: PeerId): boolean {
-    const { quota, clock, isOurs: mayRelay } = this.#options
+    const { quota, clock, mayRelay } = this.#options
     const ends = [source.toString(), destination.toString()] as const
     const reservation = this.#reservation
     if (quota === undefined || reservation === undefined || !mayRelay(ends[0])) return false

@@ -30,7 +30,7 @@ export class AddressWatch {
   }
 
   /** The interval between two rounds of pings. It shrinks behind a router whose mappings expire sooner. */
-  get beatMs(): number {
+  get intervalMs(): number {
     return this.#intervalMs
   }
 
@@ -43,7 +43,7 @@ export class AddressWatch {
   }
 
   /** @param now - wall-clock time, which also advances during a suspend */
-  judge(pongs: readonly Pong[], now: number): AddressVerdict {
+  classify(pongs: readonly Pong[], now: number): AddressVerdict {
     // A router with random ports shows each node another port, so a node is compared only with itself.
     const earlier = new Map(this.#pongs.map(({ from, to }) => [hostPort(from), to]))
     const pairs = pongs.flatMap(({ from, to }) => {

@@ -23,7 +23,7 @@ export class AnnounceSchedule {
   #failures = 0
 
   /** Returns the delay until the next announcement, in ms. */
-  after(outcome: RoundOutcome): number {
+  nextDelayMs(outcome: RoundOutcome): number {
     const maxMs = MAX_INTERVAL_MS[outcome]
     if (outcome === 'failed') {
       this.restart()

@@ -140,7 +140,7 @@ export class CodeHost implements AsyncDisposable {
     const before = this.#rendezvous.failureOf(key)
     this.#keys.set(key, this.#keys.get(key))
     try {
-      const connection = await this.#rendezvous.dial(key, { maxPauseMs: MAX_BACKOFF_MS })
+      const connection = await this.#rendezvous.dial(key, { maxBackoffMs: MAX_BACKOFF_MS })
       this.#keys.set(key, connection.remotePeer.toString())
       this.changes.notify()
       return connection

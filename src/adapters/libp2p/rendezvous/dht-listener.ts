@@ -76,9 +76,7 @@ export class DhtListener {
     announcer._sleeper.resume()
   }
 
-  /**
-   * Lengthens the ping and renewal intervals. HyperDHT pings every 3 s and renews after 100 pings, and has no option for either.
-   */
+  /** Lengthens the ping and renewal intervals. HyperDHT pings every 3 s and renews after 100 pings, and has no option for either. */
   #slowDown(pingIntervalMs: number): void {
     const sleeper = this.#server._announcer?._sleeper
     if (sleeper !== undefined) sleeper.pause = sleeper.pause.bind(sleeper, pingIntervalMs)

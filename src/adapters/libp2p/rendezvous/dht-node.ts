@@ -126,9 +126,12 @@ export class DhtNode implements AsyncDisposable {
     signal.throwIfAborted()
     if (live.length === 0) throw await explainSilence(given, dhtName(nodes))
     const session: DhtSession = new DhtSession(this.#create(live), {
-      beatMs: this.#previous?.beatMs,
+      pingIntervalMs: this.#previous?.beatMs,
       onOutdated: () => {
-        this.#previous = { beatMs: session.beatMs, nodes: session.dht.toArray().slice(0, REMEMBERED_NODES) }
+        this.#previous = {
+          beatMs: session.pingIntervalMs,
+          nodes: session.dht.toArray().slice(0, REMEMBERED_NODES)
+        }
         this.#current = undefined
         this.onMoved()
       },

@@ -16,7 +16,7 @@ const WITHDRAW_TIMEOUT_MS = 1_000
 
 export interface DhtSessionOptions {
   /** The ping interval of the previous session. */
-  beatMs: number | undefined
+  pingIntervalMs: number | undefined
   /** Called when the network has changed. Open streams continue for as long as they work. */
   onOutdated(): void
   onDestroyed(): void
@@ -40,11 +40,11 @@ export class DhtSession {
   constructor(dht: HyperDht, options: DhtSessionOptions) {
     this.dht = dht
     this.#options = options
-    this.#watch = new AddressWatch(options.beatMs)
+    this.#watch = new AddressWatch(options.pingIntervalMs)
     // Each dial adds an abort listener.
     setMaxListeners(0, this.ended)
     this.#ready = this.verify()
-    this.#pingTimer = setInterval(() => void this.verify(), this.beatMs)
+    this.#pingTimer = setInterval(() => void this.verify(), this.pingIntervalMs)
   }
 
   /** Aborts when the session is outdated or closed. */
@@ -52,8 +52,8 @@ export class DhtSession {
     return this.#ended.signal
   }
 
-  get beatMs(): number {
-    return this.#watch.beatMs
+  get pingIntervalMs(): number {
+    return this.#watch.intervalMs
   }
 
   /** Ends the session if the network has changed. Never rejects. */
@@ -69,7 +69,7 @@ export class DhtSession {
   /** Resolves when peers can connect. Only the callbacks of the first call are used. */
   async listen(events: ListenerEvents): Promise<void> {
     await abortable(this.#ready, this.ended)
-    this.#listener ??= new DhtListener(this.dht, this.beatMs, {
+    this.#listener ??= new DhtListener(this.dht, this.pingIntervalMs, {
       ...events,
       onStream: stream => events.onStream(this.#track(stream))
     })
@@ -133,7 +133,7 @@ export class DhtSession {
         )
     )
     this.ended.throwIfAborted()
-    const verdict = this.#watch.judge(
+    const verdict = this.#watch.classify(
       replies.filter(pong => pong !== undefined),
       Date.now()
     )

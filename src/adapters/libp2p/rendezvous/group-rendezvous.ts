@@ -10,7 +10,7 @@ import type { Roster } from '../../../node/group/roster.ts'
 import { MIN_NEIGHBOURS } from '../../../node/peers/supervisor.ts'
 import { systemClock } from '../../../node/timing/system-clock.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
-import { isCircuit, isFromRendezvous, isNear, isPunchedPath } from '../host/addresses.ts'
+import { isCircuit, isFromRendezvous, isLocalAddress, isPunchedPath } from '../host/addresses.ts'
 import type { DhtKey } from './dht-node.ts'
 import { Rendezvous, type RendezvousOptions } from './rendezvous.ts'
 
@@ -69,7 +69,7 @@ export class GroupRendezvous implements AsyncDisposable {
     const isPromising = roster.isOnline(peer) && !this.#hasRandomPorts(key)
     return this.#rendezvous.dial(key, {
       peer,
-      maxPauseMs: isPromising ? ONLINE_BACKOFF_MS : OFFLINE_BACKOFF_MS
+      maxBackoffMs: isPromising ? ONLINE_BACKOFF_MS : OFFLINE_BACKOFF_MS
     })
   }
 
@@ -77,7 +77,7 @@ export class GroupRendezvous implements AsyncDisposable {
    * Returns the unconnected members whose last dial failed because both routers use random ports. An element is undefined if its
    * key belongs to no known member.
    */
-  cutOff(): Array<PeerKey | undefined> {
+  unreachableMembers(): Array<PeerKey | undefined> {
     const { host, roster } = this.#options
     return this.#rendezvous.failedKeys
       .filter(key => this.#hasRandomPorts(key))
@@ -85,9 +85,7 @@ export class GroupRendezvous implements AsyncDisposable {
       .filter(peer => peer === undefined || host.getConnections(peerIdFromString(peer)).length === 0)
   }
 
-  /**
-   * Forgets dial failures and announces again. Called when this node has a new address, which makes earlier failures irrelevant.
-   */
+  /** Forgets dial failures and announces again. Called when this node has a new address, which makes earlier failures irrelevant. */
   retry(): void {
     this.#rendezvous.retry()
   }
@@ -121,10 +119,10 @@ export class GroupRendezvous implements AsyncDisposable {
     const direct = host.getConnections().filter(({ remoteAddr }) => !isCircuit(remoteAddr))
     if (!mayDial(peer) || direct.some(({ remotePeer }) => String(remotePeer) === peer)) return false
     // Neighbours on the LAN do not count, because two large LANs must still connect to each other.
-    if (direct.filter(({ remoteAddr }) => !isNear(remoteAddr)).length >= MIN_NEIGHBOURS) return false
+    if (direct.filter(({ remoteAddr }) => !isLocalAddress(remoteAddr)).length >= MIN_NEIGHBOURS) return false
     if (busy.has(key) || busy.size >= MAX_DIALS) return true
     // `dial` logs its failure.
-    this.#rendezvous.dial(key, { maxPauseMs: OFFLINE_BACKOFF_MS }).catch(() => undefined)
+    this.#rendezvous.dial(key, { maxBackoffMs: OFFLINE_BACKOFF_MS }).catch(() => undefined)
     return true
   }
 

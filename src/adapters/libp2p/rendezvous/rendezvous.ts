@@ -32,7 +32,7 @@ export interface DialOptions {
   /** The handshake must prove this identity. */
   peer?: PeerKey | undefined
   /** Upper bound of the backoff after failed dials, during which the last error is thrown again, ms. */
-  maxPauseMs: number
+  maxBackoffMs: number
 }
 
 export interface AnnounceEvents extends Pick<ListenerEvents, 'onObstacle'> {
@@ -75,7 +75,7 @@ export class Rendezvous implements AsyncDisposable {
       const seen = this.#wakes.count
       using interval = timeLimit(
         systemClock,
-        schedule.after(await this.#announce(topic, events)),
+        schedule.nextDelayMs(await this.#announce(topic, events)),
         this.closed
       )
       using shortest = timeLimit(systemClock, MIN_ANNOUNCE_INTERVAL_MS, this.closed)
@@ -92,7 +92,7 @@ export class Rendezvous implements AsyncDisposable {
    * Dials a key, or joins a dial that is in progress. Callers cannot abort the dial, so that a caller with a short timeout does
    * not restart the hole punching.
    */
-  async dial(key: DhtKey, { peer, maxPauseMs: maxBackoffMs }: DialOptions): Promise<Connection> {
+  async dial(key: DhtKey, { peer, maxBackoffMs }: DialOptions): Promise<Connection> {
     const failure = this.#failures.get(key)
     const isBackingOff =
       failure !== undefined &&
@@ -113,9 +113,7 @@ export class Rendezvous implements AsyncDisposable {
     return this.#failures.get(key)?.error
   }
 
-  /**
-   * Forgets dial failures and announces again. Called when this node has a new address, which makes earlier failures irrelevant.
-   */
+  /** Forgets dial failures and announces again. Called when this node has a new address, which makes earlier failures irrelevant. */
   retry(): void {
     this.#failures.clear()
     this.announceSoon()

@@ -55,7 +55,7 @@ export class ReplicaStreams implements ReplicaLinks {
     for (const protocol of [REPLICAS, WITH_LIST])
       if (server === undefined) await protocols.unhandle(protocol)
       else if (!wasServing)
-        await protocols.serve(protocol, async (request, { peer }) => this.#server?.answer(peer, request))
+        await protocols.serve(protocol, async (request, { peer }) => this.#server?.respond(peer, request))
   }
 
   async request(peer: PeerKey, message: ReplicaMessage, signal: AbortSignal): Promise<ReplicaMessage> {
@@ -78,7 +78,7 @@ export class ReplicaStreams implements ReplicaLinks {
       if (known?.protocols.includes(REPLICA_PROTOCOL) !== true) continue
       const peer = id.toString()
       if (!this.#options.access.mayHold(peer)) continue
-      const { isNear, group } = this.standing(peer)
+      const { isNear, group } = this.classify(peer)
       found.push({ peer, group: isNear ? undefined : group })
     }
     return found
@@ -100,7 +100,7 @@ export class ReplicaStreams implements ReplicaLinks {
     return directConnection(this.#options.host, peer) !== undefined
   }
 
-  standing(peer: PeerKey): { isNear: boolean; group: string | undefined } {
+  classify(peer: PeerKey): { isNear: boolean; group: string | undefined } {
     const address = directConnection(this.#options.host as Libp2p, peer)?.remoteAddr
     if (address === undefined) return { isNear: false, group: undefined }
     const ip = ipOf(address)
@@ -116,7 +116,7 @@ export class ReplicaStreams implements ReplicaLinks {
     return { peer, addresses: addresses.slice(0, MAX_CONTACT_ADDRESSES) }
   }
 
-  async learn({ peer, addresses }: HolderContact, from: PeerKey): Promise<void> {
+  async recordContact({ peer, addresses }: HolderContact, from: PeerKey): Promise<void> {
     await this.#options.contacts.learn(peer, addresses, from)
   }
 }

@@ -80,7 +80,7 @@ export class LibraryStreams extends HostService<LibraryStreamsInit> implements L
   async find(
     peer: PeerKey,
     request: FindRequest,
-    { signal, onSent, dialMs }: Omit<FindHandlers, 'onAnswered'> & { dialMs: number }
+    { signal, onSent, dialMs }: Omit<FindHandlers, 'onResponse'> & { dialMs: number }
   ): Promise<FindResponse> {
     const connection = directConnection(this.options.host, peer) ?? (await this.#dial(peer, dialMs, signal))
     if (connection === undefined) return { kind: 'unreachable' }

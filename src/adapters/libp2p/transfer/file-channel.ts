@@ -41,9 +41,7 @@ const TIMEOUT_CHECK_MS = 1_000
  * frame.
  */
 const LIVENESS_BYTES = 512
-/**
- * A cancelled response that has been arriving for this long is interrupted by a reset, in ms. A faster one is read and discarded.
- */
+/** A cancelled response that has been arriving for this long is interrupted by a reset, in ms. A faster one is read and discarded. */
 const SLOW_RESPONSE_MS = 500
 /** Limit on the bytes received for one cancelled request. It exceeds what can legitimately be in flight. */
 const MAX_UNWANTED_BYTES = 32 * BLOCK_BYTES
@@ -72,15 +70,15 @@ interface Pending {
   lengthAfter(response: FileResponse): number
   onBytes(bytes: number): void
   /** The beginning of the block, from an earlier attempt. */
-  begun?: Uint8Array | undefined
-  onCut?: ((partial: Uint8Array) => void) | undefined
+  partial?: Uint8Array | undefined
+  onInterrupted?: ((partial: Uint8Array) => void) | undefined
   onRestricted?: (() => void) | undefined
   /** Consumes a response and its bytes. Returns true if it was the last one. */
   take(response: FileResponse, bytes: Uint8Array<ArrayBuffer>): boolean
   fail(error: Error): void
 }
 
-type Handler<T> = Pick<Pending, 'lengthAfter' | 'begun' | 'onCut'> & {
+type Handler<T> = Pick<Pending, 'lengthAfter' | 'partial' | 'onInterrupted'> & {
   cost: number
   onBytes?: ((bytes: number) => void) | undefined
   /**
@@ -96,7 +94,7 @@ type Handler<T> = Pick<Pending, 'lengthAfter' | 'begun' | 'onCut'> & {
 export type ChannelOptions = RequestOptions & Pick<SessionEvents, 'onRestricted'>
 
 /** Options for resuming a block. `onInterrupted` is called when the stream ends in the middle of the block. */
-export type BlockResumeOptions = Pick<Pending, 'begun' | 'onCut'>
+export type BlockResumeOptions = Pick<Pending, 'partial' | 'onInterrupted'>
 
 export interface ChannelEvents {
   /** Called when bytes of a response, or other bytes on the connection, are received. */
@@ -134,9 +132,9 @@ export class FileChannel {
     this.#timeoutMs = timeoutMs
     this.#connectionBytes = pacedConnectionOf(frames.stream)?.bytesRead ?? 0
     const checkMs = Math.min(TIMEOUT_CHECK_MS, timeoutMs / 2)
-    this.#clock.expect(checkMs)
+    this.#clock.expectTick(checkMs)
     this.#timeoutTimer = setInterval(() => {
-      this.#clock.expect(checkMs)
+      this.#clock.expectTick(checkMs)
       this.#checkTimeout()
     }, checkMs)
     this.#timeoutTimer.unref()
@@ -151,7 +149,7 @@ export class FileChannel {
    * Whether a request for `bytes` of blocks may be sent now. False while only a cancelled response is being read, because a new
    * request would prevent its interruption.
    */
-  hasRoom(bytes: number): boolean {
+  hasCapacity(bytes: number): boolean {
     if (this.#open === 0 && this.#readingSince !== undefined) return false
     return (
       this.isOpen && this.#open < MAX_REQUESTS_PER_STREAM && this.#requestedBytes + bytes <= MAX_STREAM_BYTES
@@ -163,15 +161,15 @@ export class FileChannel {
     block: number,
     options: BlockOptions & ChannelOptions & BlockResumeOptions
   ): Promise<BlockResponse> {
-    const { length, onBytes, crowd, begun: partial, onCut: onInterrupted } = options
+    const { length, onBytes, crowd, partial, onInterrupted } = options
     const response = await this.#request<BlockResponse>(
       id => ({ type: 'get-blocks', id, root, blocks: [block], zstd: true, crowd, skip: partial?.length }),
       options,
       {
         cost: costOf(length),
         onBytes,
-        begun: partial,
-        onCut: onInterrupted,
+        partial,
+        onInterrupted,
         lengthAfter(response) {
           if (response.type !== 'block' || response.block !== block) throw protocolFault('unasked-block')
           if (length === undefined ? response.length > BLOCK_BYTES : response.length !== length) {
@@ -323,8 +321,8 @@ export class FileChannel {
         return 0
       },
       onBytes: bytes => handler.onBytes?.(bytes),
-      begun: handler.begun,
-      onCut: handler.onCut,
+      partial: handler.partial,
+      onInterrupted: handler.onInterrupted,
       onRestricted,
       take(response, bytes) {
         let value: T | undefined
@@ -420,7 +418,7 @@ export class FileChannel {
     // late.
     const bytes = new Uint8Array(Buffer.allocUnsafeSlow(length).buffer)
     let received = (response.type === 'block' && response.skip) || 0
-    if (received > 0) bytes.set(pending.begun as Uint8Array)
+    if (received > 0) bytes.set(pending.partial as Uint8Array)
     try {
       await this.#readInto(bytes.subarray(received), count => {
         received += count
@@ -428,7 +426,7 @@ export class FileChannel {
       })
       return bytes
     } catch (error) {
-      if (received > 0) pending.onCut?.(bytes.subarray(0, received))
+      if (received > 0) pending.onInterrupted?.(bytes.subarray(0, received))
       throw error
     }
   }

@@ -52,7 +52,7 @@ export interface FileClientOptions {
   /** If false, this node dials only addresses that its user names. */
   dial?: boolean
   /** A stream with open requests is aborted after this time without data, in ms. */
-  answerTimeoutMs?: number
+  responseTimeoutMs?: number
   /** Called when a peer sends a malformed message. */
   onStrike?: (peer: PeerKey, reason: 'malformed') => void
 }
@@ -141,7 +141,7 @@ class ChannelPool {
     let mayGoFirst = this.#waiting.size === 0
     for (;;) {
       signal.throwIfAborted()
-      const channel = mayGoFirst ? this.#channels.find(each => each.hasRoom(bytes)) : undefined
+      const channel = mayGoFirst ? this.#channels.find(each => each.hasCapacity(bytes)) : undefined
       if (channel !== undefined) return await send(channel)
       if (this.#channels.length === 0) {
         await this.ready(signal)
@@ -253,7 +253,7 @@ class ChannelPool {
         onChange: () => this.#onChange(),
         onMalformed: () => this.#options.onStrike?.(this.peer, 'malformed')
       }
-      this.#channels.push(new FileChannel(frames, events, this.#options.answerTimeoutMs))
+      this.#channels.push(new FileChannel(frames, events, this.#options.responseTimeoutMs))
     } catch (cause) {
       const { name, message } = cause as Error
       // With dialling disabled, no addresses are looked up either.
@@ -337,8 +337,8 @@ class Session implements BlockSession {
       const response = await channel.block(root, block, {
         ...options,
         ...own,
-        begun: this.#partialBlocks.get(key),
-        onCut: onInterrupted
+        partial: this.#partialBlocks.get(key),
+        onInterrupted
       })
       if (response.kind === 'block') this.#partialBlocks.delete(key)
       return response

@@ -49,7 +49,7 @@ interface WantedBlock {
   file: ServedFile | undefined
   block: number
   /** The block number in the response: the block's index, or the file's position in a `get-leaves` request. */
-  place: number
+  index: number
   /** Bytes that the client has already. */
   skip: number
 }
@@ -238,7 +238,7 @@ export class FileServerSession {
     }
     this.#addBlocks(
       request,
-      blocks.map((block, i) => ({ file, block, place: block, skip: i === 0 ? skip : 0 })),
+      blocks.map((block, i) => ({ file, block, index: block, skip: i === 0 ? skip : 0 })),
       requested
     )
   }
@@ -253,7 +253,7 @@ export class FileServerSession {
       files.map((file, index) => ({
         file: file?.blocks === 1 ? file : undefined,
         block: 0,
-        place: index,
+        index,
         skip: 0
       })),
       capabilities
@@ -263,7 +263,7 @@ export class FileServerSession {
   #addBlocks(request: Request, wanted: readonly WantedBlock[], { crowd = false }: BlockCapabilities): void {
     const lengths = wanted.map(({ file, block }) => (file === undefined ? 0 : blockLength(file.size, block)))
     const cost = lengths.reduce((sum, length) => sum + length, 0)
-    if (this.#queue.askedBytes + cost > MAX_STREAM_BYTES) throw new ProtocolViolation('too-much-asked')
+    if (this.#queue.requestedBytes + cost > MAX_STREAM_BYTES) throw new ProtocolViolation('too-much-asked')
     const first = wanted.find(({ file }) => file !== undefined)
     if (first?.file !== undefined) {
       const admission = this.#ports.uploads.begin(this.#peer, first.file, first.block, crowd)
@@ -273,9 +273,9 @@ export class FileServerSession {
       }
       request.onEnd = admission.end
     }
-    const requested = this.#memory.ask(request.id, lengths)
+    const requested = this.#memory.addRequest(request.id, lengths)
     for (const [i, each] of wanted.entries()) {
-      const { file, place: index } = each
+      const { file, index } = each
       if (file !== undefined) this.#addBlock(request, file, each, requested[i] as RequestedBlock)
       else this.#respond(request, { type: 'refused', id: request.id, reason: 'not-found', block: index })
     }
@@ -284,7 +284,7 @@ export class FileServerSession {
   #addBlock(
     request: Request,
     file: ServedFile,
-    { block, place: index, skip }: WantedBlock,
+    { block, index, skip }: WantedBlock,
     requested: RequestedBlock
   ): void {
     const { id } = request
@@ -307,7 +307,7 @@ export class FileServerSession {
     }
     const report = (bytes: number): void => {
       unreported -= bytes
-      if (bytes > 0) this.#ports.uploads.sent(this.#peer, file, bytes)
+      if (bytes > 0) this.#ports.uploads.onSent(this.#peer, file, bytes)
     }
     const onSent = (): void => report(unreported)
     // The last byte is reported only when the complete block has been sent.
@@ -356,9 +356,7 @@ function joined(head: Uint8Array, bytes: Uint8Array, memory: Uint8Array): Uint8A
   return [memory.subarray(start, HEADROOM_BYTES + bytes.byteLength)]
 }
 
-/**
- * Maps a read error to a refusal. All errors except a changed file become `not-found`, so that local details are not disclosed.
- */
+/** Maps a read error to a refusal. All errors except a changed file become `not-found`, so that local details are not disclosed. */
 function refusalFor(error: unknown): FileRefusal {
   return error instanceof ContentError && error.fault.code === 'changed' ? 'changed' : 'not-found'
 }

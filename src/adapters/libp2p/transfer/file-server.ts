@@ -101,10 +101,10 @@ export class FileServer {
       onFailure: error => protocols.report(FILE, peer, error)
     })
     this.#sessions.add(session)
-    uploads.opened(peer)
+    uploads.onStreamOpened(peer)
     void session.run(this.#ended.signal).finally(() => {
       this.#sessions.delete(session)
-      uploads.closed(peer)
+      uploads.onStreamClosed(peer)
     })
   }
 

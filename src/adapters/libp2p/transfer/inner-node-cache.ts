@@ -11,9 +11,7 @@ const MIN_CACHED_SHARD_BYTES = 4 * 1024
 
 export class InnerNodeCache {
   readonly #maxBytes: number
-  /**
-   * Cached nodes by root, or by root and slots, in order of last use. They never go stale, because a cid determines its nodes.
-   */
+  /** Cached nodes by root, or by root and slots, in order of last use. They never go stale, because a cid determines its nodes. */
   readonly #nodes = new Map<string, { nodes: Uint8Array[]; bytes: number }>()
   readonly #building = new Map<string, Promise<Uint8Array[]>>()
   #last: Promise<unknown> = Promise.resolve()

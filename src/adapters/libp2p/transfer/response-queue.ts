@@ -45,7 +45,7 @@ export interface QueuedResponse {
 }
 
 interface Ready {
-  answers: QueuedResponse[]
+  responses: QueuedResponse[]
   parts: Uint8Array[]
 }
 
@@ -77,7 +77,7 @@ export class ResponseQueue {
   }
 
   /** Bytes of the blocks that were requested and have not been sent yet. */
-  get askedBytes(): number {
+  get requestedBytes(): number {
     return this.#requestedBytes
   }
 
@@ -179,8 +179,8 @@ export class ResponseQueue {
   #adjustDueBlocks(change: number): void {
     const before = this.#dueBlocks
     this.#dueBlocks += change
-    if (before === 0 && this.#dueBlocks > 0) this.#uploads.work(this.#peer, 'begins')
-    if (before > 0 && this.#dueBlocks === 0) this.#uploads.work(this.#peer, 'ends')
+    if (before === 0 && this.#dueBlocks > 0) this.#uploads.trackSending(this.#peer, 'begins')
+    if (before > 0 && this.#dueBlocks === 0) this.#uploads.trackSending(this.#peer, 'ends')
   }
 
   #forget(request: Request): void {
@@ -200,7 +200,7 @@ export class ResponseQueue {
     const responses = this.#responses.splice(0, end === -1 ? this.#responses.length : Math.max(1, end))
     const parts = (await Promise.all(responses.map(response => response.prepare()))).flat()
     const packed = this.#isSlow() ? await pack((responses[0] as QueuedResponse).request.id, parts) : undefined
-    return { answers: responses, parts: packed ?? parts }
+    return { responses, parts: packed ?? parts }
   }
 
   #isSlow(): boolean {
@@ -208,7 +208,7 @@ export class ResponseQueue {
     return this.mayPack && Math.min(linkRate, this.#uploads.maxRate) < FAST_LINK_RATE
   }
 
-  async #send({ answers: responses, parts }: Ready): Promise<void> {
+  async #send({ responses, parts }: Ready): Promise<void> {
     const isCancelled = responses.every(({ request }) => !this.isOpen(request))
     if (isCancelled)
       return this.#adjustDueBlocks(-responses.filter(({ onSent }) => onSent !== undefined).length)
@@ -237,12 +237,12 @@ export class ResponseQueue {
 
   async #write(parts: readonly Uint8Array[], onProgress?: (bytes: number) => void): Promise<void> {
     // On a slow link, one block can take longer than the idle timeout of an upload slot.
-    const onMoved = (bytes = 0): void => {
+    const onBytesSent = (bytes = 0): void => {
       this.#uploads.touch(this.#peer)
       if (bytes > 0) onProgress?.(bytes)
     }
-    await this.#frames.writeRaw(parts, { signal: this.#signal, timeoutMs: WRITE_TIMEOUT_MS, onMoved })
-    if (this.#dueBlocks > 0) onMoved()
+    await this.#frames.writeRaw(parts, { signal: this.#signal, timeoutMs: WRITE_TIMEOUT_MS, onBytesSent })
+    if (this.#dueBlocks > 0) onBytesSent()
   }
 
   async #throttle(parts: readonly Uint8Array[]): Promise<void> {

@@ -41,7 +41,7 @@ export class SendBufferPool {
   }
 
   /** Records that request `id` is for blocks of these lengths, which are sent in this order. */
-  ask(id: number, lengths: readonly number[]): RequestedBlock[] {
+  addRequest(id: number, lengths: readonly number[]): RequestedBlock[] {
     const blocks = lengths.map(
       (bytes): RequestedBlock => ({ id, bytes, memory: undefined, isCancelled: false })
     )
@@ -59,9 +59,7 @@ export class SendBufferPool {
     return block.memory.subarray(0, length)
   }
 
-  /**
-   * Excludes a request's buffers from reuse. This also applies to a completed request, whose last block may still be in flight.
-   */
+  /** Excludes a request's buffers from reuse. This also applies to a completed request, whose last block may still be in flight. */
   cancel(id: number): void {
     for (const block of this.#requested) {
       if (block.id !== id) continue

@@ -89,9 +89,7 @@ export class AggregateLink {
     }
   }
 
-  /**
-   * Subtracts the time that a question spent in the queue from its `timeLeftMs`, so that the peer does not use that time again.
-   */
+  /** Subtracts the time that a question spent in the queue from its `timeLeftMs`, so that the peer does not use that time again. */
   #withTimeLeft({ message, at }: Queued): AggregateMessage {
     if (message.type !== 'question') return message
     const timeLeftMs = Math.max(1, Math.floor(message.timeLeftMs - (this.#options.now() - at)))

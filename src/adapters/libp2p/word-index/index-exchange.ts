@@ -23,9 +23,7 @@ import { IndexContacts } from './index-contacts.ts'
 
 export const INDEX_PROTOCOL = '/p2pnode/index/1.0.0'
 
-/**
- * Limit on streams per connection and direction. A lookup queries a peer once, but publishing sends several words concurrently.
- */
+/** Limit on streams per connection and direction. A lookup queries a peer once, but publishing sends several words concurrently. */
 const MAX_STREAMS = 16
 /** Timeout for reading the request of an inbound stream, and for each write, in ms. */
 const REQUEST_TIMEOUT_MS = 5_000
@@ -161,10 +159,8 @@ export class IndexExchange extends HostService<IndexExchangeInit> implements Ind
     return peers.map(({ id }) => id.toString())
   }
 
-  /**
-   * Loads a peer's addresses from the peer store, where a download would find them. Returns whether the peer can now be reached.
-   */
-  async recall(peer: PeerKey): Promise<boolean> {
+  /** Loads a peer's addresses from the peer store, where a download would find them. Returns whether the peer can now be reached. */
+  async loadAddresses(peer: PeerKey): Promise<boolean> {
     const id = peerIdFromString(peer)
     if (!(await this.options.host.peerStore.has(id))) return false
     this.#addAddressesOf(await this.options.host.peerStore.get(id))
@@ -201,7 +197,7 @@ export class IndexExchange extends HostService<IndexExchangeInit> implements Ind
       const bytes = await frames.read({ signal, timeoutMs: REQUEST_TIMEOUT_MS })
       if (bytes !== undefined) {
         this.counts.add('requests-in')
-        const response = this.#server?.answer(from, this.#receive(bytes))
+        const response = this.#server?.respond(from, this.#receive(bytes))
         if (response !== undefined) await this.#send(frames, response, signal)
       }
       await frames.close({ signal })

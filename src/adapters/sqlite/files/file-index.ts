@@ -69,8 +69,8 @@ export class SqliteFileIndex extends IndexReader implements FileIndex {
   }
 
   /** The error that made the index fall back to memory, if any. */
-  get trouble(): Error | undefined {
-    return this.storage.trouble
+  get problem(): Error | undefined {
+    return this.storage.problem
   }
 
   /** Imports the hashes from the legacy databases in a data folder, then deletes those databases. */
@@ -167,7 +167,7 @@ export class SqliteFileIndex extends IndexReader implements FileIndex {
     return this.select<[Uint8Array]>('select bytes from page where hash = ?', hash)[0]?.[0]
   }
 
-  recall(file: FileMetadata): CachedHash | undefined {
+  lookup(file: FileMetadata): CachedHash | undefined {
     const all = this.#hashRecordsOf(file)
     const isSamePath = ([absolute]: HashRecord): boolean => absolute === file.absolute
     const isUntouched = ([, status]: HashRecord): boolean => status !== null && status === file.status
@@ -179,7 +179,7 @@ export class SqliteFileIndex extends IndexReader implements FileIndex {
   }
 
   find(file: FileMetadata): string | undefined {
-    const recalled = this.recall(file)
+    const recalled = this.lookup(file)
     return recalled?.isCertain ? recalled.cid : undefined
   }
 
@@ -249,7 +249,7 @@ export class SqliteFileIndex extends IndexReader implements FileIndex {
   ): Promise<TaskResult> {
     const { id } = task.section
     const result = await this.storage.run(task, isSmall, () => {
-      this.forgetScanned()
+      this.clearScanCache()
       this.storage.read(undefined, database => this.known.read(database, id))
     })
     if (count > 0) for (const listener of this.#listeners) listener(id, count)
@@ -291,9 +291,7 @@ export class SqliteFileIndex extends IndexReader implements FileIndex {
     }
   }
 
-  /**
-   * Returns the records for this version of a file under any path, or only under its own path if inode numbers are not stable.
-   */
+  /** Returns the records for this version of a file under any path, or only under its own path if inode numbers are not stable. */
   #hashRecordsOf(file: FileMetadata): HashRecord[] {
     const [stamp, inode] = [stampOf(file), inodeKey(file)]
     const hashed =
@@ -306,13 +304,13 @@ export class SqliteFileIndex extends IndexReader implements FileIndex {
           )
     const rows =
       inode === null
-        ? this.known.around(file.absolute).flatMap(([section, path]) => this.rowIn(section, path) ?? [])
+        ? this.known.containing(file.absolute).flatMap(([section, path]) => this.rowIn(section, path) ?? [])
         : this.select<Columns>(
             `${SELECT_ROWS} where f.inode = ? and f.stamp = ? limit ${MAX_LOCATIONS}`,
             inode,
             stamp
           ).flatMap(columns => {
-            const section = this.known.numbered(sectionOf(columns[0]))
+            const section = this.known.getByNumber(sectionOf(columns[0]))
             return section === undefined ? [] : new StoredRow(section, columns)
           })
     const current = rows

@@ -137,7 +137,7 @@ export class IndexReader {
 
   rowsAt(absolute: string): FileRow[] {
     return this.known
-      .around(absolute)
+      .containing(absolute)
       .flatMap(([section, path]) => (!section.isDropped && this.rowIn(section, path)) || [])
   }
 
@@ -150,7 +150,7 @@ export class IndexReader {
           : this.select<Columns>(WITH_KEY_ELSEWHERE, key, JSON.stringify([...visited]))
       for (const columns of rows) {
         visited.add(sectionOf(columns[0]))
-        const section = this.known.numbered(sectionOf(columns[0]))
+        const section = this.known.getByNumber(sectionOf(columns[0]))
         if (section?.isDropped === false && columns[3] === cid) yield new StoredRow(section, columns)
       }
       if (rows.length < CID_BATCH_ROWS) return
@@ -215,7 +215,7 @@ export class IndexReader {
       cid
     )
     for (const [number, path, dagSize] of rows) {
-      const section = this.known.numbered(number)
+      const section = this.known.getByNumber(number)
       if (section?.isDropped === false) yield { section: section.id, path, dagSize }
     }
   }
@@ -248,7 +248,7 @@ export class IndexReader {
   }
 
   /** Clears the cached rows of scanned folders. Must be called after each write. */
-  protected forgetScanned(): void {
+  protected clearScanCache(): void {
     this.#scanned.clear()
   }
 

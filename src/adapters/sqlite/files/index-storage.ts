@@ -36,7 +36,7 @@ export class IndexStorage {
     this.#options = options
     this.#database = indexDatabase(path, {
       isShared: !options.onNetwork,
-      onTrouble: options.onError,
+      onProblem: options.onError,
       onCorrupt: (aside, error) => {
         this.#corruptions++
         options.onCorrupt(aside, error)
@@ -45,8 +45,8 @@ export class IndexStorage {
   }
 
   /** The error that made the index fall back to memory, if any. */
-  get trouble(): Error | undefined {
-    return this.#database.trouble
+  get problem(): Error | undefined {
+    return this.#database.problem
   }
 
   /** Opens the file if there is one. */
@@ -84,7 +84,7 @@ export class IndexStorage {
 
   /** Flushes all changes to disk. @returns false if they are only in memory */
   sync(): Promise<boolean> {
-    return this.#enqueue(async () => this.trouble === undefined && this.#database.checkpoint())
+    return this.#enqueue(async () => this.problem === undefined && this.#database.checkpoint())
   }
 
   async close(): Promise<void> {
@@ -127,7 +127,7 @@ export class IndexStorage {
     // Reading `connection` also creates the file, and keeps its WAL from being deleted whenever the worker closes the database.
     const isInline = database.connection && (!database.isShared || isSmall())
     if (isInline) return await runInSlices(runTask(database, task))
-    const response = await thread.ask({ path: database.path, task })
+    const response = await thread.request({ path: database.path, task })
     if ('result' in response) return response.result
     throw Object.assign(new Error(), response.failure)
   }

@@ -18,9 +18,7 @@ const ROWS_PER_QUERY = 100
 const SECTION_COST = 10
 const MAX_SECTIONS = 2 ** 21
 
-/**
- * Cursor fields: the run id, the start and end of the period in which this round's rows were added, a position, and its section.
- */
+/** Cursor fields: the run id, the start and end of the period in which this round's rows were added, a position, and its section. */
 const CURSOR = /^(\w+):(\w{1,11}):(\w{1,11}):(\w{1,7}):(.+)$/
 
 /** Returns candidate ids in descending order, from `below` (exclusive) to `floor` (inclusive). */
@@ -40,7 +38,7 @@ export function searchRows(
     for (let below = idsOf(number)[0]; ; ) {
       const [id] = candidates(0, below, 1)
       if (id === undefined) return undefined
-      const section = sections.numbered(sectionOf(id))
+      const section = sections.getByNumber(sectionOf(id))
       if (isIncluded(section)) return section
       below = idsOf(sectionOf(id))[0]
     }

@@ -42,7 +42,7 @@ export interface StoredSection extends SectionKey {
 interface Touched {
   id: number
   name: string
-  above: Touched | undefined
+  parent: Touched | undefined
   isNew: boolean
   isSharded: boolean
   isDirty: boolean
@@ -258,7 +258,7 @@ export class RowWriter {
     sign: 1 | -1,
     isWithheld: boolean
   ): void {
-    for (let each: Touched | undefined = folder; each !== undefined; each = each.above) {
+    for (let each: Touched | undefined = folder; each !== undefined; each = each.parent) {
       each.rows += sign
       if (isWithheld) continue
       each.isDirty = true
@@ -294,7 +294,7 @@ export class RowWriter {
     const folder: Touched = {
       id: Number(id),
       name,
-      above: parent,
+      parent,
       isNew: found === undefined,
       isSharded: found?.is_sharded === 1,
       isDirty: false,
@@ -311,7 +311,7 @@ export class RowWriter {
   #finish(): void {
     const database = this.#database
     for (const folder of [...this.#folders.values()].reverse()) {
-      const { id, name, above: parent, isDirty, rows, files, size, modified } = folder
+      const { id, name, parent, isDirty, rows, files, size, modified } = folder
       const left = database
         .sql(`update folder set rows = rows + ?, files = files + ?, size = size + ?, modified = max(modified, ?),
           link_bytes = link_bytes + ?, cid = iif(?, null, cid) where id = ? returning rows`)

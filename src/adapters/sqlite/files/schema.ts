@@ -115,7 +115,7 @@ const SETTINGS = `
 
 export function indexDatabase(
   path: string | undefined,
-  options: Pick<DatabaseOptions, 'isShared' | 'onCorrupt' | 'onTrouble'>
+  options: Pick<DatabaseOptions, 'isShared' | 'onCorrupt' | 'onProblem'>
 ): DatabaseFile {
   return new DatabaseFile(path, {
     ...options,

@@ -43,7 +43,7 @@ export class Sections {
   }
 
   /** Returns the section with this number, even if it is dropped. */
-  numbered(number: number): KnownSection | undefined {
+  getByNumber(number: number): KnownSection | undefined {
     return this.#byNumber.get(number)
   }
 
@@ -53,7 +53,7 @@ export class Sections {
   }
 
   /** Returns the sections that contain a real path, including dropped ones, each with the path relative to its root. */
-  around(absolute: string): Array<[section: KnownSection, path: string]> {
+  containing(absolute: string): Array<[section: KnownSection, path: string]> {
     const found: Array<[KnownSection, string]> = []
     for (let root = absolute, below = ''; root !== below; below = root, root = dirname(root))
       for (const section of this.#byRoot.get(root))

@@ -26,7 +26,7 @@ import { mergeTraits } from '../sources/source-requests.ts'
 import type { SourceView } from '../sources/source-state.ts'
 import type { Job } from './job.ts'
 import { reuseBlocks } from './reused-blocks.ts'
-import { type Checkpoints, VerifiedBlocks, verifyAgain } from './verified-blocks.ts'
+import { type Checkpoints, reverifyBlocks, VerifiedBlocks } from './verified-blocks.ts'
 
 /** The interval at which sources are retried and requests are issued even if no data arrives, in ms. */
 const TICK_MS = 250
@@ -117,7 +117,7 @@ export class DownloadJob implements Job {
     const phase = this.#phase
     if (phase.step !== 'fetching') return phase.step
     // The last source may disconnect while the file is being placed.
-    return this.isFed || phase.swarm.isDone ? 'downloading' : 'finding'
+    return this.canProgress || phase.swarm.isDone ? 'downloading' : 'finding'
   }
 
   /** The placement; undefined until the run is planned. */
@@ -151,7 +151,7 @@ export class DownloadJob implements Job {
   }
 
   /** Whether the job has a source with blocks that it needs, or is verifying and needs none. */
-  get isFed(): boolean {
+  get canProgress(): boolean {
     return this.#phase.step === 'verifying' || this.hasSource
   }
 
@@ -165,8 +165,8 @@ export class DownloadJob implements Job {
   }
 
   /** Whether the job is blocked until it gets a slot at one of its sources. */
-  get isHeld(): boolean {
-    return this.#fetcher.isHeld
+  get isWaitingForSlot(): boolean {
+    return this.#fetcher.isWaitingForSlot
   }
 
   usefulPeers(expected: readonly PeerKey[]): PeerKey[] {
@@ -175,7 +175,7 @@ export class DownloadJob implements Job {
   }
 
   /** The time at which the job last had a source, or else began, by `steadyNow`. */
-  get fedAt(): number {
+  get lastProgressAt(): number {
     return this.#lastSourceAt
   }
 
@@ -186,8 +186,8 @@ export class DownloadJob implements Job {
   }
 
   /** The error that explains why the job has no source. */
-  get trouble(): NodeError {
-    return noSource(this.#task.name, this.pool.trouble, this.pool.owner)
+  get problem(): NodeError {
+    return noSource(this.#task.name, this.pool.noSourceReason, this.pool.owner)
   }
 
   /** Registers a reader at `block` until `endReading`. The blocks from there on are fetched first. */
@@ -205,7 +205,7 @@ export class DownloadJob implements Job {
 
   /** Returns the log of verified blocks for another downloader, and adds that downloader as a source. */
   follow(follower: PeerKey): PieceLog | undefined {
-    if (this.#log !== undefined) this.pool.joinGuest(follower, true)
+    if (this.#log !== undefined) this.pool.joinSwarmPeer(follower, true)
     return this.#log
   }
 
@@ -255,7 +255,7 @@ export class DownloadJob implements Job {
 
   #setSize(size: number): void {
     this.#size = size
-    if (this.#options.folder === undefined) this.#ports.progress.note({ size })
+    if (this.#options.folder === undefined) this.#ports.progress.updateRecord({ size })
   }
 
   async #work(): Promise<void> {
@@ -285,8 +285,8 @@ export class DownloadJob implements Job {
       return complete
     }
     const { manifest, part } = complete
-    placement.announce([target])
-    const how = await placement.makeWay(target, this.#traits)
+    placement.markPlacing([target])
+    const how = await placement.preparePlacing(target, this.#traits)
     const { path, placed, stamp } = await part.finish(size ?? 0, how.onExists, how.traits)
     if (!placed) await files.remove({ id, target })
     const result: DownloadedFile = {
@@ -306,9 +306,9 @@ export class DownloadJob implements Job {
     // A falling rate must be reported too.
     if (this.state === 'downloading') this.#ports.onChange()
     this.#fetch?.blocks.tick(now)
-    if (this.isFed) this.#lastSourceAt = now
+    if (this.canProgress) this.#lastSourceAt = now
     else if (now - this.#lastSourceAt >= (this.#options.folder?.patienceMs ?? Infinity))
-      this.#complete.reject(this.trouble)
+      this.#complete.reject(this.problem)
   }
 
   #prepareOnce(size: number | null, manifest: Manifest): Promise<void> {
@@ -340,7 +340,7 @@ export class DownloadJob implements Job {
         swarm,
         blocks: manifest.blocks,
         size,
-        keep: (block, response) => this.#storeBlock(fetch, block, response)
+        save: (block, response) => this.#storeBlock(fetch, block, response)
       })
       this.#ports.onChange()
       if (swarm.isDone) this.#complete.resolve(fetch)
@@ -358,10 +358,10 @@ export class DownloadJob implements Job {
     const [{ cid }, target] = [this.#task, this.#target]
     const { manifest, blocks } = fetch
     if (manifest.blocks === 1 || (await this.#ports.own(cid)) !== undefined) return
-    const keep = (block: number, bytes: Uint8Array<ArrayBuffer>): Promise<boolean> =>
+    const save = (block: number, bytes: Uint8Array<ArrayBuffer>): Promise<boolean> =>
       this.#storeBlock(fetch, block, { kind: 'block', bytes })
     await this.#verifying(
-      reuseBlocks({ manifest, target, done: blocks.flags }, { ...this.#ports, keep }, this.#ended.signal)
+      reuseBlocks({ manifest, target, done: blocks.flags }, { ...this.#ports, save }, this.#ended.signal)
     )
   }
 
@@ -421,7 +421,7 @@ export class DownloadJob implements Job {
     const flags =
       saved === undefined
         ? new Bitset(manifest.blocks)
-        : await this.#verifying(verifyAgain(part, manifest, saved, onBlock, this.#ended.signal))
+        : await this.#verifying(reverifyBlocks(part, manifest, saved, onBlock, this.#ended.signal))
     // Until verification ends, `bytesDone` reports the earlier run's progress.
     this.#bytesDone = verifiedBytes
     return flags

@@ -22,8 +22,8 @@ const FILE_TIMEOUT_MS = 30_000
 export class FileJobs {
   readonly running = new Map<WantedFile, DownloadJob>()
   /** The verified bytes of files whose job was interrupted. */
-  cutBytes = 0
-  fedAt = 0
+  interruptedBytes = 0
+  lastProgressAt = 0
   readonly #record: DownloadRecord
   readonly #pool: SourcePool
   readonly #ports: JobPorts
@@ -72,7 +72,7 @@ export class FileJobs {
     const onChange = (): void => {
       // Only large files count, because a single-block file has a source even before that peer has confirmed that it has the
       // block.
-      if (wanted.isLarge && job.isFed) this.fedAt = this.#ports.clock.steadyNow()
+      if (wanted.isLarge && job.canProgress) this.lastProgressAt = this.#ports.clock.steadyNow()
       this.#ports.onChange()
     }
     const options: JobOptions = {
@@ -91,7 +91,7 @@ export class FileJobs {
     try {
       return await job.run(signal)
     } catch (error) {
-      this.cutBytes += job.bytesDone
+      this.interruptedBytes += job.bytesDone
       throw error
     } finally {
       this.running.delete(wanted)

@@ -84,7 +84,7 @@ export function changesOf(
     ? copy.only
     : typed && { typed, inside: [...(listing.only ?? []), ...later] }
   const cleared = [...rows.values()].filter(
-    row => isFolderRow(row) && (row.wanted === null || listing.whole.has(row.source))
+    row => isFolderRow(row) && (row.wanted === null || listing.completeFolders.has(row.source))
   )
   return {
     copy: {

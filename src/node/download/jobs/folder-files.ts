@@ -4,7 +4,7 @@
 
 import { posix } from 'node:path'
 import type { FileTraits } from '../../../wire/file-message.ts'
-import { isDiskPause } from '../../api/errors.ts'
+import { isTemporaryDiskError } from '../../api/errors.ts'
 import type { FolderFile } from '../../share/share-ports.ts'
 import type { DownloadedFile } from '../download-ports.ts'
 import type { FolderPlan, WantedFile } from './folder-plan.ts'
@@ -84,7 +84,7 @@ export class FolderFiles {
    */
   onFailure(wanted: WantedFile, error: unknown): void {
     this.#ports.signal.throwIfAborted()
-    if (isDiskPause(error) && (!this.#ports.isUpdate || isUnavailableError(error))) throw error
+    if (isTemporaryDiskError(error) && (!this.#ports.isUpdate || isUnavailableError(error))) throw error
     this.failed.set(wanted, error)
   }
 

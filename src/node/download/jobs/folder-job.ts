@@ -70,7 +70,9 @@ export class FolderJob implements Job {
     if (this.#files === undefined) return 'finding'
     const swarm = this.#groups?.runner?.plan.swarm
     const canProgress = swarm === undefined || (!swarm.isDone && swarm.canProgress)
-    return canProgress || this.#ports.clock.steadyNow() - this.fedAt < STALL_MS ? 'downloading' : 'finding'
+    return canProgress || this.#ports.clock.steadyNow() - this.lastProgressAt < STALL_MS
+      ? 'downloading'
+      : 'finding'
   }
 
   get placement(): Placement | undefined {
@@ -84,7 +86,7 @@ export class FolderJob implements Job {
   get bytesDone(): number {
     // Until the files on disk are known, the earlier run's progress is reported.
     if (this.#files === undefined) return this.#record.bytesDone
-    const bytes = this.#files.bytesPlaced + this.#jobs.cutBytes + this.#jobs.sum('bytesDone')
+    const bytes = this.#files.bytesPlaced + this.#jobs.interruptedBytes + this.#jobs.sum('bytesDone')
     return Math.min(bytes, this.#record.size ?? 0)
   }
 
@@ -100,10 +102,15 @@ export class FolderJob implements Job {
     return this.#jobs.sources
   }
 
-  get fedAt(): number {
-    return this.#isLocal || this.#jobs.running.values().some(job => job.isFed)
+  get lastProgressAt(): number {
+    return this.#isLocal || this.#jobs.running.values().some(job => job.canProgress)
       ? this.#ports.clock.steadyNow()
-      : Math.max(this.#lastSourceAt, this.#jobs.fedAt, this.pool.fedAt, this.#groups?.runner?.fedAt ?? 0)
+      : Math.max(
+          this.#lastSourceAt,
+          this.#jobs.lastProgressAt,
+          this.pool.lastProgressAt,
+          this.#groups?.runner?.lastProgressAt ?? 0
+        )
   }
 
   get hasSource(): boolean {
@@ -115,7 +122,8 @@ export class FolderJob implements Job {
   get isBusy(): boolean {
     const now = this.#ports.clock.steadyNow()
     // A file job that has just started may find its content locally.
-    const isWorking = (job: DownloadJob): boolean => job.isBusy || (!job.isHeld && now - job.fedAt < STALL_MS)
+    const isWorking = (job: DownloadJob): boolean =>
+      job.isBusy || (!job.isWaitingForSlot && now - job.lastProgressAt < STALL_MS)
     return (
       this.#isLocal ||
       this.#groups?.runner?.plan.swarm.isBusy === true ||
@@ -128,7 +136,7 @@ export class FolderJob implements Job {
     if (swarm === undefined) return this.#files?.plan.files.length === 0 ? [] : this.pool.remaining(expected)
     const peers = expected.filter(peer => peer !== this.#ports.self)
     const running = [...this.#jobs.running]
-    const isStuck = running.length >= CONCURRENT_FILES && running.every(([, job]) => job.isHeld)
+    const isStuck = running.length >= CONCURRENT_FILES && running.every(([, job]) => job.isWaitingForSlot)
     const next = isStuck ? [] : [...this.#unstarted.values().take(1)]
     return [
       ...new Set([
@@ -147,13 +155,13 @@ export class FolderJob implements Job {
     return this.#jobs.running.values().some(job => job.gainMs >= MIN_UNINTERRUPTED_MS + this.#planningMs)
   }
 
-  get trouble(): NodeError {
+  get problem(): NodeError {
     const left = (this.#files?.plan.files ?? []).filter(file => !this.#files?.placed.has(file))
     const unread = this.#files?.plan.unread ?? []
     const missing = [...unread, ...left.map(({ shown }) => shown)]
     const { fault } = noSource(
       unread[0] ?? left[0]?.shown ?? this.#record.name,
-      this.pool.trouble,
+      this.pool.noSourceReason,
       this.pool.owner
     )
     return multiFileError(
@@ -175,7 +183,7 @@ export class FolderJob implements Job {
    */
   follow(cid: string, follower: PeerKey): PieceLog | undefined {
     if (cid === this.#record.cid && this.#files?.plan.isShared) {
-      this.pool.joinGuest(follower, true)
+      this.pool.joinSwarmPeer(follower, true)
       return this.#files.small.log
     }
     const wanted = this.#files?.byCid.get(cid)
@@ -216,7 +224,7 @@ export class FolderJob implements Job {
   async run(signal: AbortSignal): Promise<DownloadedFolder> {
     const { files } = this.#ports
     this.#signal = AbortSignal.any([signal, this.#ended.signal])
-    this.pool.workFor({ onFault: error => this.#ended.abort(error) })
+    this.pool.attach({ onFault: error => this.#ended.abort(error) })
     const cancelTimer = this.#ports.clock.timers.every(TICK_MS, () => this.#tick(), KEEP_ALIVE)
     const isResumed = this.#record.path !== null
     try {
@@ -270,7 +278,7 @@ export class FolderJob implements Job {
       isUpdate: record.update !== undefined,
       signal,
       onPlaced: (wanted, { manifest }) => {
-        this.#ports.progress.note({ size: (record.size ?? 0) + manifest.size - wanted.size })
+        this.#ports.progress.updateRecord({ size: (record.size ?? 0) + manifest.size - wanted.size })
         this.#jobs.closeLogs([wanted])
         this.#onProgress()
       }
@@ -300,7 +308,7 @@ export class FolderJob implements Job {
     )
     this.#unstarted = new Set(left.filter(({ isLarge }) => isLarge))
     // This rejects only when the run ends, which the file fetches also report.
-    const grouped = groups.whileOffered().catch(() => undefined)
+    const grouped = groups.waitWhileAvailable().catch(() => undefined)
     // Small files come first, unless that would leave a source idle that has only some of the files.
     const expected = this.#ports.expected()
     if (left.every(file => this.#holdersOf(file, expected).length === expected.length)) await grouped
@@ -309,7 +317,7 @@ export class FolderJob implements Job {
         this.#unstarted.delete(file)
         if (!file.isLarge) await grouped
         // The folder's source may have reconnected.
-        if (!file.isLarge && files.isMissing(file)) await groups.whileSwarmRuns(() => 0)
+        if (!file.isLarge && files.isMissing(file)) await groups.waitForSwarm(() => 0)
         if (files.isMissing(file)) await this.#fetch(file, files)
       })
       signal.throwIfAborted()
@@ -329,7 +337,7 @@ export class FolderJob implements Job {
    * last, because one that no group delivers has probably changed at its owner.
    */
   #inOrder(files: readonly WantedFile[], { placement }: FolderPlan): WantedFile[] {
-    const free = this.#ports.expected().filter(this.#ports.hasTurn)
+    const free = this.#ports.expected().filter(this.#ports.hasSlot)
     const keyOf = (file: WantedFile): number =>
       placement.copy.follow ? file.size : -this.#holdersOf(file, free).length
     const large = files.filter(({ isLarge }) => isLarge).sort((a, b) => keyOf(a) - keyOf(b))
@@ -357,7 +365,7 @@ export class FolderJob implements Job {
     this.#ports.onChange()
     if (now - this.#savedAt < SAVE_EVERY_MS) return
     this.#savedAt = now
-    this.#ports.progress.note({ bytesDone: this.bytesDone })
+    this.#ports.progress.updateRecord({ bytesDone: this.bytesDone })
     // A failure is ignored, because the record is saved again when the run ends, and an error is reported then.
     this.#saving = this.#ports.store.save(this.#record).catch(() => undefined)
   }

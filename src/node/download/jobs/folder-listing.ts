@@ -64,7 +64,7 @@ export interface FetchListing {
   /** The directory nodes of the folders that were read completely, by cid. */
   nodes: Map<string, Uint8Array[]>
   /** The source paths of the folders that were read completely. */
-  whole: Set<string>
+  completeFolders: Set<string>
   /** The directory nodes to store for the next incremental listing. */
   stored: StoredNode[]
   /** Paths of the folders that only their owner may read, parents first; empty for the root. */
@@ -151,7 +151,7 @@ class TreeWalk {
     allFolders: [],
     removed: [],
     nodes: new Map(),
-    whole: new Set(),
+    completeFolders: new Set(),
     stored: [],
     privateFolders: [],
     unread: []
@@ -194,7 +194,7 @@ class TreeWalk {
       return void files.push({ ...item, size: fileSizeOf(read.root), isLarge: true, firstNode: read.root })
     }
     if (node !== undefined && old === undefined) found.removed.push(item.source)
-    const { changed, isGone } =
+    const { changed, isRemoved } =
       old === undefined ? this.#readComplete(item.cid, folder, read) : this.#readDifference(folder, old, read)
     found.allFolders.push({
       ...item,
@@ -208,7 +208,7 @@ class TreeWalk {
       throw badContentError(`${this.#root} has more than ${MAX_DIRECTORY_ENTRIES} entries`)
     for (const { link, ...child } of pathsOf(
       changed,
-      { folder, path: item.path, isGone, apart: this.#apart },
+      { folder, path: item.path, isRemoved, apart: this.#apart },
       this.#names,
       this.#base
     )) {
@@ -224,10 +224,10 @@ class TreeWalk {
   #readComplete(cid: string, folder: string, read: FolderOrFile): Links {
     const { entries = [], nodes = [] } = read.kind === 'folder' ? read : {}
     this.found.nodes.set(cid, nodes)
-    this.found.whole.add(folder)
+    this.found.completeFolders.add(folder)
     for (const [slots, bytes] of bySlots(nodes)) this.found.stored.push({ folder, slots, bytes })
     const present = new Set(this.#base && entries.map(({ name }) => sourceName(name)))
-    return { changed: entries, isGone: name => !present.has(name) }
+    return { changed: entries, isRemoved: name => !present.has(name) }
   }
 
   #readDifference(folder: string, old: NodeAt, read: Exclude<FolderOrFile, { kind: 'file' }>): Links {
@@ -236,14 +236,14 @@ class TreeWalk {
     for (const [slots, bytes] of nodes) this.found.stored.push({ folder, slots, bytes })
     const removedNames = new Set(removed.map(sourceName))
     for (const name of removedNames) this.found.removed.push(folder + name, `${folder}${name}/`)
-    return { changed, isGone: name => removedNames.has(name) }
+    return { changed, isRemoved: name => removedNames.has(name) }
   }
 }
 
 interface Links {
   changed: readonly DirectoryLink[]
   /** Whether the folder no longer has this name. */
-  isGone(name: string): boolean
+  isRemoved(name: string): boolean
 }
 
 /** Filters a listing by the `only` patterns. */
@@ -283,7 +283,7 @@ function selected(
   }
 }
 
-interface Parent extends Pick<Links, 'isGone'> {
+interface Parent extends Pick<Links, 'isRemoved'> {
   /** The parent folder's source path. */
   folder: string
   path: string
@@ -294,7 +294,7 @@ interface Parent extends Pick<Links, 'isGone'> {
 /** Returns the source path and the local path of each link. An entry that already exists locally keeps its path. */
 function pathsOf(
   links: readonly DirectoryLink[],
-  { folder, path, isGone, apart }: Parent,
+  { folder, path, isRemoved, apart }: Parent,
   names: Names,
   base: LocalVersion | undefined
 ): Array<Pick<ListedNode, 'source' | 'path' | 'isRenamed'> & { link: DirectoryLink }> {
@@ -309,7 +309,7 @@ function pathsOf(
     return { name: apart.get(source) ?? link.name, link, source, path: row?.path }
   })
   const stays = ({ wanted, source }: PlacedRow): boolean =>
-    wanted === null ? used.has(posix.basename(source)) : !isGone(posix.basename(source))
+    wanted === null ? used.has(posix.basename(source)) : !isRemoved(posix.basename(source))
   // A conflict copy does not reserve its name, because it can be renumbered.
   const isTaken = (name: string): boolean =>
     base?.at(inside(name)).some(row => pathKey(row.path) === pathKey(inside(name)) && stays(row)) === true

@@ -64,7 +64,7 @@ export async function planFolder(
   const listing = await listFolder(record, read, names, baseOf(record, copy, placed))
   if (copy?.follow !== undefined && listing.files.length > MAX_FOLLOWED_FILES) throw tooManyFiles(record.name)
   const { isFiltered, unmatched } = listing
-  progress.note({
+  progress.updateRecord({
     ...(isFiltered && { filtered: true }),
     unmatched: unmatched.length > 0 ? unmatched : undefined
   })
@@ -74,7 +74,7 @@ export async function planFolder(
   )
   const { privateFolders, isDifference, nodes, unread, folders } = listing
   const folder = await files.openFolder(record.path ?? record.target, privateFolders.includes(''))
-  progress.note({ path: folder.path, ...(folder.isNew && { madeFolder: true }) })
+  progress.updateRecord({ path: folder.path, ...(folder.isNew && { madeFolder: true }) })
   const placement = await plan({ ...folder, listing })
   for (const inside of privateFolders)
     if (!(await placement.isProtected(inside))) await files.openFolder(join(folder.path, inside), true)
@@ -91,7 +91,9 @@ export async function planFolder(
   const all = isDifference ? wanted : listing.allFiles
   const leaves = all.flatMap(({ path, cid, size, isLarge }) => (isLarge ? [] : { path, cid, size }))
   // An earlier run may have counted subfolders that no source can list now.
-  progress.note({ size: Math.max(unread.length > 0 ? (record.size ?? 0) : 0, bytesThere + bytesOf(wanted)) })
+  progress.updateRecord({
+    size: Math.max(unread.length > 0 ? (record.size ?? 0) : 0, bytesThere + bytesOf(wanted))
+  })
   return {
     ...folder,
     nodes,

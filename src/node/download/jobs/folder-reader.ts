@@ -48,7 +48,7 @@ export async function readFolder(
   let found = local && (await requestNodes(clock, cid, localSession(local), signal).catch(() => undefined))
   let isMissing = false
   while (found === undefined && !isMissing) {
-    const isFound = await pool.askInTurn(async (session, onDelivered) => {
+    const isFound = await pool.requestFromAny(async (session, onDelivered) => {
       try {
         found =
           (old && (await requestChangedShards(clock, cid, session, old, signal))) ??
@@ -61,7 +61,7 @@ export async function readFolder(
       onDelivered(0)
       return true
     }, signal)
-    if (!isFound && !isMissing) await pool.more(signal)
+    if (!isFound && !isMissing) await pool.waitForSource(signal)
   }
   return found
 }

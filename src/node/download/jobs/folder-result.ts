@@ -24,7 +24,7 @@ export async function resultOf(
   const { path, folders, nodes, placement } = plan
   const { copy } = placement
   const renamed = renamedIn(copy, placed, copy.follow && MAX_LISTED)
-  for (const { source, path } of placement.beside())
+  for (const { source, path } of placement.savedBeside())
     renamed.push({ name: shownPath(source), path, reason: 'exists' })
   for (const folder of folders.filter(({ isEmpty }) => isEmpty)) {
     if (await placement.isProtected(folder.path)) continue
@@ -67,10 +67,13 @@ function withTrashed(
  */
 export function failureOf(plan: FolderPlan): NodeError | undefined {
   const all = plan.placement.failures()
-  const { question } = plan.placement
+  const { confirmation } = plan.placement
   const first =
-    all.find(isUnavailableError) ?? all.find(error => reasonOf(error) === 'disk-full') ?? question ?? all[0]
-  if (first === question) return question
+    all.find(isUnavailableError) ??
+    all.find(error => reasonOf(error) === 'disk-full') ??
+    confirmation ??
+    all[0]
+  if (first === confirmation) return confirmation
   if (!(first instanceof NodeError)) throw first
   const isLasting = first.fault.code === 'disk' && first.reason !== 'disk-full' && !isUnavailableError(first)
   return multiFileError(

@@ -65,12 +65,12 @@ export class GroupFetcher {
         this.#write([...fetched].map(([{ path }, leaf]) => [byPath.get(path) as WantedFile, leaf]))
     })
     const onKept = (): void => this.#changes.notify()
-    const runner = new SwarmRunner({ ...plan, isAlone: !files.plan.isShared }, pool, {
+    const runner = new SwarmRunner({ ...plan, isIsolated: !files.plan.isShared }, pool, {
       ...this.#ports,
       onKept
     })
     this.runner = runner
-    pool.workFor({
+    pool.attach({
       swarm: () => plan.swarm,
       use: (source, session) => runner.use(source, session),
       onLeft: peer => runner.onLeft(peer)
@@ -79,8 +79,8 @@ export class GroupFetcher {
   }
 
   /** Resolves when the files have arrived, or no source has the remaining ones. */
-  async whileOffered(): Promise<void> {
-    await this.whileSwarmRuns(() => (this.#ports.pool.isCrowded ? CROWD_TIMEOUT_MS : SWARM_TIMEOUT_MS))
+  async waitWhileAvailable(): Promise<void> {
+    await this.waitForSwarm(() => (this.#ports.pool.isCrowded ? CROWD_TIMEOUT_MS : SWARM_TIMEOUT_MS))
   }
 
   /** Drives the swarm, and adds the peers that have only some files of the folder as sources. */
@@ -95,7 +95,7 @@ export class GroupFetcher {
   }
 
   /** Resolves when the swarm is done or refused, or has been unable to request anything for `timeoutMs`. */
-  async whileSwarmRuns(timeoutMs: () => number): Promise<void> {
+  async waitForSwarm(timeoutMs: () => number): Promise<void> {
     const { clock, signal } = this.#ports
     const { swarm } = (this.runner as SwarmRunner).plan
     for (let lastProgressAt = clock.steadyNow(); !swarm.isDone && !swarm.isRefused; ) {
@@ -140,13 +140,13 @@ export class GroupFetcher {
   async #place(wanted: readonly WantedFile[], leaves: ReadonlyMap<WantedFile, Leaf>): Promise<void> {
     if (wanted.length === 0) return
     const { placement } = this.#files.plan
-    placement.announce(wanted.map(({ target }) => target))
+    placement.markPlacing(wanted.map(({ target }) => target))
     const batch: Array<SmallFile & { file: WantedFile }> = []
     for (const file of wanted) {
       const { target } = file
       const { bytes, traits } = leaves.get(file) as Leaf
       const placeOptions = await placement
-        .makeWay(target, traits)
+        .preparePlacing(target, traits)
         .catch(error => this.#files.onFailure(file, error))
       if (placeOptions) batch.push({ id: this.#record.id, target, bytes, ...placeOptions, file })
     }

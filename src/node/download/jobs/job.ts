@@ -12,18 +12,18 @@ export interface Job {
   readonly state: 'finding' | 'verifying' | 'downloading'
   readonly sources: SourceView[]
   /** The `steadyNow` time at which the job last had a source, or started. */
-  readonly fedAt: number
+  readonly lastProgressAt: number
   /** Whether a source that has responded has content that the job lacks. */
   readonly hasSource: boolean
   /** Whether the job has work that needs no source slot: pending requests, a reader, or disk I/O. */
   readonly isBusy: boolean
   /**
-   * Returns the peers from which the job still has content to request. @param expected - peers that may have the content, but may
-   * not have responded yet
+   * Returns the peers from which the job still has content to request.
+   * @param expected - peers that may have the content, but may not have responded yet
    */
   usefulPeers(expected: readonly PeerKey[]): PeerKey[]
   /** The error that explains why no data is arriving. */
-  readonly trouble: NodeError
+  readonly problem: NodeError
   readonly bytesDone?: number
   readonly bytesPending?: number
   readonly rate?: number

@@ -10,7 +10,7 @@ const CONCURRENT_BLOCKS = 4
 
 export interface ReusePorts extends Pick<JobPorts, 'earlier' | 'publicBlock' | 'onError'> {
   /** Writes a block if it has the right hash. */
-  keep(block: number, bytes: Uint8Array<ArrayBuffer>): Promise<unknown>
+  save(block: number, bytes: Uint8Array<ArrayBuffer>): Promise<unknown>
 }
 
 /**
@@ -19,7 +19,7 @@ export interface ReusePorts extends Pick<JobPorts, 'earlier' | 'publicBlock' | '
  */
 export async function reuseBlocks(
   { manifest, target, done }: { manifest: Manifest; target: string; done: Bitset },
-  { earlier, publicBlock, keep, onError }: ReusePorts,
+  { earlier, publicBlock, save, onError }: ReusePorts,
   signal: AbortSignal
 ): Promise<void> {
   const missing = Array.from({ length: manifest.blocks }, (_, block) => block).filter(
@@ -34,7 +34,7 @@ export async function reuseBlocks(
     const bytes =
       (await readEarlierBlock(digest)?.catch(onError)) ?? (await publicBlock?.(digest).catch(onError))
     // Copy the bytes, because other readers may share the buffer and the write takes ownership of it.
-    if (bytes && ++reused < missing.length) await keep(block, new Uint8Array(bytes))
+    if (bytes && ++reused < missing.length) await save(block, new Uint8Array(bytes))
   }
   await forEachLimit(missing, CONCURRENT_BLOCKS, reuse)
 }

@@ -37,12 +37,12 @@ export class RootJob implements Job {
     return this.pool.views()
   }
 
-  get fedAt(): number {
-    return this.pool.fedAt
+  get lastProgressAt(): number {
+    return this.pool.lastProgressAt
   }
 
-  get trouble(): NodeError {
-    return noSource(this.#task.name, this.pool.trouble, this.pool.owner)
+  get problem(): NodeError {
+    return noSource(this.#task.name, this.pool.noSourceReason, this.pool.owner)
   }
 
   get hasSource(): boolean {
@@ -53,14 +53,12 @@ export class RootJob implements Job {
     return this.pool.remaining(expected)
   }
 
-  /**
-   * Fetches the root node, and leaves the pool open for the next job. @throws NodeError `bad-content`, or the reason of `signal`
-   */
+  /** Fetches the root node, and leaves the pool open for the next job. @throws NodeError `bad-content`, or the reason of `signal` */
   async run({ own }: Pick<SourcePorts, 'own'>, signal: AbortSignal): Promise<Root> {
     using _retries = disposableTimer(
       this.pool.clock.timers.every(RETRY_MS, () => this.pool.retry(), KEEP_ALIVE)
     )
-    this.pool.workFor({
+    this.pool.attach({
       local: () => own(this.#task.cid),
       onFault: this.#root.reject,
       use: (source, session) =>
@@ -80,7 +78,7 @@ export class RootJob implements Job {
       if (signal.aborted) return
       if (root !== undefined) throw new SourceError({ code: 'protocol', reason: 'bad-node' })
       root = rootOf(cid, bytes)
-      this.pool.onHeard(source)
+      this.pool.onResponded(source)
       // A complete manifest is read to its end, so that a source that keeps sending is dropped.
       if (root.manifest === undefined) this.#finish(root)
     }

@@ -94,7 +94,7 @@ async function fetchGroup(
   return {
     kind: 'piece',
     bytes: leaves.values().reduce((sum, { bytes }) => sum + bytes.length, 0),
-    async keep() {
+    async save() {
       await place(leaves)
       return wrong.length > 0 ? { wrong } : leaves.size === files.length ? 'whole' : 'partial'
     }

@@ -71,7 +71,7 @@ export class VerifiedBlocks {
  * @param saved - the flags saved by that run; ignored if their length does not match the file
  * @param onBlock - called for each valid block
  */
-export async function verifyAgain(
+export async function reverifyBlocks(
   part: PartFile,
   manifest: Manifest,
   saved: Uint8Array,
@@ -115,7 +115,7 @@ export interface Checkpoints {
 
 export function checkpointsOf(record: DownloadRecord, store: DownloadStore): Checkpoints {
   return {
-    manifest: () => keptManifest(store, record, buildManifest),
+    manifest: () => loadSavedManifest(store, record, buildManifest),
     async saveManifest({ blocks, digests }) {
       await store.save(record)
       if (blocks > 1) await store.saveData(record.id, 'hashes', digests)
@@ -125,7 +125,7 @@ export function checkpointsOf(record: DownloadRecord, store: DownloadStore): Che
 }
 
 /** Loads the manifest that an earlier run saved, and verifies it against the cid. */
-export async function keptManifest(
+export async function loadSavedManifest(
   store: Pick<DownloadStore, 'loadData'>,
   { id, cid, size }: { id: string; cid: string; size: number | null },
   build: (digests: Uint8Array, size: number) => Manifest

@@ -15,7 +15,7 @@ import { MAX_TRASH_BYTES } from './trash-rules.ts'
 export interface PlannedUpdate {
   copy: LocalCopy
   wanted: readonly PlanStep[]
-  gone: readonly PlanStep[]
+  removals: readonly PlanStep[]
   /** The steps in `gone` whose files are moved to another name. */
   donors: ReadonlySet<PlanStep>
   /** Whether the update is partial, so that only the files selected by `only` or `names` are counted. */
@@ -37,14 +37,14 @@ export class NeedsConfirmation extends NodeError {
 }
 
 /**
- * Sets the action of the steps that need confirmation to `held`, and records the deletion series. @returns the confirmation
- * request, if any
+ * Sets the action of the steps that need confirmation to `held`, and records the deletion series.
+ * @returns the confirmation request, if any
  */
-export async function holdBack(
+export async function holdUnconfirmedSteps(
   update: PlannedUpdate,
   { files, placed }: Pick<DownloadsOptions, 'files' | 'placed'>
 ): Promise<NeedsConfirmation | undefined> {
-  const { copy, wanted, gone, donors, now } = update
+  const { copy, wanted, removals: gone, donors, now } = update
   const removals = (): PlanStep[] => gone.filter(step => step.action === 'remove' && !donors.has(step))
   const lost = lostFiles(update, placed)
   const large = largeDeletion(
@@ -81,17 +81,17 @@ function hold(steps: readonly PlanStep[]): boolean {
 }
 
 function sizeOf({ found }: PlanStep): number {
-  return (found as InspectedFile).facts.size
+  return (found as InspectedFile).stats.size
 }
 
 /** Returns the removals whose content does not remain under another name. */
-function lostFiles({ copy, wanted, gone }: PlannedUpdate, placed: PlacedIndex): PlanStep[] {
+function lostFiles({ copy, wanted, removals }: PlannedUpdate, placed: PlacedIndex): PlanStep[] {
   const removed = Map.groupBy(
-    gone.filter(({ action }) => action === 'remove'),
+    removals.filter(({ action }) => action === 'remove'),
     ({ found }) => cidOf(found) as string
   )
   if (removed.size === 0) return []
-  const changing = new Set([...wanted, ...gone].map(({ row }) => row.source))
+  const changing = new Set([...wanted, ...removals].map(({ row }) => row.source))
   for (const { row, action } of wanted)
     if (action !== 'held' && action !== 'edited') removed.delete(row.wanted?.cid ?? '')
   const remains = (cid: string): boolean =>
@@ -100,9 +100,9 @@ function lostFiles({ copy, wanted, gone }: PlannedUpdate, placed: PlacedIndex): 
 }
 
 /** Returns the additions whose path collides with a held file or with one of its parent folders. */
-function blockedBy({ wanted, gone }: PlannedUpdate): PlanStep[] {
+function blockedBy({ wanted, removals }: PlannedUpdate): PlanStep[] {
   const files = new Set(
-    gone.flatMap(({ row, action }) => (action === 'held' ? pathKey(savedPathOf(row)) : []))
+    removals.flatMap(({ row, action }) => (action === 'held' ? pathKey(savedPathOf(row)) : []))
   )
   const folders = new Set([...files].flatMap(path => foldersAbove(path)))
   return wanted.filter(({ row, action }) => {
@@ -115,14 +115,14 @@ type Counts = FileCounts & { duplicates: number }
 
 /** Counts the files that the update affects. Removed duplicates are excluded from the totals. */
 function countsOf(
-  { copy, wanted, gone, donors, isPart }: PlannedUpdate,
+  { copy, wanted, removals, donors, isPart }: PlannedUpdate,
   removed: number,
   duplicates: number,
   placed: PlacedIndex
 ): Counts {
   const known = isPart
-    ? [...gone, ...wanted.filter(({ row }) => row.written)]
-    : [...gone, ...wanted].filter(({ row }) => row.written || row.placing !== null)
+    ? [...removals, ...wanted.filter(({ row }) => row.written)]
+    : [...removals, ...wanted].filter(({ row }) => row.written || row.placing !== null)
   const all = isPart
     ? known.length
     : placed.totals(copy.id).written + known.filter(({ row }) => !row.written).length

@@ -42,7 +42,7 @@ export class EarlierFiles {
   }
 
   /** Returns the index row of another download that wrote this content at the absolute `path`. */
-  wrote(path: string, cid: string | undefined): PlacedRow | undefined {
+  findWritten(path: string, cid: string | undefined): PlacedRow | undefined {
     return this.#rowsIn(this.#copies, path).find(({ written }) => written?.cid === cid)
   }
 
@@ -134,7 +134,7 @@ export class EarlierFiles {
           this.#read(path, at => files.readBlock(at, block, into))
       }
       return {
-        file: { ...servedFrom(path, { placed: path, manifest }, reader), ...found.facts.traits },
+        file: { ...servedFrom(path, { placed: path, manifest }, reader), ...found.stats.traits },
         manifest
       }
     }

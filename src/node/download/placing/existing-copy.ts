@@ -26,7 +26,7 @@ export class NumberedFiles {
   }
 
   /** Returns the paths of the numbered variants of `target`, in ascending order. Never rejects. */
-  async beside(target: string): Promise<string[]> {
+  async variantsOf(target: string): Promise<string[]> {
     const { numberedName } = this.#ports.files
     const [directory, name] = [dirname(target), basename(target)]
     const listed = this.#numbers.get(directory) ?? this.#list(directory)

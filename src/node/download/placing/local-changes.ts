@@ -28,7 +28,7 @@ const IGNORED_NAMES = /\.[\da-f]{8,12}_\w{4}\.part$|^(\.DS_Store|Thumbs\.db|desk
 
 export type CheckPorts = Pick<DownloadsOptions, 'files' | 'placed' | 'clock' | 'onError'>
 
-export interface SeenFile {
+export interface CheckedFile {
   /** The index row as it was before the check. */
   row: PlacedRow
   /** The file's metadata, set only if the file is unchanged since it was written. */
@@ -38,7 +38,7 @@ export interface SeenFile {
 }
 
 interface Monitoring {
-  onSeen(files: SeenFile[]): Promise<unknown>
+  onFilesChecked(files: CheckedFile[]): Promise<unknown>
   /** Absolute paths whose stamps need no check. */
   trusted: ReadonlySet<string> | undefined
 }
@@ -59,15 +59,15 @@ export async function checkFiles(
   const isLeftToRun = ({ state, path, source }: PlacedRow): boolean =>
     state === 'pending' || state === 'waiting' || state === 'skipped' || !isWanted(path, source)
   const expectsRun = monitoring === undefined || copy.follow !== undefined
-  const inspect = async (row: PlacedRow): Promise<SeenFile & { next: PlacedRow | undefined }> => {
+  const inspect = async (row: PlacedRow): Promise<CheckedFile & { next: PlacedRow | undefined }> => {
     const path = join(copy.root, savedPathOf(row))
     if (row.written?.stamp && monitoring?.trusted?.has(path))
-      return { row, next: row, file: factsOf(path, row.written, row.written.stamp) }
+      return { row, next: row, file: writtenFileMetadata(path, row.written, row.written.stamp) }
     // Copy the row, because `inspectPath` may fill in its cid.
     const rowCopy = { ...row, written: row.written && { ...row.written } }
     const found = await inspectPath(path, rowCopy, ports, signal)
     const file = isIntact(found, rowCopy.written)
-      ? factsOf(path, found.content, found.facts.stamp)
+      ? writtenFileMetadata(path, found.content, found.stats.stamp)
       : undefined
     const isEdited = found !== undefined && file === undefined && row.placing === null
     return { row, file, isEdited, next: await updatedRow(copy, rowCopy, found, ports, signal) }
@@ -103,7 +103,7 @@ export async function checkFiles(
       // A full disk must not prevent the intact files from being served.
       ports.onError?.(error)
     }
-    await monitoring?.onSeen(seen)
+    await monitoring?.onFilesChecked(seen)
     await yieldTurn()
   }
   const batch: PlacedRow[] = []
@@ -118,11 +118,11 @@ function isSameRow({ state, written }: PlacedRow, next: PlacedRow | undefined): 
   return next?.state === state && next.written?.stamp === written?.stamp && next.written?.cid === written?.cid
 }
 
-export function factsOf(
+export function writtenFileMetadata(
   absolute: string,
   { cid, size, digests }: WrittenContent,
   stamp: string
-): SeenFile['file'] {
+): CheckedFile['file'] {
   const [inode = 0n, , mtimeMs = 0n] = stamp.split(' ').map(part => BigInt(Math.floor(Number(part))))
   return {
     absolute,

@@ -64,7 +64,7 @@ export async function planSingleFile(
 }
 
 /** Records the origin of a cancelled download's files, so that another folder with the same name is not merged with them. */
-export function keepOrigin(
+export function recordOrigin(
   { id, root, identity }: LocalCopy,
   { placed }: Pick<DownloadsOptions, 'placed'>
 ): void {

@@ -25,9 +25,7 @@ type ListedFile = [
 
 type Ports = Pick<DownloadsOptions, 'files' | 'store' | 'placed' | 'onError'>
 
-/**
- * Migrates a legacy record, and returns it with the id of its local copy. Safe to repeat after a crash. @throws NodeError `disk`
- */
+/** Migrates a legacy record, and returns it with the id of its local copy. Safe to repeat after a crash. @throws NodeError `disk` */
 export async function migrate(record: DownloadRecord, ports: Ports): Promise<DownloadRecord> {
   const { id, target, path, state, cid, only } = record
   const isFolder = record.isFolder === true

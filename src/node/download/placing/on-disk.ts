@@ -20,7 +20,7 @@ export interface DiskPorts {
 }
 
 export interface InspectedFile {
-  facts: TargetStats
+  stats: TargetStats
   /** The file's content. Undefined if its size matches none of the expected contents. */
   content: WrittenContent | undefined
 }
@@ -33,16 +33,16 @@ export interface ExpectedContent {
   /** The size of another content that the file may have. */
   size?: number | undefined
   /** Whether to hash the file regardless of its size. */
-  isAny?: boolean
+  hashesAnySize?: boolean
 }
 
 /**
- * Inspects a path. A file is hashed only if its stamp has changed and its size matches. @throws NodeError `disk`, or the reason
- * of `signal`
+ * Inspects a path. A file is hashed only if its stamp has changed and its size matches.
+ * @throws NodeError `disk`, or the reason of `signal`
  */
 export async function inspectPath(
   path: string,
-  { written, size, isAny }: ExpectedContent,
+  { written, size, hashesAnySize }: ExpectedContent,
   { files, clock }: DiskPorts,
   signal: AbortSignal
 ): Promise<InspectedPath> {
@@ -50,7 +50,7 @@ export async function inspectPath(
   const stats = await files.lstat(path)
   if (stats?.kind !== 'file') return stats && 'other'
   const isStamped = written?.stamp === stats.stamp
-  if (written && isStamped && isComplete(written)) return { facts: stats, content: written }
+  if (written && isStamped && isComplete(written)) return { stats, content: written }
   // The listed size of a single-block file is unverified until the block has arrived.
   const sizeMatches = size !== undefined && (size === stats.size || Math.max(size, stats.size) <= BLOCK_BYTES)
   const throwUnreadable = (cause: Error): never => {
@@ -59,11 +59,11 @@ export async function inspectPath(
     throw new NodeError({ code: 'disk', message: `cannot read ${path} (${cause.message})` }, { cause })
   }
   const manifest =
-    isAny || sizeMatches || written?.size === stats.size
+    hashesAnySize || sizeMatches || written?.size === stats.size
       ? await files.manifestOf(path, stats.size, signal).catch(throwUnreadable)
       : undefined
   if (written && isStamped && manifest && written.cid === '') written.cid = manifest.root
-  return { facts: stats, content: manifest && writtenContentOf(manifest, stats, now) }
+  return { stats, content: manifest && writtenContentOf(manifest, stats, now) }
 }
 
 /** Whether `found` is the file that was written. */
@@ -99,7 +99,7 @@ export function manifestOf({ cid, size, digests }: WrittenContent): Manifest {
   return buildManifest(digests ?? parseCid(cid).digest, size)
 }
 
-export function expectedContentOf({ facts: { stamp, size }, content }: InspectedFile): ExpectedFile {
+export function expectedContentOf({ stats: { stamp, size }, content }: InspectedFile): ExpectedFile {
   // Copy the digests, because a view would send its entire buffer to the worker.
   return { stamp, size, digests: content && new Uint8Array(content.digests ?? parseCid(content.cid).digest) }
 }

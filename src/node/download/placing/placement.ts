@@ -36,7 +36,7 @@ import type {
   TargetStats
 } from '../download-ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
-import { holdBack, type NeedsConfirmation } from './deletion-guard.ts'
+import { holdUnconfirmedSteps, type NeedsConfirmation } from './deletion-guard.ts'
 import type { EarlierFiles } from './earlier-files.ts'
 import {
   cidOf,
@@ -80,7 +80,7 @@ interface StepOutcome extends PlanStep {
 export class Placement {
   readonly copy: LocalCopy
   /** The confirmation request for the held steps, if any. */
-  question: NeedsConfirmation | undefined
+  confirmation: NeedsConfirmation | undefined
   readonly #record: DownloadRecord
   readonly #ports: PlacementPorts
   readonly #signal: AbortSignal
@@ -104,8 +104,8 @@ export class Placement {
     this.#ports = ports
     this.#signal = signal
     this.#startedAt = ports.clock.now()
-    const oldFile = this.#oldFile.bind(this)
-    this.#planner = new Planner(record, copy, { ...ports, oldFile }, signal)
+    const prepareTrash = this.#oldFile.bind(this)
+    this.#planner = new Planner(record, copy, { ...ports, prepareTrash }, signal)
   }
 
   /**
@@ -123,8 +123,8 @@ export class Placement {
     this.#deleted = steps.filter(({ row }) => row.wanted === null)
     if (isEmpty) for (const { row } of steps) row.savedAs = null
     else {
-      await this.#planner.freeNames(rows)
-      await this.#planner.freeFolderNames(rows)
+      await this.#planner.renumberConflictCopies(rows)
+      await this.#planner.renumberRetainedFiles(rows)
       await this.#planner.examine(steps)
       await this.#planner.rescueReplaced(wanted)
     }
@@ -139,7 +139,7 @@ export class Placement {
           .catch(error => this.#ports.onError?.(error))
     if (await this.#removeBlocking(wanted, donors))
       await this.#planner.examine(wanted.filter(({ action }) => !['add', 'failed', 'held'].includes(action)))
-    await this.#planner.nameCopies(wanted)
+    await this.#planner.nameConflictCopies(wanted)
     const moves = new Map<StepOutcome, PlanStep>()
     for (const step of wanted) {
       const { row, action } = step
@@ -175,7 +175,7 @@ export class Placement {
   }
 
   /** Returns the files that were saved under a numbered name because their own name was taken. */
-  beside(): Array<{ source: string; path: string }> {
+  savedBeside(): Array<{ source: string; path: string }> {
     return [...this.#wanted.values()].flatMap(({ row, file }) =>
       file && row.savedAs !== null ? { source: row.source, path: file.placed } : []
     )
@@ -183,24 +183,25 @@ export class Placement {
 
   /** Whether an empty folder must not be created, e.g. because a held file still has its name. */
   isProtected(folder: string): Promise<boolean> {
-    return this.#planner.isProtected(this.question ? `${folder}/.` : folder)
+    return this.#planner.isProtected(this.confirmation ? `${folder}/.` : folder)
   }
 
   /**
-   * Records the cids of fetched files in the index. Must be called before the files get their final names. @throws NodeError
-   * `disk`
+   * Records the cids of fetched files in the index. Must be called before the files get their final names.
+   * @throws NodeError `disk`
    */
-  announce(targets: readonly string[]): void {
+  markPlacing(targets: readonly string[]): void {
     const rows = targets.flatMap(target => this.#wanted.get(target)?.row ?? [])
     for (const row of rows) row.placing = row.wanted?.cid ?? null
     this.#ports.placed.write(this.copy.id, { placing: rows })
   }
 
   /**
-   * Prepares the trash for any file that is replaced. Must be called just before a file gets its final name. @returns the options
-   * for placing the file @throws NodeError `disk`
+   * Prepares the trash for any file that is replaced. Must be called just before a file gets its final name.
+   * @returns the options for placing the file
+   * @throws NodeError `disk`
    */
-  async makeWay(
+  async preparePlacing(
     target: string,
     traits: FileTraits | undefined
   ): Promise<{ onExists: PlacePolicy; traits: FileTraits | undefined }> {
@@ -209,7 +210,7 @@ export class Placement {
     if (step?.action !== 'replace') return { onExists: update ? { replaces: undefined } : onExists, traits }
     const replaces = await this.#prepareTrash(step)
     // A file that only its owner could read stays that way.
-    const isPrivate = (step.found as InspectedFile).facts.traits?.private === true
+    const isPrivate = (step.found as InspectedFile).stats.traits?.private === true
     return { onExists: { replaces }, traits: isPrivate ? { ...traits, private: true } : traits }
   }
 
@@ -250,9 +251,7 @@ export class Placement {
     return isLost
   }
 
-  /**
-   * Verifies the placed files, and removes the files that the new version no longer has. @throws NodeError `incomplete` or `disk`
-   */
+  /** Verifies the placed files, and removes the files that the new version no longer has. @throws NodeError `incomplete` or `disk` */
   async finish(): Promise<void> {
     const { files, clock, onError } = this.#ports
     const changed: string[] = []
@@ -292,7 +291,7 @@ export class Placement {
     const [kept, deleted] = [
       this.#folders.filter(({ wanted }) => wanted),
       // Removed folders stay pending while any step is held, because they may contain held files.
-      this.#folders.filter(({ wanted }) => !wanted && !this.question)
+      this.#folders.filter(({ wanted }) => !wanted && !this.confirmation)
     ]
     for (const row of kept)
       Object.assign(row, {
@@ -385,11 +384,11 @@ export class Placement {
     if (update?.isConfirmed !== false) return
     const donors = new Set([...this.#donorsFor(wanted).values()].flat())
     const isPart = only !== undefined && copy.follow === undefined
-    this.question = await holdBack(
-      { copy, wanted, gone: this.#deleted, donors, isPart, now: this.#startedAt },
+    this.confirmation = await holdUnconfirmedSteps(
+      { copy, wanted, removals: this.#deleted, donors, isPart, now: this.#startedAt },
       this.#ports
     )
-    if (this.question !== undefined && copy.follow === undefined) throw this.question
+    if (this.confirmation !== undefined && copy.follow === undefined) throw this.confirmation
   }
 
   /**
@@ -440,11 +439,11 @@ export class Placement {
     const { earlier, holdings, isPrivate } = this.#ports
     const { row, action, found } = step
     if (action !== 'keep' && action !== 'adopt' && action !== 'found') return
-    const { facts: stats, content } = found as InspectedFile
+    const { stats, content } = found as InspectedFile
     if (content === undefined) return
     const placed = this.#absolute(savedPathOf(row))
     const isOld = action === 'keep' && row.written?.cid === content.cid && row.origin !== 'changed'
-    const before = earlier.wrote(placed, content.cid)?.origin
+    const before = earlier.findWritten(placed, content.cid)?.origin
     const isTrusted =
       row.placing === content.cid || row.origin === 'changed' || mayReuse(before, this.#record)
     if (isOld) step.origin = row.origin
@@ -479,7 +478,7 @@ export class Placement {
       onError?.(error)
     }
     if (moved === undefined) return
-    const { facts: stats, content } = donor.found as InspectedFile
+    const { stats, content } = donor.found as InspectedFile
     const manifest: Manifest = manifestOf(content as NonNullable<typeof content>)
     const { origin } = donor.row
     if (trashed !== undefined) this.#report.removed.splice(this.#report.removed.lastIndexOf(from), 1)
@@ -529,7 +528,7 @@ export class Placement {
       async step => {
         const { row, file, found } = step
         const trashed = this.#trashed.get(step) as string
-        const [before, now] = [(found as InspectedFile).facts, await files.lstat(trashed)]
+        const [before, now] = [(found as InspectedFile).stats, await files.lstat(trashed)]
         if (now === undefined || (now.size === before.size && now.mtimeMs === before.mtimeMs)) return
         const path = this.#absolute(savedPathOf(row))
         for (const list of ['replaced', 'removed'] as const)
@@ -539,7 +538,9 @@ export class Placement {
             (await files.lstat(path)) !== undefined ||
             foldersAbove(row.path).some(at => this.#wanted.has(this.#absolute(at)))
           // The new version may need the file's name, or the name of a parent folder.
-          const to = isTaken ? this.#absolute(await this.#planner.freeName(posix.basename(row.path))) : path
+          const to = isTaken
+            ? this.#absolute(await this.#planner.findFreeName(posix.basename(row.path)))
+            : path
           await files.move(trashed, to)
           if (!isTaken && row.wanted === null) step.action = 'orphan'
           return this.#markForSync(to)
@@ -560,8 +561,8 @@ export class Placement {
   }
 
   /**
-   * Verifies a placed file, because other programs may modify files during a long download. @returns whether the file is
-   * unchanged
+   * Verifies a placed file, because other programs may modify files during a long download.
+   * @returns whether the file is unchanged
    */
   async #check(
     step: StepOutcome,
@@ -590,10 +591,10 @@ export class Placement {
    */
   async #dropDuplicate(step: StepOutcome, file: FolderFile, fetched: TargetStats): Promise<void> {
     const { row } = step
-    const { facts: stats, content = null } = step.local as InspectedFile
+    const { stats, content = null } = step.local as InspectedFile
     const path = this.#absolute(row.path)
     if ((await this.#ports.files.lstat(path))?.stamp !== stats.stamp) return
-    const expected = expectedContentOf({ facts: fetched, content: row.written ?? undefined })
+    const expected = expectedContentOf({ stats: fetched, content: row.written ?? undefined })
     if (!(await this.#ports.files.unlink(file.placed, expected))) return
     const wasOurs = row.origin !== 'local' || Math.abs(stats.mtimeMs - fetched.mtimeMs) < MTIME_TOLERANCE_MS
     Object.assign(row, { savedAs: null, written: content, isUsers: !wasOurs })
@@ -627,7 +628,7 @@ export class Placement {
     const { files, earlier } = this.#ports
     const trashed = await files.trash.prepare(this.copy.root, path, {
       at: this.#startedAt,
-      size: found.facts.size
+      size: found.stats.size
     })
     earlier.onTrashed(path, trashed)
     return { ...expectedContentOf(found), trashed }

@@ -50,7 +50,7 @@ export interface PlanStep {
 export interface PlanPorts extends Pick<DownloadsOptions, 'files' | 'placed' | 'clock' | 'onError'> {
   earlier: EarlierFiles
   /** Allocates a path in the trash for a file of the local copy. */
-  oldFile(path: string, found: InspectedFile): Promise<OldFile>
+  prepareTrash(path: string, found: InspectedFile): Promise<OldFile>
 }
 
 export class Planner {
@@ -93,16 +93,16 @@ export class Planner {
   }
 
   /** Assigns a numbered name to the author's file in each new conflict. */
-  async nameCopies(steps: readonly PlanStep[]): Promise<void> {
+  async nameConflictCopies(steps: readonly PlanStep[]): Promise<void> {
     for (const step of steps.filter(({ action }) => action === 'conflict')) {
-      step.row.savedAs ??= await this.freeName(step.row.path)
+      step.row.savedAs ??= await this.findFreeName(step.row.path)
       this.#reserved.add(pathKey(step.row.savedAs))
       Object.assign(step, { action: 'add', local: step.found, found: undefined })
     }
   }
 
   /** Renumbers a conflict copy when the author adds a file or folder with its name. */
-  async freeNames(rows: readonly PlacedRow[]): Promise<void> {
+  async renumberConflictCopies(rows: readonly PlacedRow[]): Promise<void> {
     const { placed, onError } = this.#ports
     const copies = this.#record.update === undefined ? [] : placed.withState(this.#copy.id, ['conflict'])
     if (copies.length === 0) return
@@ -120,7 +120,7 @@ export class Planner {
    * Renumbers a retained file that the author has deleted, when the author adds a folder with its name. The file then belongs to
    * the user, unless it was rescued.
    */
-  async freeFolderNames(rows: readonly PlacedRow[]): Promise<void> {
+  async renumberRetainedFiles(rows: readonly PlacedRow[]): Promise<void> {
     const { files, placed, onError } = this.#ports
     const { id, follow } = this.#copy
     if (this.#record.update === undefined) return
@@ -152,7 +152,7 @@ export class Planner {
       if (action !== 'replace' || !(follow?.isDiverged || isLostByAuthor(row)) || wanted.has(cidOf(found)))
         continue
       this.#signal.throwIfAborted()
-      const path = await this.freeName(row.path)
+      const path = await this.findFreeName(row.path)
       const { content: written = null } = found as InspectedFile
       const origin = written?.cid === row.written?.cid ? row.origin : 'local'
       // Write the row before moving the file. If the move never happens, a later check drops the row.
@@ -172,12 +172,12 @@ export class Planner {
 
   async #renumber(row: PlacedRow): Promise<string | undefined> {
     if (await this.isBlocked(posix.dirname(row.path))) return undefined
-    const savedAs = await this.freeName(row.path)
+    const savedAs = await this.findFreeName(row.path)
     await this.#ports.files.move(this.#absolute(savedPathOf(row)), this.#absolute(savedAs))
     return savedAs
   }
 
-  async freeName(taken: string): Promise<string> {
+  async findFreeName(taken: string): Promise<string> {
     const { files, placed } = this.#ports
     for (let number = 2; ; number++) {
       const path = posix.join(posix.dirname(taken), files.numberedName(posix.basename(taken), number))
@@ -215,7 +215,7 @@ export class Planner {
     if (row.wanted === null) return 'forget'
     const { cid, size } = row.wanted
     const target = this.#absolute(row.path)
-    const numbered = onExists === 'rename' ? await this.#numbered.beside(target) : []
+    const numbered = onExists === 'rename' ? await this.#numbered.variantsOf(target) : []
     const paths = [
       target,
       ...numbered.filter(path => !this.#reserved.has(pathKey(this.#relative(row, path))))
@@ -228,12 +228,12 @@ export class Planner {
     if (existing === undefined) return maySkip && (await files.stat(target)) ? 'skipped' : 'add'
     const [now, stats] = [clock.now(), await files.lstat(existing.path)]
     step.found = stats && {
-      facts: stats,
+      stats,
       content: { ...writtenContentOf(existing.manifest, stats, now), stamp: null }
     }
     if (existing.path !== target) row.savedAs = this.#relative(row, existing.path)
     if (row.placing === cid || (row.written?.cid === cid && !row.isUsers)) return 'keep'
-    return earlier.wrote(existing.path, cid) ? 'adopt' : 'found'
+    return earlier.findWritten(existing.path, cid) ? 'adopt' : 'found'
   }
 
   /** Finds the unedited file that this download saved before the remote folder changed, and assigns it to the step. */
@@ -242,7 +242,12 @@ export class Planner {
     const own = [row.placing, row.isUsers ? null : row.written?.cid].filter(cid => cid != null)
     if (!this.#record.changed || !this.#copy.isFolder || own.length === 0) return false
     for (const path of paths) {
-      const found = await inspectPath(path, { written: row.written, isAny: true }, this.#ports, this.#signal)
+      const found = await inspectPath(
+        path,
+        { written: row.written, hashesAnySize: true },
+        this.#ports,
+        this.#signal
+      )
       if (!own.includes(cidOf(found) ?? '')) continue
       step.found = found
       if (path !== paths[0]) row.savedAs = this.#relative(row, path)
@@ -289,7 +294,7 @@ export class Planner {
 
   /** Ends a conflict if one of its two files has been deleted, or the files no longer differ. */
   async #resolveConflict(row: PlacedRow): Promise<void> {
-    const { files, oldFile } = this.#ports
+    const { files, prepareTrash } = this.#ports
     const [path, beside] = [this.#absolute(row.path), this.#absolute(savedPathOf(row))]
     const [local, conflictCopy] = [
       await this.#inspect(row, row.path),
@@ -300,9 +305,13 @@ export class Planner {
     const isResolved = whose !== 'foreign' && (whose !== 'ours' || row.written !== null)
     if (hasCopy && !isResolved) return
     if (hasCopy && whose === 'ours')
-      await files.trash.add(this.#copy.root, beside, await oldFile(beside, conflictCopy as InspectedFile))
+      await files.trash.add(
+        this.#copy.root,
+        beside,
+        await prepareTrash(beside, conflictCopy as InspectedFile)
+      )
     else if (hasCopy) {
-      const replaces = whose === 'earlier' ? await oldFile(path, local as InspectedFile) : undefined
+      const replaces = whose === 'earlier' ? await prepareTrash(path, local as InspectedFile) : undefined
       if (!isIntact(conflictCopy, row.written)) this.#recordWritten(row, conflictCopy as InspectedFile)
       const now = (await files.move(beside, path, { replaces }))?.path ?? beside
       row.savedAs = this.#relative(row, now)
@@ -326,10 +335,10 @@ export class Planner {
 
   async #inspect(row: PlacedRow, inside: string): Promise<InspectedPath> {
     const path = this.#absolute(inside)
-    const isAny = row.placing !== null || this.#earlierRows(path).length > 0
+    const hashesAnySize = row.placing !== null || this.#earlierRows(path).length > 0
     return await inspectPath(
       path,
-      { written: row.written, size: row.wanted?.size, isAny },
+      { written: row.written, size: row.wanted?.size, hashesAnySize },
       this.#ports,
       this.#signal
     )

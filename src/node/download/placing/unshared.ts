@@ -8,9 +8,7 @@ import type { DownloadsOptions } from '../download-ports.ts'
 
 type Ports = Pick<DownloadsOptions, 'placed' | 'reshares'>
 
-/**
- * Whether the user has unshared the local copy. False if its reshare is only dormant, e.g. while the node is on another network.
- */
+/** Whether the user has unshared the local copy. False if its reshare is only dormant, e.g. while the node is on another network. */
 function wasUnshared(copy: LocalCopy, { reshares }: Ports): boolean {
   return reshares?.isUnshared(copy.id) === true && !reshares.uses(copy)
 }

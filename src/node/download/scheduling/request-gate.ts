@@ -13,7 +13,7 @@ export interface Permissions {
   id: string
   /** Whether the download may send requests now. */
   mayRun(): boolean
-  hasTurn(peer: PeerKey): boolean
+  hasSlot(peer: PeerKey): boolean
   /** Whether all readers of the download have left, so that its pending requests are no longer needed. */
   isAbandoned(): boolean
   /** Whether the download lacks at most one block. */
@@ -30,7 +30,7 @@ export interface Permit {
 }
 
 /** One swarm's access to the gate. */
-export interface Requester extends Pick<Permissions, 'hasTurn' | 'isAbandoned' | 'onRequestedAll'> {
+export interface Requester extends Pick<Permissions, 'hasSlot' | 'isAbandoned' | 'onRequestedAll'> {
   /**
    * Clears the swarm's waiting state. Must be called before each round of `permit` calls, and without arguments when the swarm
    * ends.
@@ -65,7 +65,7 @@ class SourceQueue implements SourceLoad {
     return this.open.size + this.waiting.size + this.readers.size === 0 && this.recentBytes < 1
   }
 
-  at(now: number): this {
+  decayTo(now: number): this {
     this.recentBytes *= Math.exp(Math.min(0, this.#decayedAt - now) / RECENT_MS)
     this.#decayedAt = now
     return this
@@ -74,7 +74,7 @@ class SourceQueue implements SourceLoad {
   allows(client: Client, isPrompt: boolean, now: number): boolean {
     const isBehindReader = this.readers.size > 0 && !this.readers.has(client)
     const isAlone = [...this.open.values(), ...this.waiting].every(other => other === client)
-    return mayRequest({ isPrompt, isBehindReader, isAlone }, this.at(now), now)
+    return mayRequest({ isPrompt, isBehindReader, isAlone }, this.decayTo(now), now)
   }
 }
 
@@ -95,7 +95,7 @@ export class RequestGate {
     /** The queues of the sources at which this client is waiting or has a reader. */
     const queues = new Set<SourceQueue>()
     return {
-      hasTurn: download.hasTurn,
+      hasSlot: download.hasSlot,
       isAbandoned: download.isAbandoned,
       onRequestedAll: download.onRequestedAll,
       reset: (awaited = []) => {
@@ -112,7 +112,7 @@ export class RequestGate {
       },
       permit: ({ peer, isRead, isRepeated }, bytes) => {
         // A repeated request only replaces a slow one at the end of a download, so it needs no source slot.
-        if (!download.mayRun() || !(isRead || isRepeated || download.hasTurn(peer)))
+        if (!download.mayRun() || !(isRead || isRepeated || download.hasSlot(peer)))
           return void this.#unscheduled.add(client)
         const [queue, isPrompt] = [this.#queueOf(peer), isRead || download.isSmall()]
         if (queue.allows(client, isPrompt, this.#clock.steadyNow()))
@@ -143,7 +143,7 @@ export class RequestGate {
   /** Forgets the sources that are no longer used. */
   prune(): void {
     for (const [peer, queue] of this.#queues)
-      if (queue.at(this.#clock.steadyNow()).isIdle) this.#queues.delete(peer)
+      if (queue.decayTo(this.#clock.steadyNow()).isIdle) this.#queues.delete(peer)
   }
 
   #open(queue: SourceQueue, client: Client, isPrompt: boolean, bytes: number): Permit {
@@ -156,7 +156,7 @@ export class RequestGate {
     const permit: Permit = {
       isPrompt,
       onBytes: count => {
-        queue.at(this.#clock.steadyNow()).recentBytes += count
+        queue.decayTo(this.#clock.steadyNow()).recentBytes += count
         settle(Math.min(remaining, count))
       },
       end: () => {

@@ -18,7 +18,7 @@ export interface DiskClaim {
   /** The bytes that are still to be written. */
   bytes: number
   /** Whether the scheduler has accepted the claim. */
-  isPromised: boolean
+  isReserved: boolean
 }
 
 /** An unfinished download that is not paused. */
@@ -41,7 +41,7 @@ export interface DownloadSnapshot {
   /** The connected peers from which the download still has content to request or, unless it is a folder, to receive. */
   sources: readonly PeerKey[]
   /** Whether the download needs a source slot. False while it has open requests, a reader, or local content to copy. */
-  needsTurn: boolean
+  needsSlot: boolean
   /** The sources at which the last schedule gave the download a slot. */
   turns: readonly PeerKey[]
   /** The destination path, normalised for comparison. Undefined if the download cannot collide with another. */
@@ -67,9 +67,7 @@ export interface SchedulerInput {
 
 export type WaitReason = Exclude<Download['waitReason'], 'playback' | undefined>
 
-/**
- * The decision for one download. `search`: the download searches for a source or prefetches its listing, but requests no blocks.
- */
+/** The decision for one download. `search`: the download searches for a source or prefetches its listing, but requests no blocks. */
 export type Decision =
   | { action: 'run'; turns: readonly PeerKey[] }
   | { action: 'search'; reason: 'no-source' | 'source-busy' }

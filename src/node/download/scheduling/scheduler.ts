@@ -20,7 +20,7 @@ export const MAX_URGENT = 8
 /** Replicas run only while fewer than this many downloads are running, but one replica may always run. */
 const MAX_WITH_REPLICAS = 4
 /** The number of waiting downloads per group and kind whose listings are prefetched. */
-export const FRONT_LENGTH = 32
+export const MAX_PREFETCHED_LISTINGS = 32
 
 export interface Schedule {
   /** The decision for each download that is not `ending` or `restarting`, by id. */
@@ -34,13 +34,13 @@ export function schedule({ downloads, freeBytes, servedAt }: SchedulerInput, now
   const grants = new Grants(ordered, freeBytes)
   const decisions = new Map<string, Decision>()
   const serve = (download: DownloadSnapshot): void => {
-    if (download.status === 'restarting') grants.turns.take(download)
+    if (download.status === 'restarting') grants.sourceSlots.take(download)
     else decisions.set(download.id, grants.decide(download))
   }
   // When few downloads can start, an idle source gets a download before a busy source gets a second one.
   const later: DownloadSnapshot[] = []
   for (const download of ordered.filter(({ status }) => status !== 'ending'))
-    if (!isRunning(download) && grants.turns.isShared(download)) later.push(download)
+    if (!isRunning(download) && grants.sourceSlots.isShared(download)) later.push(download)
     else serve(download)
   later.forEach(serve)
 
@@ -52,7 +52,7 @@ export function schedule({ downloads, freeBytes, servedAt }: SchedulerInput, now
   const unlisted = frontOf(waitingFor('source-busy')).filter(({ isListed }) => !isListed)
   for (const { id, hasSource } of chooseSearches([...unlisted, ...waitingFor('no-source')], now))
     decisions.set(id, { action: 'search', reason: hasSource ? 'source-busy' : 'no-source' })
-  return { decisions, isFree: (peer, kind) => grants.turns.isFree(peer, kind) }
+  return { decisions, isFree: (peer, kind) => grants.sourceSlots.isFree(peer, kind) }
 }
 
 /** Whether a download counts as running. A download that has lost its sources holds no resources. */
@@ -85,7 +85,7 @@ function sortByPriority(
 
 function frontOf(waiting: readonly DownloadSnapshot[]): DownloadSnapshot[] {
   const queues = Map.groupBy(waiting, ({ group, kind }) => `${kind} ${group}`)
-  const front = new Set([...queues.values()].flatMap(queue => queue.slice(0, FRONT_LENGTH)))
+  const front = new Set([...queues.values()].flatMap(queue => queue.slice(0, MAX_PREFETCHED_LISTINGS)))
   return waiting.filter(download => front.has(download) || download.status !== 'waiting')
 }
 
@@ -94,7 +94,7 @@ function frontOf(waiting: readonly DownloadSnapshot[]): DownloadSnapshot[] {
  * three.
  */
 class Grants {
-  readonly turns: SourceSlots
+  readonly sourceSlots: SourceSlots
   readonly #paths: string[] = []
   readonly #freeBytes: Map<number, number>
   #running = 0
@@ -102,7 +102,7 @@ class Grants {
 
   constructor(downloads: readonly DownloadSnapshot[], freeBytes: SchedulerInput['freeBytes']) {
     const running = downloads.filter(isRunning)
-    this.turns = new SourceSlots(running)
+    this.sourceSlots = new SourceSlots(running)
     this.#freeBytes = new Map(freeBytes)
     for (const download of running) this.#occupy(download)
     for (const download of running.filter(hasReservedSpace)) this.#reserveSpace(download)
@@ -115,7 +115,7 @@ class Grants {
     if (reason !== undefined) return { action: 'wait', reason }
     if (!isRunning(download)) this.#occupy(download)
     if (!hasReservedSpace(download)) this.#reserveSpace(download)
-    return { action: 'run', turns: this.turns.take(download) }
+    return { action: 'run', turns: this.sourceSlots.take(download) }
   }
 
   #waitReasonOf(download: DownloadSnapshot): WaitReason | undefined {
@@ -131,7 +131,7 @@ class Grants {
       return 'disk'
     // A search may succeed immediately, so it starts only while its download could run.
     if (!hasSource) return status === 'waiting' && !this.#hasRunSlot(download) ? 'limit' : 'no-source'
-    if (this.turns.mustWait(download)) return 'source-busy'
+    if (this.sourceSlots.mustWait(download)) return 'source-busy'
     return isStarting && !this.#hasRunSlot(download) ? 'limit' : undefined
   }
 
@@ -152,5 +152,5 @@ class Grants {
 }
 
 function hasReservedSpace(download: DownloadSnapshot): boolean {
-  return isRunning(download) && download.disk?.isPromised === true
+  return isRunning(download) && download.disk?.isReserved === true
 }

@@ -44,8 +44,8 @@ export class SourceSlots {
   }
 
   mustWait(download: DownloadSnapshot): boolean {
-    const { needsTurn, sources } = download
-    return needsTurn && sources.length > 0 && !sources.some(peer => this.#mayTakeSlot(download, peer))
+    const { needsSlot, sources } = download
+    return needsSlot && sources.length > 0 && !sources.some(peer => this.#mayTakeSlot(download, peer))
   }
 
   /** Gives a download a slot at each of its sources that has one free. @returns those sources */

@@ -30,7 +30,7 @@ export interface FilePlan {
   /** The file size in bytes; null for a single-block file whose size is not known yet. */
   size: number | null
   /** Verifies and writes a received block. Resolves to false if the block is invalid, and rejects if it cannot be written. */
-  keep(block: number, response: Extract<BlockResponse, { kind: 'block' }>): Promise<boolean>
+  save(block: number, response: Extract<BlockResponse, { kind: 'block' }>): Promise<boolean>
 }
 
 export class BlockFetcher {
@@ -46,7 +46,7 @@ export class BlockFetcher {
   }
 
   start(): void {
-    this.#pool.workFor({
+    this.#pool.attach({
       onFault: this.#ports.onFault,
       local: () => this.#ports.own(this.#cid),
       swarm: () => this.#runner?.plan.swarm,
@@ -68,12 +68,12 @@ export class BlockFetcher {
     return this.#runner?.rate ?? 0
   }
 
-  get isHeld(): boolean {
-    return this.#runner?.isHeld === true
+  get isWaitingForSlot(): boolean {
+    return this.#runner?.isWaitingForSlot === true
   }
 
   /** Starts requesting blocks. */
-  begin({ swarm, blocks, size, keep }: FilePlan): void {
+  begin({ swarm, blocks, size, save }: FilePlan): void {
     const cid = this.#cid
     const lengthOf = (block: number): number | undefined =>
       size === null ? undefined : blockLength(size, block)
@@ -84,13 +84,13 @@ export class BlockFetcher {
         pieces: blocks,
         isInFolder: this.#ports.isInFolder,
         bytesOf: block => lengthOf(block) ?? BLOCK_BYTES,
-        askHave: (session, signal) => requestHave(session, cid, { blocks, size }, signal),
+        requestHave: (session, signal) => requestHave(session, cid, { blocks, size }, signal),
         async fetch(session, block, options) {
           const response = await session.block(cid, block, { ...options, length: lengthOf(block) })
           if (response.kind === 'refused') return response
-          const write: FetchedPiece['keep'] = async () =>
-            (await keep(block, response)) ? 'whole' : { wrong: [{ root: cid, block }] }
-          return { kind: 'piece', bytes: response.bytes.length, keep: write }
+          const write: FetchedPiece['save'] = async () =>
+            (await save(block, response)) ? 'whole' : { wrong: [{ root: cid, block }] }
+          return { kind: 'piece', bytes: response.bytes.length, save: write }
         }
       },
       this.#pool,
@@ -105,7 +105,7 @@ export class BlockFetcher {
   async #getManifest(source: PooledSource, session: BlockSession): Promise<void> {
     let isFirst = true
     const onNode = ({ size }: ManifestVerifier): void => {
-      this.#pool.onHeard(source)
+      this.#pool.onResponded(source)
       if (isFirst && size !== null) this.#ports.onSize(size)
       isFirst = false
     }

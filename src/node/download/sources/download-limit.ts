@@ -8,7 +8,7 @@ import { BLOCK_BYTES } from '../../../wire/limits.ts'
 /** The burst size after an idle period, in seconds at the configured rate. */
 const BURST_S = 0.5
 
-export type RequestBudget = Pick<DownloadLimit, 'mayAsk' | 'onAsked'>
+export type RequestBudget = Pick<DownloadLimit, 'allowedBlocks' | 'onRequested'>
 
 export class DownloadLimit {
   readonly #clock: Clock
@@ -28,7 +28,7 @@ export class DownloadLimit {
   }
 
   /** Returns the number of blocks that may be requested now. Rounds up, or a low rate limit might never allow a block. */
-  mayAsk(reservedBytes = 0): number {
+  allowedBlocks(reservedBytes = 0): number {
     if (this.#bucket === undefined) return Number.POSITIVE_INFINITY
     return Math.max(0, Math.ceil((this.#bucket.available(this.#clock.now()) - reservedBytes) / BLOCK_BYTES))
   }
@@ -36,14 +36,14 @@ export class DownloadLimit {
   /** Returns a budget for background work, which gets only the bandwidth that other downloads leave unused. */
   background(): RequestBudget {
     return {
-      mayAsk: () => this.mayAsk(this.#burst / 2),
-      onAsked: bytes => this.onAsked(bytes)
+      allowedBlocks: () => this.allowedBlocks(this.#burst / 2),
+      onRequested: bytes => this.onRequested(bytes)
     }
   }
 
   /** Charges requested bytes to the budget. @param bytes - negative to correct an estimate */
-  onAsked(bytes: number): void {
-    if (bytes < 0) this.#bucket?.giveBack(-bytes, this.#clock.now())
+  onRequested(bytes: number): void {
+    if (bytes < 0) this.#bucket?.refund(-bytes, this.#clock.now())
     else this.#bucket?.charge(bytes, this.#clock.now())
   }
 }

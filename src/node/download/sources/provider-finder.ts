@@ -54,7 +54,7 @@ export class ProviderFinder implements FindProviders {
    * Records that a link or a search named these peers as providers. Peers in `denied` have reported not having the cid, and are
    * tried last.
    */
-  name(cid: string, peers: readonly PeerKey[], denied: readonly PeerKey[] = []): void {
+  addHints(cid: string, peers: readonly PeerKey[], denied: readonly PeerKey[] = []): void {
     if (peers.length === 0) return
     const all = new Set([...(this.#hints.get(cid) ?? []), ...peers])
     for (const peer of denied) if (all.delete(peer)) all.add(peer)

@@ -62,9 +62,7 @@ export class ProviderProbe implements ProviderCheck {
     }
   }
 
-  /**
-   * Connects to a peer, first looking up its address if necessary. @param maxLocating - the maximum number of concurrent lookups
-   */
+  /** Connects to a peer, first looking up its address if necessary. @param maxLocating - the maximum number of concurrent lookups */
   async reach(peer: PeerKey, signal: AbortSignal, maxLocating = Number.POSITIVE_INFINITY): Promise<void> {
     const { canReach, reach } = this.#options
     if (!canReach(peer)) await (this.#locating.get(peer) ?? this.#locate(peer, signal, maxLocating))

@@ -72,7 +72,7 @@ export class SourceCandidates {
   }
 
   /** Records that these peers have responded. @returns the peers among them that had been unresponsive */
-  onAnswered(peers: readonly PeerKey[]): PeerKey[] {
+  onResponded(peers: readonly PeerKey[]): PeerKey[] {
     const newPeers = peers.filter(peer => !this.peers.includes(peer)).slice(0, MAX_FOUND - this.#found.size)
     for (const peer of newPeers) this.#found.add(peer)
     if (newPeers.length > 0) this.#merge()

@@ -51,12 +51,12 @@ export interface PooledSource {
   /** The verified bytes that the source has delivered. */
   bytes: number
   /** Whether the source has responded that it can serve some content. */
-  heard: boolean
+  hasResponded: boolean
   /**
    * Whether the source is another downloader, known only from this swarm. Such a peer may have no content, and its departure is
    * not a failure.
    */
-  readonly isGuest: boolean
+  readonly isSwarmPeer: boolean
 }
 
 export interface PoolPorts
@@ -175,7 +175,7 @@ export class SourcePool {
       },
       joinNeighbours: () => this.#joinNeighbours(),
       hasDenied: peer => this.#isBanned(peer) || this.#retries.hasRefused(peer),
-      isFed: () => this.count > 0 && this.#ports.swarm?.()?.isCovered !== false
+      isCovered: () => this.count > 0 && this.#ports.swarm?.()?.isCovered !== false
     })
   }
 
@@ -191,13 +191,13 @@ export class SourcePool {
 
   /** The number of current sources that have responded. */
   get count(): number {
-    return this.#sources.values().reduce((count, { heard }) => count + Number(heard), 0)
+    return this.#sources.values().reduce((count, { hasResponded }) => count + Number(hasResponded), 0)
   }
 
   /** Whether the sources include other downloaders, or a source that delivered data has timed out. */
   get isCrowded(): boolean {
     return (
-      this.#sources.values().some(({ isGuest, heard }) => isGuest && heard) ||
+      this.#sources.values().some(({ isSwarmPeer, hasResponded }) => isSwarmPeer && hasResponded) ||
       this.#departed.values().some(({ bytes, state }) => bytes > 0 && hasLeftFor(state, ['timeout']))
     )
   }
@@ -212,17 +212,17 @@ export class SourcePool {
   }
 
   /** The `steadyNow` time at which content, or part of a pending response, last arrived. Refusals do not count. */
-  get fedAt(): number {
+  get lastProgressAt(): number {
     return Math.max(this.#deliveredAt, this.#pendingRequests > 0 ? this.#receivedAt : 0)
   }
 
   /** When data of any kind was last received from any source. */
-  get heardAt(): number {
+  get lastReceivedAt(): number {
     return this.#receivedAt
   }
 
   /** The reason why the download has no source. */
-  get trouble(): NoSourceReason {
+  get noSourceReason(): NoSourceReason {
     if (this.#banCount > 0 && this.#validDeliveries === 0) return 'lied'
     // A source that is being retried still counts with its last failure.
     const states = this.views()
@@ -236,12 +236,12 @@ export class SourcePool {
 
   /** Whether sources are known, but none can be reached until a relay or a reservation appears. */
   get awaitsPath(): boolean {
-    return this.count === 0 && AWAITING_PATH_REASONS.some(reason => reason === this.trouble)
+    return this.count === 0 && AWAITING_PATH_REASONS.some(reason => reason === this.noSourceReason)
   }
 
   /** Whether sources are known, but all are unreachable for a reason that waiting will not fix. */
-  get isCutOff(): boolean {
-    return this.count === 0 && ['not-dialled', 'relay-used-up', 'random-ports'].includes(this.trouble)
+  get isUnreachable(): boolean {
+    return this.count === 0 && ['not-dialled', 'relay-used-up', 'random-ports'].includes(this.noSourceReason)
   }
 
   /** The nickname of a peer that is expected to have the content, if known. */
@@ -254,7 +254,7 @@ export class SourcePool {
   }
 
   /** Passes the sources found so far to `client`, and searches for more until the pool is closed. */
-  workFor(client: PoolClient): void {
+  attach(client: PoolClient): void {
     this.#ports = { ...this.#ports, local: undefined, ...client }
     const own = this.#sources.get(this.#ports.self)
     if (own !== undefined && client.local === undefined) this.#disconnect(own)
@@ -275,10 +275,11 @@ export class SourcePool {
   }
 
   /**
-   * Tries another downloader as a source. @param isFollower - whether the peer has just shown that it downloads the same content,
-   * which makes an earlier refusal obsolete
+   * Tries another downloader as a source.
+   * @param isFollower - whether the peer has just shown that it downloads the same content, which makes an earlier refusal
+   *   obsolete
    */
-  joinGuest(peer: PeerKey, isFollower = false): void {
+  joinSwarmPeer(peer: PeerKey, isFollower = false): void {
     const isAllowed =
       this.isOpenToAll && !this.#ports.secret.aborted && this.size < MAX_SESSIONS_FOR_SWARM_PEERS
     if (!isAllowed || this.#sources.has(peer) || this.#sources.has(this.#ports.self)) return
@@ -288,15 +289,16 @@ export class SourcePool {
   }
 
   /** Returns the current sources that have responded. */
-  heard(): PeerKey[] {
-    return [...this.#sources.values()].flatMap(({ peer, heard }) => (heard ? peer : []))
+  respondingPeers(): PeerKey[] {
+    return [...this.#sources.values()].flatMap(({ peer, hasResponded }) => (hasResponded ? peer : []))
   }
 
   /** Filters out the peers that have been tried without success, and swarm peers that have not responded. */
   remaining(peers: readonly PeerKey[]): PeerKey[] {
     return peers.filter(
       peer =>
-        this.#sources.get(peer)?.heard === true || !(this.#departed.has(peer) || this.#swarmPeers.has(peer))
+        this.#sources.get(peer)?.hasResponded === true ||
+        !(this.#departed.has(peer) || this.#swarmPeers.has(peer))
     )
   }
 
@@ -312,7 +314,7 @@ export class SourcePool {
   #joinNeighbours(): void {
     const { neighbours, random, swarm, folderPool } = this.#ports
     if (neighbours === undefined || folderPool !== undefined || swarm?.() !== undefined) return
-    for (const peer of sample(neighbours(), NEIGHBOURS_PER_SEARCH, random)) this.joinGuest(peer)
+    for (const peer of sample(neighbours(), NEIGHBOURS_PER_SEARCH, random)) this.joinSwarmPeer(peer)
   }
 
   /** Adds the swarm peers of the folder's pool. @returns that pool's other sources, including recently failed ones */
@@ -320,13 +322,13 @@ export class SourcePool {
     const { folderPool: folder } = this.#ports
     if (folder === undefined) return []
     const peers = folder.views().flatMap(({ peer, state }) => (state.status === 'banned' ? [] : peer))
-    for (const peer of peers) if (folder.#swarmPeers.has(peer)) this.joinGuest(peer)
+    for (const peer of peers) if (folder.#swarmPeers.has(peer)) this.joinSwarmPeer(peer)
     return peers.filter(peer => !folder.#swarmPeers.has(peer))
   }
 
   /**
-   * Adds this node as a source if it has the content, even if that was shared after the download began. @returns whether no peer
-   * is needed
+   * Adds this node as a source if it has the content, even if that was shared after the download began.
+   * @returns whether no peer is needed
    */
   async #joinLocal(): Promise<boolean> {
     const { local, self } = this.#ports
@@ -349,8 +351,8 @@ export class SourcePool {
    * @returns whether a request succeeded
    * @throws the reason of `signal`
    */
-  async askInTurn(
-    request: (session: BlockSession, onGiven: (bytes: number) => void) => Promise<boolean>,
+  async requestFromAny(
+    request: (session: BlockSession, onDelivered: (bytes: number) => void) => Promise<boolean>,
     signal: AbortSignal
   ): Promise<boolean> {
     const ready = [...this.#sources.values()].filter(({ session }) => session !== undefined)
@@ -359,7 +361,8 @@ export class SourcePool {
       const source = ready[(first + i) % ready.length] as PooledSource
       this.#pendingRequests++
       try {
-        if (await request(source.session as BlockSession, bytes => this.onGiven(source, bytes))) return true
+        if (await request(source.session as BlockSession, bytes => this.onDelivered(source, bytes)))
+          return true
       } catch (error) {
         signal.throwIfAborted()
         this.leave(source, error)
@@ -372,7 +375,7 @@ export class SourcePool {
   }
 
   /** Resolves when another source may be available. @throws the reason of `signal` */
-  async more(signal: AbortSignal): Promise<void> {
+  async waitForSource(signal: AbortSignal): Promise<void> {
     this.#search.wake()
     this.retry()
     using limit = timeLimit(this.#ports.clock, SOURCE_POLL_MS, signal)
@@ -381,20 +384,20 @@ export class SourcePool {
   }
 
   /** Records that a source delivered the requested data. The source may have left while its last block was being verified. */
-  onGiven(source: PooledSource, bytes: number): void {
+  onDelivered(source: PooledSource, bytes: number): void {
     const current = this.#sources.get(source.peer) ?? this.#departed.get(source.peer) ?? source
     current.bytes += bytes
     this.#validDeliveries++
     this.#deliveredAt = this.#now()
     this.#retries.onBlock(source.peer)
-    this.onHeard(source)
+    this.onResponded(source)
   }
 
   /** Records that a source has responded and can serve some content. */
-  onHeard(source: PooledSource): void {
+  onResponded(source: PooledSource): void {
     this.#progressAt = this.#now()
-    if (source.heard) return
-    source.heard = true
+    if (source.hasResponded) return
+    source.hasResponded = true
     for (const other of [...this.#sources.values()])
       if (other.session === undefined && this.#isSurplus(other.peer)) this.#disconnect(other)
     this.#logState(source.peer, 'joined')
@@ -433,7 +436,7 @@ export class SourcePool {
       setMostRecent(this.#departed, peer, { bytes, state }, MAX_REMEMBERED)
     this.#logState(peer, stateText(state))
     if (source === undefined) return
-    if (source.heard) setMostRecent(this.#leftAfterResponding, peer, true, MAX_REMEMBERED)
+    if (source.hasResponded) setMostRecent(this.#leftAfterResponding, peer, true, MAX_REMEMBERED)
     // A dial that timed out has already waited, and may be about to succeed, so it is retried soon.
     const hasNoPath = hasLeftFor(state, [...AWAITING_PATH_REASONS, 'dial-timeout'])
     const cause = hasNoPath
@@ -447,7 +450,7 @@ export class SourcePool {
     this.#retries.onLeft(
       peer,
       cause,
-      (source.heard && (source.isGuest || !hasRefused)) || this.#chosen.includes(peer),
+      (source.hasResponded && (source.isSwarmPeer || !hasRefused)) || this.#chosen.includes(peer),
       this.#now(),
       this.#ports.connectedAt?.(peer)
     )
@@ -480,8 +483,8 @@ export class SourcePool {
   async close(): Promise<void> {
     this.#closing.abort(SOURCE_DROPPED_ERROR)
     for (const source of [...this.#sources.values()]) {
-      const { peer, bytes, heard } = source
-      if (heard && (bytes > 0 || !source.isGuest))
+      const { peer, bytes, hasResponded } = source
+      if (hasResponded && (bytes > 0 || !source.isSwarmPeer))
         setMostRecent(this.#departed, peer, { bytes, state: { status: 'waiting' } }, MAX_REMEMBERED)
       this.#disconnect(source)
     }
@@ -501,7 +504,7 @@ export class SourcePool {
     const { blocks, connectedAt, swarm, self } = this.#ports
     // A source that has left before without delivering anything may do so again, so it must not block other sources.
     const promising = [...this.#sources.values()].filter(
-      ({ peer, heard, bytes }) => heard && (bytes > 0 || !this.#leftAfterResponding.has(peer))
+      ({ peer, hasResponded, bytes }) => hasResponded && (bytes > 0 || !this.#leftAfterResponding.has(peer))
     )
     const hasEnough = promising.length > (blocks?.() ?? MAX_SESSIONS) && swarm?.()?.isCovered !== false
     const needsDial = peer !== self && connectedAt?.(peer) === undefined
@@ -521,8 +524,8 @@ export class SourcePool {
       ended: new AbortController(),
       session: undefined,
       bytes,
-      heard: false,
-      isGuest: this.#swarmPeers.has(peer)
+      hasResponded: false,
+      isSwarmPeer: this.#swarmPeers.has(peer)
     }
     this.#sources.set(peer, source)
     this.track(this.#use(source, open).catch(error => this.leave(source, error)))

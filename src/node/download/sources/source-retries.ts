@@ -39,8 +39,8 @@ export class SourceRetries {
   readonly #retries = new Map<PeerKey, Retry>()
 
   /**
-   * Schedules the next attempt for a source that has left. @param isUseful - whether the source delivered something; such a
-   * source is retried without being rediscovered
+   * Schedules the next attempt for a source that has left.
+   * @param isUseful - whether the source delivered something; such a source is retried without being rediscovered
    */
   onLeft(
     peer: PeerKey,

@@ -30,7 +30,7 @@ export interface SourceSearchPorts extends Pick<SourcePorts, 'finder' | 'clock' 
   /** Whether the peer has reported not having the content, or was banned. */
   hasDenied(peer: PeerKey): boolean
   /** Whether the current sources together have all missing content. */
-  isFed(): boolean
+  isCovered(): boolean
 }
 
 export class SourceSearch {
@@ -76,9 +76,9 @@ export class SourceSearch {
   }
 
   #maySearchNetwork(known: readonly PeerKey[]): boolean {
-    const { clock, secret, hasDenied, isFed, isOpenToAll } = this.#ports
+    const { clock, secret, hasDenied, isCovered, isOpenToAll } = this.#ports
     const now = clock.steadyNow()
-    if (isFed()) {
+    if (isCovered()) {
       this.#stalledSince = undefined
       this.#networkSearches = 0
       return false

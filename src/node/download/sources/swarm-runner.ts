@@ -31,7 +31,7 @@ export const ENOUGH_SOURCES = 6
 export interface FetchedPiece {
   kind: 'piece'
   bytes: number
-  keep(): Promise<'whole' | 'partial' | { wrong: RejectedBlock[] }>
+  save(): Promise<'whole' | 'partial' | { wrong: RejectedBlock[] }>
 }
 
 export interface FetchPlan {
@@ -41,14 +41,12 @@ export interface FetchPlan {
   /** Expected size of a piece. */
   bytesOf(piece: number): number
   fetch(session: BlockSession, piece: number, options: PieceOptions): Promise<FetchedPiece | Refused>
-  /**
-   * Requests the blocks that a source has. Undefined for a folder, whose sources count as complete until they report otherwise.
-   */
-  askHave?: ((session: BlockSession, signal: AbortSignal) => Promise<BlockAvailability>) | undefined
+  /** Requests the blocks that a source has. Undefined for a folder, whose sources count as complete until they report otherwise. */
+  requestHave?: ((session: BlockSession, signal: AbortSignal) => Promise<BlockAvailability>) | undefined
   /** Whether the file is part of a folder download, which discovers the other downloaders for it. */
   isInFolder?: boolean
   /** Whether other downloaders would number the pieces differently, so that pieces cannot be exchanged with them. */
-  isAlone?: boolean
+  isIsolated?: boolean
 }
 
 export type RunnerPorts = Pick<
@@ -92,39 +90,39 @@ export class SwarmRunner {
    * When a requested piece last made progress. Waiting for a source slot, in a source's queue or for the rate limit counts as
    * progress.
    */
-  get fedAt(): number {
+  get lastProgressAt(): number {
     const { swarm } = this.plan
     if (swarm.isDone || !swarm.canProgress) return 0
-    if (this.isHeld || this.#busySources > 0 || this.#ports.limit?.mayAsk() === 0)
+    if (this.isWaitingForSlot || this.#busySources > 0 || this.#ports.limit?.allowedBlocks() === 0)
       this.#waitedAt = this.#now()
-    return Math.max(this.#pool.heardAt, this.#waitedAt)
+    return Math.max(this.#pool.lastReceivedAt, this.#waitedAt)
   }
 
   /** Whether the swarm is blocked until it gets a slot at one of its sources. */
-  get isHeld(): boolean {
+  get isWaitingForSlot(): boolean {
     const { swarm } = this.plan
     const peers = swarm.isBusy ? [] : swarm.usefulPeers([])
-    return peers.length > 0 && !peers.some(this.#requester.hasTurn)
+    return peers.length > 0 && !peers.some(this.#requester.hasSlot)
   }
 
   /** Downloads from a source until it leaves the pool. @throws the error for which the source must be removed */
   async use(source: PooledSource, session: BlockSession): Promise<void> {
-    const { pieces, askHave, isInFolder } = this.plan
+    const { pieces, requestHave, isInFolder } = this.plan
     // A folder discovers other downloaders even if it has few groups, because its large files need them too.
-    const isShared = pieces > 1 || askHave === undefined
-    if (source.isGuest && isShared) {
+    const isShared = pieces > 1 || requestHave === undefined
+    if (source.isSwarmPeer && isShared) {
       // With many downloaders, the original source may be too busy to accept a connection.
       const finding = isInFolder ? undefined : this.#exchangePeers(source, session)
       await Promise.all([finding, this.#follow(source, session)])
     } else {
       const requestedAt = this.#ports.clock.timers.uptime()
-      const have = (await askHave?.(session, source.ended.signal)) ?? 'all'
-      const hasRequested = askHave !== undefined && pieces > 1
+      const have = (await requestHave?.(session, source.ended.signal)) ?? 'all'
+      const hasRequested = requestHave !== undefined && pieces > 1
       // Request other sources first, or the response would queue behind the blocks.
       const finding = isShared ? this.#exchangePeers(source, session) : undefined
       const following = async (): Promise<void> => {
         this.#add(source, have, hasRequested ? this.#ports.clock.timers.uptime() - requestedAt : undefined)
-        if (hasRequested ? have !== 'all' : askHave === undefined && this.#isPublic)
+        if (hasRequested ? have !== 'all' : requestHave === undefined && this.#isPublic)
           await this.#follow(source, session, true)
       }
       await Promise.all([finding, following()])
@@ -149,7 +147,7 @@ export class SwarmRunner {
     }
     if (this.#requester.isAbandoned()) swarm.cancelAll()
     this.#requester.reset(swarm.awaitedPeers())
-    for (const action of swarm.tick(this.#now(), this.#ports.limit?.mayAsk(), admit)) {
+    for (const action of swarm.tick(this.#now(), this.#ports.limit?.allowedBlocks(), admit)) {
       const { peer } = action
       const source = this.#pool.get(peer)
       if (action.kind === 'cancel') {
@@ -184,7 +182,7 @@ export class SwarmRunner {
   }
 
   get #isPublic(): boolean {
-    return this.plan.isAlone !== true && this.#pool.isOpenToAll && !this.#ports.secret.aborted
+    return this.plan.isIsolated !== true && this.#pool.isOpenToAll && !this.#ports.secret.aborted
   }
 
   /** The number of sources in whose upload queue this node waits. */
@@ -204,15 +202,15 @@ export class SwarmRunner {
     const { swarm } = this.plan
     source.ended.signal.throwIfAborted()
     if (!swarm.addSource(source.peer, have, this.#now())) throw new SourceRefused({ reason: 'busy' })
-    this.#pool.onHeard(source)
+    this.#pool.onResponded(source)
     if (roundTripMs !== undefined) swarm.onRoundTrip(source.peer, roundTripMs)
     this.pump()
   }
 
   /** Tracks the pieces that a source has. @param isAdded - whether the source is already in the swarm */
   async #follow(source: PooledSource, session: BlockSession, isAdded = false): Promise<void> {
-    const { cid, swarm, pieces, askHave } = this.plan
-    const { peer, ended, isGuest } = source
+    const { cid, swarm, pieces, requestHave } = this.plan
+    const { peer, ended, isSwarmPeer } = source
     const { signal } = ended
     let isKnown = isAdded
     const set = (have: BlockAvailability): void => {
@@ -230,12 +228,12 @@ export class SwarmRunner {
     const response = await session.watch(cid, { total: pieces, onPieces, signal })
     if (response.kind === 'ended' && response.cause !== undefined) this.#ports.onError?.(response.cause)
     let have: BlockAvailability | undefined = response.kind === 'complete' ? 'all' : undefined
-    if (have === undefined && askHave === undefined) {
-      if (isGuest || !isFirst) throw new SourceRefused({ reason: 'not-found' })
+    if (have === undefined && requestHave === undefined) {
+      if (isSwarmPeer || !isFirst) throw new SourceRefused({ reason: 'not-found' })
       return
     }
     for (;;) {
-      have ??= await askHave?.(session, signal)
+      have ??= await requestHave?.(session, signal)
       set(have ?? 'all')
       this.pump()
       if (have === 'all') return
@@ -257,7 +255,7 @@ export class SwarmRunner {
       for (const { peer, addresses } of sample(others, ENOUGH_SOURCES, random)) {
         if (!this.#needsSources) break
         await introduce(peer, addresses, from).then(
-          () => this.#pool.joinGuest(peer),
+          () => this.#pool.joinSwarmPeer(peer),
           onError ?? (() => undefined)
         )
       }
@@ -280,7 +278,7 @@ export class SwarmRunner {
     const cancelled = new AbortController()
     const key = `${piece} ${peer}`
     this.#fetches.set(key, cancelled)
-    limit?.onAsked(expectedBytes)
+    limit?.onRequested(expectedBytes)
     let received = 0
     const onBytes = (bytes: number): void => {
       received += bytes
@@ -293,12 +291,12 @@ export class SwarmRunner {
       const crowd = this.#isPublic && swarm.isInCrowd(peer, this.#now())
       const options = { signal: cancelled.signal, onBytes, crowd, isPrompt: permit.isPrompt }
       const response = await this.plan.fetch(session, piece, options).finally(permit.end)
-      limit?.onAsked((response.kind === 'piece' ? response.bytes : 0) - expectedBytes)
+      limit?.onRequested((response.kind === 'piece' ? response.bytes : 0) - expectedBytes)
       if (response.kind === 'piece') {
         swarm.onReceived(peer, piece, this.#now())
         this.pump()
         await this.#savePiece(source, session, piece, response)
-      } else if (response.reason === 'not-found' && source.isGuest) {
+      } else if (response.reason === 'not-found' && source.isSwarmPeer) {
         // The peer reported having the piece, so its download has just finished or stopped. It is retried shortly.
         throw new SourceRefused(response)
       } else {
@@ -318,17 +316,18 @@ export class SwarmRunner {
     source: PooledSource,
     session: BlockSession,
     piece: number,
-    { bytes, keep }: FetchedPiece
+    { bytes, save }: FetchedPiece
   ): Promise<void> {
     const { swarm } = this.plan
     const { peer } = source
     try {
-      const outcome = await keep()
-      if (outcome === 'whole') this.#pool.onGiven(source, swarm.onBlock(peer, piece, this.#now()) ? bytes : 0)
+      const outcome = await save()
+      if (outcome === 'whole')
+        this.#pool.onDelivered(source, swarm.onBlock(peer, piece, this.#now()) ? bytes : 0)
       else if (outcome === 'partial') {
-        swarm.onLost(peer, piece, this.#now())
+        swarm.onDiscarded(peer, piece, this.#now())
         swarm.onRefused(peer, [piece], 'not-found', undefined, this.#now())
-        this.#pool.onGiven(source, bytes)
+        this.#pool.onDelivered(source, bytes)
       } else {
         swarm.onBadBlock(peer, piece, this.#now())
         const report = session.reject?.(outcome.wrong).catch(error => this.#ports.onError?.(error))
@@ -336,7 +335,7 @@ export class SwarmRunner {
         if (report !== undefined) this.#pool.track(report)
       }
     } catch (error) {
-      swarm.onLost(peer, piece, this.#now())
+      swarm.onDiscarded(peer, piece, this.#now())
       this.#ports.onFault(error)
     }
     this.#ports.onKept?.()

@@ -15,7 +15,7 @@ const MAX_FOLDERS = 256
 
 export interface FetchedPorts {
   holdings: Holdings
-  terms: HoldOptions
+  holdOptions: HoldOptions
   folders: FolderStore
   /** Called when `saved` has changed. */
   onSaved(): void
@@ -90,7 +90,7 @@ export class FetchedFolders {
     )
     this.#held = this.#ports.holdings.hold(
       { folders: complete.flatMap(({ folders }) => folders) },
-      this.#ports.terms
+      this.#ports.holdOptions
     )
     return complete.map(({ path, cid, files }) => ({
       path,

@@ -25,7 +25,7 @@ interface TreeFile {
 
 interface Folder {
   name: string
-  above: Folder | undefined
+  parent: Folder | undefined
   files: Map<string, TreeFile>
   folders: Map<string, Folder>
   sorted: string[] | undefined
@@ -83,9 +83,7 @@ export class FolderTree {
     yield* this.#buildFolder(this.#root)
   }
 
-  /**
-   * Returns the cid of a folder, where the empty path is the root. Undefined if the folder does not exist or is not built yet.
-   */
+  /** Returns the cid of a folder, where the empty path is the root. Undefined if the folder does not exist or is not built yet. */
   cidAt(path: string): string | undefined {
     return this.#folderAt(path)?.built?.cid
   }
@@ -170,7 +168,7 @@ type Builds = Pick<Folder, 'built' | 'earlier'>
 function emptyFolder(name: string, parent: Folder | undefined): Folder {
   return {
     name,
-    above: parent,
+    parent,
     files: new Map(),
     folders: new Map(),
     sorted: undefined,
@@ -195,8 +193,8 @@ function addSubfolder(folder: Folder, name: string): Folder {
 }
 
 function setBuilds(folder: Folder, builds: Builds): void {
-  if (folder.above === undefined) Object.assign(folder, builds)
-  else editEntry(folder.above, folder.name, () => Object.assign(folder, builds))
+  if (folder.parent === undefined) Object.assign(folder, builds)
+  else editEntry(folder.parent, folder.name, () => Object.assign(folder, builds))
 }
 
 /** Applies a change to a folder's entry. Every such change must go through this function, which keeps the sums correct. */
@@ -224,7 +222,7 @@ function countEntry(folder: Folder, name: string, sign: 1 | -1): void {
 function countFile(from: Folder, file: TreeFile | undefined, sign: 1 | -1): void {
   if (file === undefined) return
   const { size, modified = 0 } = file
-  for (let folder: Folder | undefined = from; folder !== undefined; folder = folder.above) {
+  for (let folder: Folder | undefined = from; folder !== undefined; folder = folder.parent) {
     folder.count += sign
     folder.size += sign * size
     if (modified >= (folder.newest ?? Infinity)) folder.newest = sign === 1 ? modified : undefined

@@ -73,7 +73,7 @@ export class RowBatches {
     this.#writing = { changes, ended: this.#write(changes) }
   }
 
-  async room(): Promise<void> {
+  async waitForCapacity(): Promise<void> {
     while (this.isFull) await this.#writing?.ended
   }
 

@@ -56,7 +56,7 @@ export class RowMerge {
       if (signal.aborted) return
       // Checked again, because a file may have been found since the rows were read.
       for (const row of rows) if (this.#isUnseen(row)) this.#entries.removeRow(row)
-      await this.#entries.rows.room()
+      await this.#entries.rows.waitForCapacity()
     }
     // Unseen rows must be deleted before the share's hidden rows become visible.
     if (!this.#entries.oldRows.isShown) await this.#entries.rows.flushed()

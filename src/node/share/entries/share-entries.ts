@@ -285,7 +285,7 @@ export class ShareEntries implements ListedContent {
     const isAlsoPublic =
       view.to !== 'all' && view.bytes > 0 && cid !== null && this.#ports.holdings.isPublic(cid)
     const remarks = isAlsoPublic ? [...view.remarks, ALSO_PUBLIC] : view.remarks
-    return { ...view, cid, remarks, ...(this.oldRows.isAway && { files: 0, bytes: 0, hashed: 0 }) }
+    return { ...view, cid, remarks, ...(this.oldRows.isOffline && { files: 0, bytes: 0, hashed: 0 }) }
   }
 
   /** Called when a scan has confirmed or replaced every row. @param rules - see `UnconfirmedRows.onScanned` */
@@ -357,7 +357,7 @@ export class ShareEntries implements ListedContent {
     const { files, published } = this.#share
     if (row.file !== undefined) this.#removedFiles.push(row.file.absolute)
     if (row.withheld !== undefined) return
-    files.onRowGone(row)
+    files.markRowStale(row)
     published?.onRemoved(row.path, row.cid)
   }
 

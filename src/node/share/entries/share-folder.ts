@@ -44,9 +44,7 @@ export class ShareFolder {
     return this.#cid !== undefined && this.#cid === this.#ports.index.section(this.#section.id)?.cid
   }
 
-  /**
-   * Schedules a rebuild if the folder has changed. Call it when all known files are hashed. The first build starts immediately.
-   */
+  /** Schedules a rebuild if the folder has changed. Call it when all known files are hashed. The first build starts immediately. */
   settle(): void {
     if (this.#closed || this.#building || this.isCurrent || this.#cancelTimer !== undefined) return
     const { timers } = this.#ports.clock

@@ -51,7 +51,7 @@ export class UnconfirmedRows {
   }
 
   /** Whether the share's root has been missing for longer than the grace period. */
-  get isAway(): boolean {
+  get isOffline(): boolean {
     return this.#isOffline
   }
 
@@ -91,9 +91,7 @@ export class UnconfirmedRows {
     void this.save()
   }
 
-  /**
-   * Called when a scan has confirmed or replaced every row. @param rules - the digests of all ignore files that the scan has read
-   */
+  /** Called when a scan has confirmed or replaced every row. @param rules - the digests of all ignore files that the scan has read */
   async onScanned(rules: Map<string, string>): Promise<void> {
     this.#rules = rules
     this.#areClassified = true

@@ -9,12 +9,10 @@ const CONCURRENT_STATS = 32
 
 export type PlacedFile = Pick<FolderFile, 'placed' | 'manifest' | 'wasThere'> & { placedAt?: number }
 
-/**
- * Caches the hashes of files that were verified as they were written, so they are not hashed again. Skips files modified since.
- */
+/** Caches the hashes of files that were verified as they were written, so they are not hashed again. Skips files modified since. */
 export async function cacheHashes(
   files: readonly PlacedFile[],
-  { scanner, cache }: { scanner: Pick<ShareScanner, 'facts'>; cache: Pick<HashCache, 'put'> }
+  { scanner, cache }: { scanner: Pick<ShareScanner, 'metadata'>; cache: Pick<HashCache, 'put'> }
 ): Promise<void> {
   for (let from = 0; from < files.length; from += BATCH_SIZE) {
     const hashed: HashedFile[] = []
@@ -22,7 +20,7 @@ export async function cacheHashes(
       files.slice(from, from + BATCH_SIZE),
       CONCURRENT_STATS,
       async ({ placed, manifest, placedAt = Infinity }) => {
-        const file = await scanner.facts(placed)
+        const file = await scanner.metadata(placed)
         if (file?.size === manifest.size && file.mtimeNs / 1_000_000n <= placedAt)
           hashed.push({ file, root: manifest.root, digests: manifest.digests })
       }

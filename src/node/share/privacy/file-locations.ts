@@ -26,13 +26,13 @@ const CLOCK_TOLERANCE_MS = 24 * 60 * 60 * 1_000
 
 export interface FileLocationsPorts {
   store: LedgerStore
-  scanner: Pick<ShareScanner, 'inspect' | 'facts'>
+  scanner: Pick<ShareScanner, 'inspect' | 'metadata'>
   clock: Clock
   onError(error: unknown): void
 }
 
 interface Observation {
-  place: FileLocation
+  location: FileLocation
   file: FileMetadata | undefined
 }
 
@@ -85,7 +85,7 @@ export class FileLocations {
     const { store } = this.#ports
     const { absolute } = file
     const [number, name] = [numberOf(file), basename(absolute).normalize()]
-    const locations = store.findPlaces(absolute, number, name).filter(({ id }) => id !== '')
+    const locations = store.findLocations(absolute, number, name).filter(({ id }) => id !== '')
     const isOnDisk = ({ path }: FileLocation): boolean => store.diskOf(path) === store.diskOf(absolute)
     return (
       locations.find(
@@ -106,13 +106,13 @@ export class FileLocations {
    * @param isNew - the file was just created, so it cannot match a location that is recorded at another path
    * @returns the file's permanent id
    */
-  note(file: FileMetadata, at: number, isNew = false): string {
+  record(file: FileMetadata, at: number, isNew = false): string {
     const { store } = this.#ports
     const found = this.find(file)
     const earlier = isNew && found?.path !== file.absolute ? undefined : found
-    if (earlier !== undefined && earlier.path !== file.absolute) store.deletePlace(earlier.path)
+    if (earlier !== undefined && earlier.path !== file.absolute) store.deleteLocation(earlier.path)
     const id = earlier?.id ?? randomUUID()
-    store.putPlace({
+    store.putLocation({
       path: file.absolute,
       id,
       number: numberOf(file),
@@ -127,7 +127,7 @@ export class FileLocations {
    * file.
    */
   expire(path: string): void {
-    const location = this.#ports.store.placeAt(path)
+    const location = this.#ports.store.locationAt(path)
     if (location !== undefined) this.#markLost({ ...location, name: undefined })
   }
 
@@ -153,19 +153,19 @@ export class FileLocations {
     const root = await this.#rootOf(disk)
     if (root === 'unreadable') return
     const lastRoot = this.#roots.get(disk)
-    let seen = await this.#examine(store.placesOn(disk, SAMPLED_FILES))
+    let seen = await this.#examine(store.locationsOn(disk, SAMPLED_FILES))
     const isKnown = root === lastRoot && !store.hasUnexamined(disk)
     if (isKnown && seen.every(observation => this.#isAsRecorded(observation))) return
     const present = seen.filter(({ file }) => file !== undefined)
     const areOnlyMissing =
       isKnown && present.length > 0 && present.every(observation => this.#isAsRecorded(observation))
-    if (!areOnlyMissing) seen = await this.#examine(store.placesOn(disk))
+    if (!areOnlyMissing) seen = await this.#examine(store.locationsOn(disk))
     if ((await this.#rootOf(disk)) !== root) return await this.#check(disk)
     // An editor also gives a file a new inode number, but it changes the modification time too.
     const isRenumbered =
       (lastRoot !== undefined && root !== lastRoot) ||
       seen.some(
-        ({ place: location, file }) =>
+        ({ location, file }) =>
           file &&
           location.number &&
           numberOf(file) !== location.number &&
@@ -174,8 +174,8 @@ export class FileLocations {
     // A download or a share may have recorded a later state meanwhile.
     await inBatches(seen, batch => {
       this.#signal.throwIfAborted()
-      for (const { place: location, file } of batch)
-        if (JSON.stringify(store.placeAt(location.path)) === JSON.stringify(location))
+      for (const { location, file } of batch)
+        if (JSON.stringify(store.locationAt(location.path)) === JSON.stringify(location))
           this.#update(location, file, isRenumbered)
     })
     this.#roots.set(disk, root)
@@ -192,14 +192,14 @@ export class FileLocations {
   async #examine(locations: readonly FileLocation[]): Promise<Observation[]> {
     const seen: Observation[] = []
     await forEachLimit(locations, CONCURRENT_STATS, async location => {
-      seen.push({ place: location, file: await this.#ports.scanner.facts(location.path) })
+      seen.push({ location, file: await this.#ports.scanner.metadata(location.path) })
       this.#signal.throwIfAborted()
     })
     this.#signal.throwIfAborted()
     return seen
   }
 
-  #isAsRecorded({ place: location, file }: Observation): boolean {
+  #isAsRecorded({ location, file }: Observation): boolean {
     if (location.isLost) return file === undefined || !this.#isProtected(location.path)
     return file !== undefined && numberOf(file) === location.number
   }
@@ -210,7 +210,7 @@ export class FileLocations {
     if (file?.isRenumbered && (!location.isLost || this.#isProtected(path))) {
       const id = location.id || randomUUID()
       const modified = String(file.mtimeNs)
-      store.putPlace({ path, id, number: numberOf(file), modified, at })
+      store.putLocation({ path, id, number: numberOf(file), modified, at })
       if (location.id !== '') return
       // An earlier version has recorded the file by its inode number.
       store.retireNumber(storedInode(file.inode), modified)
@@ -230,8 +230,8 @@ export class FileLocations {
   #markLost(location: FileLocation): void {
     const { store } = this.#ports
     const isRecognisable = location.id !== '' && (location.number !== '' || location.name !== undefined)
-    if (isRecognisable) store.putPlace({ ...location, isLost: true })
-    else store.deletePlace(location.path)
+    if (isRecognisable) store.putLocation({ ...location, isLost: true })
+    else store.deleteLocation(location.path)
   }
 
   #isProtected(path: string): boolean {

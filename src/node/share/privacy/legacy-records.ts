@@ -36,7 +36,7 @@ export function pathsListedIn({
 }
 
 /** Returns a copy of a share's record that lists exactly the `paths` that the share must withhold. */
-export function listingPaths(share: SavedShare, paths: readonly PrivatePath[]): SavedShare {
+export function withPrivatePaths(share: SavedShare, paths: readonly PrivatePath[]): SavedShare {
   const withheld: string[] = []
   const incoming: NonNullable<SavedShare['incoming']> = []
   for (const record of paths) {

@@ -12,9 +12,7 @@ export interface PrivateArrival {
 
 /** A privately downloaded file, identified by its inode and its content. */
 export interface PrivateFile extends PrivateArrival {
-  /**
-   * The inode number, or empty once it belongs to another file. On a disk that renumbers its files, the `id` of a `FileLocation`.
-   */
+  /** The inode number, or empty once it belongs to another file. On a disk that renumbers its files, the `id` of a `FileLocation`. */
   inode: string
   /** Creation time, or modification time if `isUndated`; ns since the epoch. */
   born: string
@@ -74,9 +72,7 @@ export interface LegacyLedger {
   stamp(): string
   /** Returns all readable records. @throws NodeError `disk` */
   read(): LedgerRecords & { doubt: LedgerGap | undefined; hasPaths: boolean }
-  /**
-   * Removes the ledger's files, and moves damaged ones aside. Files that are left by a crash during removal read as undamaged.
-   */
+  /** Removes the ledger's files, and moves damaged ones aside. Files that are left by a crash during removal read as undamaged. */
   remove(onCorrupt: (path: string, error: unknown) => void): Promise<void>
 }
 
@@ -96,7 +92,7 @@ export interface LedgerEvidence {
   expect(commits: number): Promise<void>
   detectCopy(): DataFolderCopy | undefined
   markOriginal(): void
-  releasedIn(data: string): LegacyLedger
+  legacyLedgerIn(data: string): LegacyLedger
 }
 
 /**
@@ -106,7 +102,7 @@ export interface LedgerEvidence {
 export interface LedgerStore {
   /** Changes whenever a record changes, and is stored with the records. */
   readonly revision: string
-  readonly doubt: LedgerGap | undefined
+  readonly gap: LedgerGap | undefined
   /** Whether the downloads of earlier versions have been imported from the placed index. */
   readonly hasPaths: boolean
 
@@ -114,7 +110,7 @@ export interface LedgerStore {
   flush(): Promise<void>
   close(): Promise<void>
   detectCopy(): Promise<DataFolderCopy | undefined>
-  setDoubt(doubt: LedgerGap): void
+  setGap(doubt: LedgerGap): void
   confirm(): Promise<void>
   markPathsImported(): void
   /** Adds the missing records, and an unexamined location for each new file path. */
@@ -159,11 +155,11 @@ export interface LedgerStore {
   /** Returns the disks that have file locations. */
   disks(): string[]
   hasUnexamined(disk: string): boolean
-  placeAt(path: string): FileLocation | undefined
+  locationAt(path: string): FileLocation | undefined
   /** Returns the locations with this path or inode number, and the lost locations with this name. */
-  findPlaces(path: string, number: string, name: string): FileLocation[]
+  findLocations(path: string, number: string, name: string): FileLocation[]
   /** Returns the locations on a disk. Locations that are not lost come first, by descending inode number. */
-  placesOn(disk: string, limit?: number): FileLocation[]
-  putPlace(location: FileLocation): void
-  deletePlace(path: string): void
+  locationsOn(disk: string, limit?: number): FileLocation[]
+  putLocation(location: FileLocation): void
+  deleteLocation(path: string): void
 }

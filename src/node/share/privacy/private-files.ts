@@ -32,7 +32,7 @@ export class PrivateFiles {
   }
 
   /** Returns the records of a file. Inode numbers are reused, so without a creation time they may belong to an earlier file. */
-  of(file: FileMetadata): PrivateFile[] {
+  recordsOf(file: FileMetadata): PrivateFile[] {
     const { birthtimeNs, mtimeNs } = file
     const location = this.#locations.find(file)
     if (location !== undefined) return this.#store.filesAt(location.id)
@@ -48,9 +48,11 @@ export class PrivateFiles {
   }
 
   /** Whether `add` would record any new information. */
-  isNews({ file, cid }: FileWithCid): boolean {
+  needsRecording({ file, cid }: FileWithCid): boolean {
     if (file.isRenumbered && this.#locations.find(file) === undefined) return true
-    const records = this.of(file).filter(({ isUndated = false }) => isUndated !== hasStableIdentity(file))
+    const records = this.recordsOf(file).filter(
+      ({ isUndated = false }) => isUndated !== hasStableIdentity(file)
+    )
     if (records.length === 0) return true
     // Content that was public when it arrived does not become a secret when its share ends.
     const modifiedAt = Number(file.mtimeNs / 1_000_000n)
@@ -63,19 +65,19 @@ export class PrivateFiles {
     const store = this.#store
     for (const { file, cid } of files) {
       // A location that is recorded at another path may belong to a file that still exists.
-      if (areNew && file.isRenumbered) this.#locations.note(file, at, true)
+      if (areNew && file.isRenumbered) this.#locations.record(file, at, true)
       const unrelated =
-        areNew && !hasStableIdentity(file) ? this.of(file).filter(each => each.cid !== cid) : []
+        areNew && !hasStableIdentity(file) ? this.recordsOf(file).filter(each => each.cid !== cid) : []
       for (const record of unrelated) {
         store.deleteFile(record)
         if (record.cid !== undefined) store.putFile({ ...record, inode: '' })
       }
-      const earlier = this.of(file)
+      const earlier = this.recordsOf(file)
       const repeated = earlier.find(each => each.cid === cid)
       const allowed = new Set([...allowedIn, ...earlier.flatMap(each => each.allowedIn ?? [])])
       const record: PrivateFile = {
         // The device number is omitted, because it may change with each mount of a network disk.
-        inode: file.isRenumbered ? this.#locations.note(file, at) : storedInode(file.inode),
+        inode: file.isRenumbered ? this.#locations.record(file, at) : storedInode(file.inode),
         born: String(hasStableIdentity(file) ? file.birthtimeNs : file.mtimeNs),
         ...(!hasStableIdentity(file) && { isUndated: true }),
         cid: this.hasContent(cid) || this.#isSecret({ file, cid }) ? cid : undefined,

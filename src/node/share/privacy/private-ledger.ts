@@ -33,8 +33,8 @@ const NO_RECORDS: FileRecords = { records: [], copies: [], expected: [], path: u
 
 export interface LedgerPorts {
   store: LedgerStore
-  scanner: Pick<ShareScanner, 'inspect' | 'facts'>
-  cache: Pick<HashCache, 'recall'>
+  scanner: Pick<ShareScanner, 'inspect' | 'metadata'>
+  cache: Pick<HashCache, 'lookup'>
   holdings: Pick<Holdings, 'isPublic' | 'isSharedAt'>
   placed: PlacedIndex
   clock: Clock
@@ -106,7 +106,7 @@ export class PrivateLedger {
         beforeMs: clock.now()
       }
     await store.open()
-    if (copy?.isInPlace) store.setDoubt('restored')
+    if (copy?.isInPlace) store.setGap('restored')
     this.#paths.load()
     await this.#adoptOutside()
     this.#locations.start()
@@ -123,25 +123,25 @@ export class PrivateLedger {
    * does not change it.
    */
   get revision(): string {
-    return [this.#ports.store.revision, this.doubt, this.#unrecorded?.beforeMs].join(':')
+    return [this.#ports.store.revision, this.gap, this.#unrecorded?.beforeMs].join(':')
   }
 
   /**
    * The reason why the ledger may lack records. While it is set, any file may be private, and shares publish only content that
    * they have published before.
    */
-  get doubt(): LedgerGap | undefined {
-    return this.#ports.store.doubt
+  get gap(): LedgerGap | undefined {
+    return this.#ports.store.gap
   }
 
   /** Returns the gap that applies to a share: the ledger's own gap, or one that is still unconfirmed for that share. */
-  doubtIn(share: SharePrivacy): LedgerGap | undefined {
-    return this.doubt ?? share.doubt
+  gapFor(share: SharePrivacy): LedgerGap | undefined {
+    return this.gap ?? share.doubt
   }
 
   /** Whether the user has yet to confirm after the ledger was restored, copied or damaged. */
   get isUnconfirmed(): boolean {
-    return this.doubt !== undefined || this.#unrecorded !== undefined
+    return this.gap !== undefined || this.#unrecorded !== undefined
   }
 
   /** Whether a real path may contain private downloads that this copy of the data folder has no record of. */
@@ -150,7 +150,7 @@ export class PrivateLedger {
   }
 
   warnings(): Problem[] {
-    return this.doubt === undefined ? [] : [WITHHELD[this.doubt]]
+    return this.gap === undefined ? [] : [WITHHELD[this.gap]]
   }
 
   /**
@@ -162,7 +162,7 @@ export class PrivateLedger {
   }
 
   /** Decides whether a share may publish a file. A private file is recorded, so that it is still recognised after a move. */
-  judge(share: SharePrivacy, candidate: FileToPublish): PrivacyVerdict {
+  classify(share: SharePrivacy, candidate: FileToPublish): PrivacyVerdict {
     const { file, cid, isNamed, isContribution, wasPublished } = candidate
     const known = this.#recordsOf(file, cid)
     const certain = hasStableIdentity(file)
@@ -181,7 +181,7 @@ export class PrivateLedger {
       return 'private'
     }
     if (known.copies.some(isReleased)) return 'released'
-    const gap = this.doubtIn(share) ?? this.#copyGapFor(file)
+    const gap = this.gapFor(share) ?? this.#copyGapFor(file)
     const isExempt = isNamed || (isContribution && gap === 'restored')
     return gap === undefined || isExempt || wasPublished('anywhere') ? 'own' : gap
   }
@@ -191,7 +191,7 @@ export class PrivateLedger {
     const mayHaveLocation = file.isRenumbered && store.disks().length > 0
     if (!mayHaveLocation && !store.mentions(storedInode(file.inode), cid, file.absolute)) return NO_RECORDS
     return {
-      records: this.#files.of(file),
+      records: this.#files.recordsOf(file),
       copies: store.receiptsOf(cid),
       expected: this.#paths.expecting(cid),
       path: store.filePath(file.absolute)
@@ -218,7 +218,7 @@ export class PrivateLedger {
 
   /** Like `has`, but takes a path. */
   async isPrivate(path: string, cid?: string): Promise<boolean> {
-    const file = await this.#ports.scanner.facts(path)
+    const file = await this.#ports.scanner.metadata(path)
     return file !== undefined && this.has(file, cid)
   }
 
@@ -238,7 +238,7 @@ export class PrivateLedger {
   ): Promise<void> {
     const { store, scanner, holdings, destinations } = this.#ports
     const path = await futureRealPath(target, scanner)
-    const file = await scanner.facts(path)
+    const file = await scanner.metadata(path)
     const receipt = this.#receiptAt(target, path)
     const key = { kind: 'download', download: id, path } as const
     const record = this.#paths.get(key) ?? { ...key, ...receipt, shared: file && [this.#recall(file)] }
@@ -254,8 +254,8 @@ export class PrivateLedger {
   }
 
   /**
-   * Records that a private download has ended or was cancelled. Only the files that it wrote stay private. @throws NodeError
-   * `disk`
+   * Records that a private download has ended or was cancelled. Only the files that it wrote stay private.
+   * @throws NodeError `disk`
    */
   async finish(
     { id = '', target }: { id?: string; target: string },
@@ -267,7 +267,7 @@ export class PrivateLedger {
     const files: FileWithCid[] = []
     const realPath = this.#realPaths()
     await forEachLimit(written, CONCURRENT_STATS, async ({ path, cid }) => {
-      const file = await scanner.facts(await realPath(path))
+      const file = await scanner.metadata(await realPath(path))
       if (file === undefined) return
       // A file that was shared before the download found it there stays shared.
       if (receipt.allowedIn !== undefined || !holdings.isSharedAt(cid, file.absolute))
@@ -293,11 +293,11 @@ export class PrivateLedger {
   }
 
   /**
-   * Marks an upload as private. Call it before the file gets its final name, and call `finish` afterwards. @throws NodeError
-   * `disk`
+   * Marks an upload as private. Call it before the file gets its final name, and call `finish` afterwards.
+   * @throws NodeError `disk`
    */
-  async keep(path: string, cid: string): Promise<void> {
-    const file = await this.#ports.scanner.facts(path)
+  async markPrivate(path: string, cid: string): Promise<void> {
+    const file = await this.#ports.scanner.metadata(path)
     if (file === undefined)
       throw new NodeError({ code: 'disk', reason: 'path-missing', message: `${path} has disappeared` })
     this.#recordArrivals([cid])
@@ -394,8 +394,8 @@ export class PrivateLedger {
     const { store, clock, onError } = this.#ports
     const { revision } = store
     const receipt = { at: clock.now() }
-    if (cid !== '' && this.#files.isNews({ file, cid })) this.#files.add([{ file, cid }], receipt)
-    else if (this.#locations.find(file) !== undefined) this.#locations.note(file, receipt.at)
+    if (cid !== '' && this.#files.needsRecording({ file, cid })) this.#files.add([{ file, cid }], receipt)
+    else if (this.#locations.find(file) !== undefined) this.#locations.record(file, receipt.at)
     const path = { kind: 'file', path: file.absolute, ...receipt } as const
     if (this.#paths.get(path) === undefined && !this.#isInRestrictedFollow(file)) this.#paths.put(path)
     if (store.revision !== revision) store.flush().catch(onError)
@@ -485,7 +485,7 @@ export class PrivateLedger {
 
   #indexed(file: FileMetadata): CachedHash | undefined {
     try {
-      return this.#ports.cache.recall(file)
+      return this.#ports.cache.lookup(file)
     } catch (error) {
       return void this.#ports.onError(error)
     }

@@ -10,9 +10,7 @@ export function isReleasedIn({ id }: SharePrivacy, { allowedIn }: PrivateArrival
   return allowedIn?.includes(id) === true
 }
 
-/**
- * Whether the owner has released the content in the share, or created the share with the private downloads received until then.
- */
+/** Whether the owner has released the content in the share, or created the share with the private downloads received until then. */
 export function isAllowedIn(share: SharePrivacy, receipt: PrivateArrival): boolean {
   return isReleasedIn(share, receipt) || receipt.at <= (share.privateUntil ?? -Infinity)
 }

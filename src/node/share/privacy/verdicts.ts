@@ -31,7 +31,7 @@ export const WITHHELD = {
 } as const satisfies Record<string, Partial<ShareError>>
 
 /** Returns the error for a withheld file. Its advice names the share, so that following the advice confirms no other share. */
-export function withheldIn(
+export function withheldError(
   share: string,
   verdict: keyof typeof WITHHELD
 ): Pick<ShareError, 'message'> & { reason: Reason } {

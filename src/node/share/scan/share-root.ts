@@ -104,7 +104,7 @@ export class ShareRoot {
   }
 
   /** Like `isReplacement`, but accepts any root, and returns true only if the replacement is certain. */
-  isOther(root: RootMetadata): boolean {
+  isCertainReplacement(root: RootMetadata): boolean {
     return root.kind === 'folder' && !root.isRenumbered && this.isReplacement(root)
   }
 

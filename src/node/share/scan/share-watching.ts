@@ -33,7 +33,7 @@ export class ShareWatching {
   }
 
   /** Whether a watch is active and is not limited by a shortage of system watches. */
-  get isWhole(): boolean {
+  get isComplete(): boolean {
     return this.#watch?.isPartial() === false
   }
 
@@ -48,7 +48,7 @@ export class ShareWatching {
   }
 
   /** Records a full scan. The times are in ms, on the same clock as for `takeDue`. */
-  onLooked(begunAt: number, now: number): void {
+  onFullScan(begunAt: number, now: number): void {
     this.#fullScanAt = now
     this.#fullScanMs = now - begunAt
     this.#poll = { begunAt: now, tookMs: 0 }
@@ -77,7 +77,7 @@ export class ShareWatching {
   }
 
   /** Replaces the current watch with a watch of this folder or file. */
-  async turnTo(real: string, isSelective = false): Promise<void> {
+  async switchTo(real: string, isSelective = false): Promise<void> {
     await this.close()
     this.#failure = undefined
     try {

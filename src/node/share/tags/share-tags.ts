@@ -43,7 +43,7 @@ export class ShareTags {
   constructor(share: ShareState, ports: ShareTagsPorts) {
     this.#share = share
     this.#ports = ports
-    this.#retry = new DelayedTask(ports.clock, () => this.startOver(), ports.tags.onError)
+    this.#retry = new DelayedTask(ports.clock, () => this.restart(), ports.tags.onError)
   }
 
   get listing(): ListingState {
@@ -64,10 +64,8 @@ export class ShareTags {
     return { ...view, tags, state: this.#ports.queue.isPaused ? 'paused' : 'scanning' }
   }
 
-  /**
-   * Restarts from the first row. Called when the tags option is toggled, the index is lost, or failed files are due for a retry.
-   */
-  startOver(): void {
+  /** Restarts from the first row. Called when the tags option is toggled, the index is lost, or failed files are due for a retry. */
+  restart(): void {
     this.#lastRowId = 0
     this.#hasFailed = false
     this.resume()

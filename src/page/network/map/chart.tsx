@@ -43,10 +43,10 @@ export function useSize() {
 export function Chart({
   title,
   size: { width, height },
-  layout: { middle, seas: rings, you },
+  layout: { middle, rings, you },
   labels,
-  seaNames: ringLabels = [],
-  lastAsked,
+  ringLabels = [],
+  lastReachedRing,
   own = '',
   holes = [],
   lines,
@@ -57,9 +57,9 @@ export function Chart({
   layout: MapLayout
   labels: readonly Label[]
   /** The labels of the hop rings, innermost first. */
-  seaNames?: readonly Text[]
+  ringLabels?: readonly Text[]
   /** The outermost ring that the query was allowed to reach, counted from 1. */
-  lastAsked?: number
+  lastReachedRing?: number
   /** This node's value, shown on its avatar. */
   own?: string
   /** Texts drawn instead of dots. Like labels, they mask the lines behind them. */
@@ -90,7 +90,7 @@ export function Chart({
         <path key={paths.length - i} d={path} class={`water-${paths.length - i}`} />
       ))}
       <g mask={`url(#${mask})`}>
-        {lastAsked !== undefined && <path d={paths[lastAsked - 1]} class="coast-line" />}
+        {lastReachedRing !== undefined && <path d={paths[lastReachedRing - 1]} class="coast-line" />}
         {lines}
       </g>
       {ringTexts.map(({ name, rest, x, y }) => (

@@ -75,8 +75,9 @@ export function FloodChart({
           size={size}
           layout={layout}
           labels={flood === undefined ? labels : labels.flatMap(visibleLabel)}
-          seaNames={flood === undefined ? [] : ringLabels(flood.ttl, deepest, isNarrow)}
-          {...(flood !== undefined && deepest >= flood.ttl && { lastAsked: Math.min(HOP_RINGS, deepest) })}
+          ringLabels={flood === undefined ? [] : ringLabels(flood.ttl, deepest, isNarrow)}
+          {...(flood !== undefined &&
+            deepest >= flood.ttl && { lastReachedRing: Math.min(HOP_RINGS, deepest) })}
           holes={collapsed}
           lines={
             <>
@@ -119,14 +120,14 @@ function Routes({
   isRest: boolean
 }) {
   const duplicates = useMemo(() => duplicateDeliveries(layout, copies), [layout, copies])
-  const { went, ahead, back } = frameAt(layout, isRest ? Number.POSITIVE_INFINITY : moment.value)
+  const { travelled, ahead, back } = frameAt(layout, isRest ? Number.POSITIVE_INFINITY : moment.value)
   const dropped = duplicates.filter(({ hops }) => hops <= hop.value)
   return (
     <>
       <path class="twice" d={linesPath(dropped)} />
       <path class="cross" d={dropped.map(({ from, to }) => crossPath(interpolate(from, to, 0.5))).join('')} />
       <path class="ahead" d={linesPath(ahead)} />
-      <path class="went" d={linesPath(went)} />
+      <path class="went" d={linesPath(travelled)} />
       <path class="back" d={linesPath(back)} />
     </>
   )
@@ -177,7 +178,7 @@ function Marks({
 }
 
 function MovingMessages({ layout }: { layout: MapLayout }) {
-  const { questions: queries, answers: responses } = frameAt(layout, moment.value)
+  const { queries, responses } = frameAt(layout, moment.value)
   return (
     <>
       <path class="asks" d={queries.map(each => arrowPath(each)).join('')} />

@@ -24,7 +24,7 @@ export interface HopRing {
 export interface MapLayout {
   middle: Point
   /** The hop rings, innermost first. There are always three; a small network uses only the inner ones. */
-  seas: HopRing[]
+  rings: HopRing[]
   you: Mark
   marks: Mark[]
 }
@@ -84,10 +84,10 @@ export function mapLayout(origin: string, deliveries: readonly QueryDelivery[], 
     radius: size.isNarrow ? YOU_RADIUS.narrow : YOU_RADIUS.wide,
     parent: undefined
   }
-  const { places } = floodPlan(origin, branches)
+  const { positions } = floodPlan(origin, branches)
   const byPeer = new Map<string, Mark>([[origin, you]])
   for (const branch of branches) {
-    const angle = places.get(branch.peer)?.angle ?? 0
+    const angle = positions.get(branch.peer)?.angle ?? 0
     const direction = (GAP / 2 + (angle / (2 * Math.PI)) * (1 - GAP) - 0.25) * 2 * Math.PI
     const depth = depthOf(branch.hops, deepest)
     const x = middle.x + outer.rx * depth * Math.cos(direction)
@@ -101,7 +101,7 @@ export function mapLayout(origin: string, deliveries: readonly QueryDelivery[], 
     if (parent !== undefined && parent.hops === mark.hops - 1) mark.parent = parent
     mark.radius = Math.max(RADIUS.least, Math.min(mark.radius, nearestDistance(mark, marks) / 2 - 1))
   }
-  return { middle, seas: rings, you, marks }
+  return { middle, rings, you, marks }
 }
 
 function outerRing({ width, height, isNarrow }: MapSize): HopRing {

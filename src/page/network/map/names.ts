@@ -26,7 +26,7 @@ export const shortName = (name: string): string => {
 
 /** @param textOf - returns a mark's label, or undefined if it needs none */
 export function labelsFor(
-  { you, middle, seas: rings, marks }: MapLayout,
+  { you, middle, rings, marks }: MapLayout,
   { width, height, isNarrow }: MapSize,
   textOf: (mark: Mark) => Text | undefined,
   widthOf: (text: Text) => number

@@ -21,7 +21,7 @@ export function crossPath({ x, y }: Point, radius = 4): string {
 }
 
 /** Returns a notched arrowhead with its tip at `at`. */
-export function arrowPath({ at, turn }: Frame['questions'][number], size = 12): string {
+export function arrowPath({ at, turn }: Frame['queries'][number], size = 12): string {
   const angle = (turn * Math.PI) / 180
   const corner = (along: number, across: number): string => {
     const x = at.x + along * Math.cos(angle) - across * Math.sin(angle)

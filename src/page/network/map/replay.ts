@@ -7,18 +7,16 @@ import { distance, type MapLayout, type Mark, type Point } from './layout.ts'
 
 export interface Frame {
   /** The segments that the query has travelled. */
-  went: Segment[]
+  travelled: Segment[]
   /** The segments that the query has yet to travel. */
   ahead: Segment[]
-  questions: { at: Point; turn: number }[]
+  queries: { at: Point; turn: number }[]
   /** The routes of the responses that are in flight. */
   back: Segment[]
-  answers: Point[]
+  responses: Point[]
 }
 
-/**
- * Limits on drawing duplicate queries: beyond the first few, a line is drawn only if it is short relative to the map's height.
- */
+/** Limits on drawing duplicate queries: beyond the first few, a line is drawn only if it is short relative to the map's height. */
 const FEW_DUPLICATES = 6
 const MAX_DUPLICATES = 30
 const SHORT_FRACTION = 0.2
@@ -31,12 +29,12 @@ export function lastMoment(deliveries: readonly Pick<QueryDelivery, 'hops' | 'hi
 export const wasReached = ({ hops }: Pick<Mark, 'hops'>, moment: number): boolean => hops <= moment
 
 export function frameAt({ marks }: MapLayout, moment: number): Frame {
-  const frame: Frame = { went: [], ahead: [], questions: [], back: [], answers: [] }
+  const frame: Frame = { travelled: [], ahead: [], queries: [], back: [], responses: [] }
   for (const mark of marks) {
     const { parent } = mark
     if (parent === undefined) continue
     if (wasReached(mark, moment)) {
-      frame.went.push({ from: parent, to: mark })
+      frame.travelled.push({ from: parent, to: mark })
       addResponse(frame, mark, moment - mark.hops)
       continue
     }
@@ -44,8 +42,8 @@ export function frameAt({ marks }: MapLayout, moment: number): Frame {
     const at = interpolate(parent, mark, fraction)
     frame.ahead.push({ from: at, to: mark })
     if (fraction === 0) continue
-    frame.went.push({ from: parent, to: at })
-    frame.questions.push({ at, turn: angleOf(parent, mark) })
+    frame.travelled.push({ from: parent, to: at })
+    frame.queries.push({ at, turn: angleOf(parent, mark) })
   }
   return frame
 }
@@ -58,12 +56,12 @@ function addResponse(frame: Frame, mark: Mark, hopsTravelled: number): void {
   const now = lines[Math.floor(hopsTravelled)]
   if (now === undefined) return
   frame.back.push(...lines)
-  frame.answers.push(interpolate(now.from, now.to, hopsTravelled % 1))
+  frame.responses.push(interpolate(now.from, now.to, hopsTravelled % 1))
 }
 
 /** Returns the queries that were dropped as duplicates, once per pair of nodes. */
 export function duplicateDeliveries(
-  { you, marks, seas: rings }: MapLayout,
+  { you, marks, rings }: MapLayout,
   deliveries: readonly QueryDelivery[]
 ): (Segment & { hops: number })[] {
   const byPeer = new Map([you, ...marks].map(mark => [mark.peer, mark]))

@@ -122,9 +122,7 @@ function TimeAxis({ flood }: { flood: Flood }) {
   )
 }
 
-/**
- * Returns the searches that get a label. Of searches that are close together only one does, preferably the one shown on the map.
- */
+/** Returns the searches that get a label. Of searches that are close together only one does, preferably the one shown on the map. */
 function labelledFloods(seen: readonly Flood[], flood: Flood): Flood[] {
   const minGapMs = (isWide.value ? LABEL_SPAN_S.wide : LABEL_SPAN_S.narrow) * 1_000
   const named = seen.includes(flood) ? [flood] : []

@@ -33,8 +33,20 @@ describe('the modification time and executable bit of a download', () => {
   const cases: Array<
     [what: string, content: string, traits: FileTraits, isOld: boolean, isProgram: boolean]
   > = [
-    ['keeps its modification time and executable bit', '#!/bin/sh\n', { modified: SUMMER, executable: true }, true, true],
-    ['is not executable if it is not executable at the source', '#!/bin/sh\n', { modified: SUMMER }, true, false],
+    [
+      'keeps its modification time and executable bit',
+      '#!/bin/sh\n',
+      { modified: SUMMER, executable: true },
+      true,
+      true
+    ],
+    [
+      'is not executable if it is not executable at the source',
+      '#!/bin/sh\n',
+      { modified: SUMMER },
+      true,
+      false
+    ],
     [
       'is not executable if its content is not a program',
       '[Desktop Entry]\n',

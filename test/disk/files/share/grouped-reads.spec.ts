@@ -18,7 +18,7 @@ describe('A group of small files', () => {
     const reader = new DiskReader(() => undefined)
     const stale: string[] = []
     sharedReadThread.start()
-    const requestSpy = mock.method(sharedReadThread, 'ask')
+    const requestSpy = mock.method(sharedReadThread, 'request')
     using _spy = { [Symbol.dispose]: () => mock.restoreAll() }
 
     writeFileSync(folder.join('0'), 'edited')

@@ -9,7 +9,7 @@ import { NodeError } from '../../../../src/node/api/errors.ts'
 import { BLOCK_BYTES } from '../../../../src/wire/limits.ts'
 import { requires } from '../../../support/platform.ts'
 import { replaceBuiltin, stopPretending } from '../../../support/pretend.ts'
-import { factsNow, temporaryFolder } from '../temporary.ts'
+import { currentMetadata, temporaryFolder } from '../temporary.ts'
 
 const signal = new AbortController().signal
 
@@ -24,7 +24,7 @@ describe('HashPool', () => {
     it(`hashes the blocks of a ${size}-byte file`, async () => {
       await using folder = await temporaryFolder()
       const bytes = Buffer.alloc(size, 'p2pnode')
-      const digests = await pool.hash(await factsNow(await folder.write('a', bytes)), { signal })
+      const digests = await pool.hash(await currentMetadata(await folder.write('a', bytes)), { signal })
       const expected = Array.from({ length: Math.max(1, Math.ceil(size / BLOCK_BYTES)) }, (_, i) =>
         sha256(bytes.subarray(i * BLOCK_BYTES, (i + 1) * BLOCK_BYTES))
       )
@@ -37,7 +37,7 @@ describe('HashPool', () => {
     await using folder = await temporaryFolder()
     const bytes = Buffer.alloc(130 * BLOCK_BYTES)
     for (let i = 0; i < 130; i++) bytes[i * BLOCK_BYTES] = i
-    const file = await factsNow(await folder.write('a', bytes))
+    const file = await currentMetadata(await folder.write('a', bytes))
     const progress: number[] = []
     const digests = await pool.hash(file, { signal, onProgress: count => progress.push(count) })
     for (const i of [0, 63, 64, 129]) {
@@ -52,7 +52,7 @@ describe('HashPool', () => {
   it('hashes many small files', async () => {
     await using folder = await temporaryFolder()
     const names = Array.from({ length: 500 }, (_, i) => `f${i}`)
-    const files = await Promise.all(names.map(async name => factsNow(await folder.write(name))))
+    const files = await Promise.all(names.map(async name => currentMetadata(await folder.write(name))))
     const digests = await Promise.all(files.map(file => pool.hash(file, { signal })))
     assert.deepEqual(
       digests.map(digest => Buffer.from(digest).toString('hex')),
@@ -62,7 +62,7 @@ describe('HashPool', () => {
 
   it('rejects a file that has changed or vanished since its metadata was read', async () => {
     await using folder = await temporaryFolder()
-    const file = await factsNow(await folder.write('a'))
+    const file = await currentMetadata(await folder.write('a'))
     await appendFile(file.absolute, 'x')
     await assert.rejects(pool.hash(file, { signal }), isContentFault('changed'))
     await unlink(file.absolute)
@@ -72,7 +72,7 @@ describe('HashPool', () => {
   it('does not block on a named pipe that has replaced a file', async function () {
     requires(this, 'POSIX tools')
     await using folder = await temporaryFolder()
-    const file = await factsNow(await folder.write('a'))
+    const file = await currentMetadata(await folder.write('a'))
     await unlink(file.absolute)
     execFileSync('mkfifo', [file.absolute])
     await assert.rejects(pool.hash(file, { signal }), isContentFault('changed'))
@@ -80,14 +80,14 @@ describe('HashPool', () => {
 
   it('rejects with a NodeError if a file cannot be read', async () => {
     await using folder = await temporaryFolder()
-    const file = await factsNow(folder.path)
+    const file = await currentMetadata(folder.path)
     await assert.rejects(pool.hash({ ...file, absolute: `${folder.path}\0` }, { signal }), NodeError)
   })
 
   it('rejects a cancelled job, and continues with other files', async () => {
     await using folder = await temporaryFolder()
-    const big = await factsNow(await folder.write('big', Buffer.alloc(130 * BLOCK_BYTES)))
-    const small = await factsNow(await folder.write('small'))
+    const big = await currentMetadata(await folder.write('big', Buffer.alloc(130 * BLOCK_BYTES)))
+    const small = await currentMetadata(await folder.write('small'))
     const controller = new AbortController()
     const hashing = pool.hash(big, { signal: controller.signal })
     controller.abort(new Error('not wanted'))
@@ -97,7 +97,7 @@ describe('HashPool', () => {
 
   it('rejects in-flight jobs when it stops', async () => {
     await using folder = await temporaryFolder()
-    const file = await factsNow(await folder.write('big', Buffer.alloc(130 * BLOCK_BYTES)))
+    const file = await currentMetadata(await folder.write('big', Buffer.alloc(130 * BLOCK_BYTES)))
     const hashing = assert.rejects(pool.hash(file, { signal }), NodeError)
     await pool.stop()
     await hashing
@@ -111,13 +111,13 @@ describe('HashPool', () => {
       pool = new HashPool({ threads: 1 })
       // Time is frozen, so that a pause lasts until the test ends it.
       mock.method(performance, 'now', () => now)
-      pool.giveWay()
+      pool.throttle()
     })
     afterEach(stopPretending)
 
     /** Hashes a file in 10 ms of simulated time, and starts hashing it again. */
     async function hashTwice(path: string): Promise<{ second: Promise<unknown> }> {
-      const file = await factsNow(path)
+      const file = await currentMetadata(path)
       const first = pool.hash(file, { signal })
       setImmediate(() => {
         now += 10
@@ -137,7 +137,7 @@ describe('HashPool', () => {
       assert.equal(await paused.promise, 90)
       assert.equal(pool.bytesHashed, 8 * BLOCK_BYTES)
       now += 90
-      pool.giveWay()
+      pool.throttle()
       over.resolve()
       await second
     })

@@ -34,7 +34,7 @@ describe('Scanner', () => {
     assert.deepEqual(found[0], {
       kind: 'file',
       path: 'a.txt',
-      file: await new Scanner().facts(folder.join('a.txt'))
+      file: await new Scanner().metadata(folder.join('a.txt'))
     })
   })
 
@@ -237,6 +237,6 @@ describe('Scanner', () => {
     assert.ok(typeof inspected === 'object')
     assert.deepEqual([inspected.kind, inspected.real], ['file', folder.join('a')])
     assert.equal(await scanner.inspect(folder.join('b')), 'missing')
-    assert.equal(await scanner.facts(folder.path), undefined)
+    assert.equal(await scanner.metadata(folder.path), undefined)
   })
 })

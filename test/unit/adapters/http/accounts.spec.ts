@@ -3,7 +3,7 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { JsonAccountStore } from '../../../../src/adapters/files/index.ts'
-import { MAX_TRIES } from '../../../../src/adapters/http/accounts/accounts.ts'
+import { MAX_LOGIN_ATTEMPTS } from '../../../../src/adapters/http/accounts/accounts.ts'
 import { Passwords } from '../../../../src/adapters/http/accounts/passwords.ts'
 import { Accounts, buildApi, Sessions } from '../../../../src/adapters/http/index.ts'
 import type { Api } from '../../../../src/adapters/http/operations.ts'
@@ -88,8 +88,8 @@ describe('accounts', () => {
     await add('ana', 'user')
     const statuses: number[] = []
     for (let i = 0; i < 100; i++) statuses.push((await login('ana', `guess ${i}`, `10.0.0.${i}`)).statusCode)
-    assert.equal(statuses.filter(code => code === 401).length, MAX_TRIES)
-    assert.equal(statuses.filter(code => code === 429).length, 100 - MAX_TRIES)
+    assert.equal(statuses.filter(code => code === 401).length, MAX_LOGIN_ATTEMPTS)
+    assert.equal(statuses.filter(code => code === 429).length, 100 - MAX_LOGIN_ATTEMPTS)
     assert.equal((await login('ana', PASSWORD)).statusCode, 429)
     now += 60_000
     assert.equal((await login('ana', PASSWORD)).statusCode, 200)
@@ -97,9 +97,9 @@ describe('accounts', () => {
 
   it('limit login attempts per network, regardless of the user name', async () => {
     const codes: number[] = []
-    for (let i = 0; i <= MAX_TRIES; i++)
+    for (let i = 0; i <= MAX_LOGIN_ATTEMPTS; i++)
       codes.push((await login(`name${i}`, 'guess', `2001:db8:1:2::${i + 1}`)).statusCode)
-    assert.deepEqual(codes, [...Array(MAX_TRIES).fill(401), 429])
+    assert.deepEqual(codes, [...Array(MAX_LOGIN_ATTEMPTS).fill(401), 429])
     assert.equal((await login('name', 'guess', '2001:db8:1:3::1')).statusCode, 401)
   })
 

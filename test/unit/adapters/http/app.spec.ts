@@ -38,9 +38,18 @@ describe('the HTTP API', () => {
     const cases: { name: string; url?: string; headers: Record<string, string>; status: number }[] = [
       { name: 'admits a request with the token', headers: { authorization: `Bearer ${TOKEN}` }, status: 200 },
       { name: 'refuses a request without a token', headers: {}, status: 401 },
-      { name: 'refuses a request with a wrong token', headers: { authorization: 'Bearer a-tokem' }, status: 401 },
+      {
+        name: 'refuses a request with a wrong token',
+        headers: { authorization: 'Bearer a-tokem' },
+        status: 401
+      },
       { name: 'requires the token for unknown routes', url: '/api/v1/nothing', headers: {}, status: 401 },
-      { name: 'requires the token for the OpenAPI document', url: '/api/v1/openapi.json', headers: {}, status: 401 },
+      {
+        name: 'requires the token for the OpenAPI document',
+        url: '/api/v1/openapi.json',
+        headers: {},
+        status: 401
+      },
       { name: 'serves healthz without a token', url: '/healthz', headers: {}, status: 200 },
       { name: 'serves readyz without a token', url: '/readyz', headers: {}, status: 200 },
       {
@@ -48,15 +57,30 @@ describe('the HTTP API', () => {
         headers: { host: 'evil.example', authorization: `Bearer ${TOKEN}` },
         status: 403
       },
-      { name: 'refuses a foreign Host header on healthz', url: '/healthz', headers: { host: 'evil.example' }, status: 403 },
+      {
+        name: 'refuses a foreign Host header on healthz',
+        url: '/healthz',
+        headers: { host: 'evil.example' },
+        status: 403
+      },
       {
         name: 'refuses a host name that only starts with a loopback address',
         url: '/healthz',
         headers: { host: '127.0.0.1.evil.example' },
         status: 403
       },
-      { name: 'admits the IPv4 loopback address', url: '/healthz', headers: { host: '127.0.0.1:4800' }, status: 200 },
-      { name: 'admits the IPv6 loopback address', url: '/healthz', headers: { host: '[::1]:4800' }, status: 200 },
+      {
+        name: 'admits the IPv4 loopback address',
+        url: '/healthz',
+        headers: { host: '127.0.0.1:4800' },
+        status: 200
+      },
+      {
+        name: 'admits the IPv6 loopback address',
+        url: '/healthz',
+        headers: { host: '[::1]:4800' },
+        status: 200
+      },
       {
         name: 'admits its own origin',
         url: '/healthz',
@@ -114,7 +138,7 @@ describe('the HTTP API', () => {
     assert.equal((await request('POST', '/api/v1/shares/scan')).status, 200)
     const removed = await request('DELETE', `/api/v1/shares/${encodeURIComponent('/home/ana/music')}`)
     assert.equal(removed.status, 200)
-    assert.deepEqual(node.offered, [])
+    assert.deepEqual(node.shareList, [])
   })
 
   describe('refuses', () => {
@@ -129,16 +153,16 @@ describe('the HTTP API', () => {
         400,
         { field: 'text' }
       ],
-      [
-        'a relative path',
-        'POST',
-        '/api/v1/shares',
-        { path: 'music' },
-        400,
-        { field: 'path' }
-      ],
+      ['a relative path', 'POST', '/api/v1/shares', { path: 'music' }, 400, { field: 'path' }],
       ['a request without a body', 'POST', '/api/v1/peers', undefined, 400, { code: 'bad-input' }],
-      ['input that the node rejects', 'GET', '/api/v1/search?text=refused', undefined, 400, { field: 'text' }],
+      [
+        'input that the node rejects',
+        'GET',
+        '/api/v1/search?text=refused',
+        undefined,
+        400,
+        { field: 'text' }
+      ],
       ['the id of an unknown share', 'DELETE', '/api/v1/shares/s9', undefined, 404, { code: 'not-found' }],
       [
         'a download without a source',
@@ -209,7 +233,7 @@ describe('the HTTP API', () => {
       events(response.body).map(event => event.type),
       ['hit', 'hit', 'done']
     )
-    assert.deepEqual(node.asked, [['search', { text: 'a', wide: true, limit: 5 }]])
+    assert.deepEqual(node.calls, [['search', { text: 'a', wide: true, limit: 5 }]])
   })
 
   it('returns a search as one JSON object to other clients', async () => {
@@ -262,7 +286,7 @@ describe('the HTTP API', () => {
   })
 
   it('replays the events after Last-Event-ID', async () => {
-    node.happened = [1, 2, 3].map(() => ({ type: 'neighbour:left', peerId: PEER, nickname: 'bob' }))
+    node.eventLog = [1, 2, 3].map(() => ({ type: 'neighbour:left', peerId: PEER, nickname: 'bob' }))
     const { body } = await request('GET', '/api/v1/events', { headers: { 'last-event-id': '2' } })
     assert.match(body, /\nid: 3\nevent: neighbour:left\n/)
     assert.deepEqual(events(body), [{ type: 'neighbour:left', peerId: PEER, nickname: 'bob', at: 1_000 }])
@@ -270,7 +294,7 @@ describe('the HTTP API', () => {
 
   // HTML Living Standard, 9.2.3: an EventSource reconnects to its original URL and sends the header.
   it('prefers Last-Event-ID to the since parameter', async () => {
-    node.happened = [1, 2, 3].map(() => ({ type: 'neighbour:left', peerId: PEER, nickname: 'bob' }))
+    node.eventLog = [1, 2, 3].map(() => ({ type: 'neighbour:left', peerId: PEER, nickname: 'bob' }))
     const url = '/api/v1/events?since=1'
     assert.equal(events((await request('GET', url)).body).length, 2)
     const { body } = await request('GET', url, { headers: { 'last-event-id': '2' } })
@@ -308,7 +332,7 @@ describe('the HTTP API', () => {
       address
     })
     assert.equal((await request('DELETE', '/api/v1/peers/ana~7f3k')).status, 200)
-    assert.deepEqual(node.asked.at(-1), ['disconnect', 'ana~7f3k'])
+    assert.deepEqual(node.calls.at(-1), ['disconnect', 'ana~7f3k'])
   })
 
   it('responds with 202 to a request to leave', async () => {

@@ -26,7 +26,7 @@ describe('the file routes', () => {
     const response = await api.inject({ method: 'PUT', url, headers: { ...headers, ...type }, payload })
     assert.equal(response.statusCode, 201)
     assert.equal(response.json().size, payload.length)
-    assert.deepEqual(node.asked, [['addFile', 'Iceland/lake.jpg']])
+    assert.deepEqual(node.calls, [['addFile', 'Iceland/lake.jpg']])
     assert.equal((await api.inject({ method: 'PUT', url, headers: type, payload })).statusCode, 401)
   })
 
@@ -43,7 +43,7 @@ describe('the file routes', () => {
     await api.close()
     api = buildApi({ node, token: 'a-token', sessions })
     await api.ready()
-    const { token } = await sessions.begin({ user: 'ben', role: 'user' })
+    const { token } = await sessions.create({ user: 'ben', role: 'user' })
     const put = async (bearer: string, more = ''): Promise<number> => {
       const headers = { authorization: `Bearer ${bearer}`, 'content-type': 'application/octet-stream' }
       const url = `/api/v1/files?path=lake.jpg&groupFolder=f1${more}`

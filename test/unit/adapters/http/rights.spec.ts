@@ -169,7 +169,7 @@ describe('route permissions', () => {
 
   const request = async (route: string, role?: (typeof ROLES)[number], payload?: object) => {
     const [method, path = ''] = route.split(' ') as ['GET', string]
-    const session = role && (await sessions.begin({ user: role, role }))
+    const session = role && (await sessions.create({ user: role, role }))
     const headers = session && { authorization: `Bearer ${session.token}` }
     return await api.inject({
       method,
@@ -198,7 +198,7 @@ describe('route permissions', () => {
 
   it('refuse cross-site, cross-port and DNS rebinding requests, even with a valid token', async () => {
     const host = '127.0.0.1:4800'
-    const { token } = await sessions.begin()
+    const { token } = await sessions.create()
     for (const route of [...Object.keys(MIN_ROLE), 'GET /', 'GET /healthz'])
       for (const headers of [
         { host, origin: 'https://evil.example' },

@@ -37,12 +37,7 @@ describe('the API server', () => {
 
   const bad: [name: string, request: string, status: number, code: string][] = [
     ['a non-HTTP request', 'nonsense\r\n\r\n', 400, 'bad-input'],
-    [
-      'a URL that cannot be decoded',
-      'GET /api/v1/%zz HTTP/1.1\r\nhost: localhost\r\n\r\n',
-      400,
-      'bad-input'
-    ],
+    ['a URL that cannot be decoded', 'GET /api/v1/%zz HTTP/1.1\r\nhost: localhost\r\n\r\n', 400, 'bad-input'],
     ['oversized headers', `GET / HTTP/1.1\r\nx: ${'x'.repeat(100_000)}\r\n\r\n`, 431, 'too-large'],
     [
       'an oversized path parameter',

@@ -45,9 +45,9 @@ describe('the API over TLS', function () {
     const signal = new AbortController().signal
     const client = (trusted: string) =>
       new ApiClient({ url: server.url, token, pid: 1, certificate: trusted }, '', signal)
-    assert.ok(await client(certificate).ask('GET /status'))
+    assert.ok(await client(certificate).request('GET /status'))
     const other = await readCertificate(await selfSigned(folder, 'other.example'))
-    await assert.rejects(client(other.own).ask('GET /status'), /certificate/)
+    await assert.rejects(client(other.own).request('GET /status'), /certificate/)
   })
 
   it('uses a host name from its certificate in the login URL', async () => {
@@ -56,7 +56,7 @@ describe('the API over TLS', function () {
       '',
       new AbortController().signal
     )
-    const { url } = await client.ask('POST /login/codes')
+    const { url } = await client.request('POST /login/codes')
     assert.equal(url, `https://files.example:${new URL(server.url).port}`)
   })
 

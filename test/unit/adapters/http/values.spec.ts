@@ -59,7 +59,7 @@ describe('the HTTP API for values and aggregates', () => {
     const { status, json } = await request('GET', '/aggregate?op=max&name=a&audit=true&timeoutMs=500')
     assert.equal(status, 200)
     assert.deepEqual(json.contributions.length, 1)
-    assert.deepEqual(node.asked, [['aggregate', { op: 'max', name: 'a', audit: true, timeoutMs: 500 }]])
+    assert.deepEqual(node.calls, [['aggregate', { op: 'max', name: 'a', audit: true, timeoutMs: 500 }]])
     assert.deepEqual((await request('GET', '/aggregate?op=sum')).json, anAnswer())
   })
 

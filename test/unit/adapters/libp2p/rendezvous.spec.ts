@@ -14,7 +14,7 @@ describe('AddressWatch', () => {
   const started = (beatMs?: number) => {
     const watch = new AddressWatch(beatMs)
     watch.choose(nodes)
-    assert.equal(watch.judge(pongs([7, 8, 9]), 0), 'unchanged')
+    assert.equal(watch.classify(pongs([7, 8, 9]), 0), 'unchanged')
     return watch
   }
 
@@ -27,23 +27,23 @@ describe('AddressWatch', () => {
     ['no reply', [], 'silent'],
     ['no reply that can be compared', pongs([0, 0, 0, 7]), 'silent']
   ] as const)
-    it(`classifies ${what} as ${verdict}`, () => assert.equal(started().judge(replies, 15_000), verdict))
+    it(`classifies ${what} as ${verdict}`, () => assert.equal(started().classify(replies, 15_000), verdict))
 
   it('notices a suspend at the same address', () => {
-    assert.equal(started().judge(pongs([7, 8, 9]), 3_600_000), 'suspended')
+    assert.equal(started().classify(pongs([7, 8, 9]), 3_600_000), 'suspended')
   })
 
   it('replaces a silent node', () => {
     const watch = started()
-    watch.judge(pongs([7, 0, 9]), 15_000)
+    watch.classify(pongs([7, 0, 9]), 15_000)
     assert.deepEqual(watch.choose(nodes), [nodes[0], nodes[2], nodes[3]])
   })
 
   it('pings more often behind a NAT that expires mappings quickly, until the node leaves that network', () => {
     const next = (beatMs: number, at: number, host?: string) => {
       const watch = started(beatMs)
-      watch.judge(pongs([1, 1, 1], host), at)
-      return watch.beatMs
+      watch.classify(pongs([1, 1, 1], host), at)
+      return watch.intervalMs
     }
     assert.equal(next(15_000, 15_000), 7_500)
     assert.equal(next(3_000, 3_000), 3_000)
@@ -54,7 +54,7 @@ describe('AddressWatch', () => {
 
 describe('AnnounceSchedule', () => {
   const seconds = (pace: AnnounceSchedule, outcome: RoundOutcome, length: number) =>
-    Array.from({ length }, () => pace.after(outcome) / 1_000)
+    Array.from({ length }, () => pace.nextDelayMs(outcome) / 1_000)
 
   it('repeats quickly after a start or restart, and then only renews', () => {
     const pace = new AnnounceSchedule()

@@ -12,9 +12,7 @@ import { entries, entry, fakeSeal, ownCatalog, peer, publishAll } from '../../ca
 const NOW = 1_750_000_000_000
 const [SELF, ANA] = [peer('self'), peer('ana')]
 
-/**
- * Sets up ana's catalog with `count` entries, and links that serve it. `change` updates the catalog and expires the old pages.
- */
+/** Sets up ana's catalog with `count` entries, and links that serve it. `change` updates the catalog and expires the old pages. */
 async function servedCatalog(count: number) {
   let now = NOW
   const own = ownCatalog('ana')
@@ -29,7 +27,7 @@ async function servedCatalog(count: number) {
     push: async () => {},
     request: (_to, message, signal) => {
       requests.push(message.type)
-      return responder.answer(SELF, message, signal)
+      return responder.respond(SELF, message, signal)
     },
     serve: () => {}
   }

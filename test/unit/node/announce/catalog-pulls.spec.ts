@@ -39,7 +39,10 @@ async function puller(
   const store = new MemoryEntryStore()
   const known = new KnownCatalog({ self: SELF, store, now: NOW, limits })
   const responder = new CatalogResponder({ self: ANA, own, known, clock })
-  const senders = createSenders(request => responder.answer(SELF, request, new AbortController().signal), own)
+  const senders = createSenders(
+    request => responder.respond(SELF, request, new AbortController().signal),
+    own
+  )
   const links: CatalogLinks = {
     neighbours: () => Object.keys(senders),
     hasLibrary: () => true,
@@ -220,7 +223,7 @@ describe('CatalogPulls', () => {
       let requests = 0
       const request: CatalogLinks['request'] = (_, message, signal) => {
         requests++
-        return responder.answer(
+        return responder.respond(
           SELF,
           isOld && message.type === 'get-pages' ? { ...message, single: [] } : message,
           signal
@@ -321,7 +324,7 @@ describe('CatalogResponder', () => {
     const request: CatalogMessage = { type: 'get-pages', provider: ANA, hashes: own.pageList()?.hashes ?? [] }
     const stopping = new AbortController()
     const take = async (from: string) => {
-      const { value } = await responder.answer(from, request, stopping.signal).next()
+      const { value } = await responder.respond(from, request, stopping.signal).next()
       return value
     }
     const size = own.pageBytes(request.hashes[0] as string)?.length ?? 0
@@ -343,7 +346,7 @@ describe('CatalogResponder', () => {
     const responder = new CatalogResponder({ self: ANA, own, known, clock })
     const signal = new AbortController().signal
     for (const request of [{ type: 'end' }, { type: 'get-page-list', provider: BOB }] as CatalogMessage[]) {
-      assert.deepEqual((await responder.answer(SELF, request, signal).next()).value, { type: 'unknown' })
+      assert.deepEqual((await responder.respond(SELF, request, signal).next()).value, { type: 'unknown' })
     }
   })
 })

@@ -62,7 +62,7 @@ function pusher(mesh: string[] = [], { hasLibrary = false, count = HEADS } = {})
     /** Simulates a change to another provider's head. */
     change() {
       version++
-      pushes.soon()
+      pushes.pushSoon()
     },
     /** Simulates the neighbour disconnecting and reconnecting. */
     async comeBack() {
@@ -70,7 +70,7 @@ function pusher(mesh: string[] = [], { hasLibrary = false, count = HEADS } = {})
       pushes.forget('ann')
       isConnected = true
       pushed.length = 0
-      pushes.now()
+      pushes.pushNow()
       await clock.advance(0)
     }
   }
@@ -151,7 +151,7 @@ describe('HeadPushes', () => {
     for (const seq of [7, 8]) {
       current.head.seq = seq
       pushes.onPublished(seq, ['ann'])
-      pushes.now()
+      pushes.pushNow()
       await clock.advance(0)
       assert.equal(pushed.length, 4)
     }

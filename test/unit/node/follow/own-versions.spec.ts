@@ -28,14 +28,14 @@ describe('the unreadable-path marks of a version', () => {
     seal,
     seqStore: { load: async () => 0, save: async () => {} },
     history: { record: async () => Array(32).fill({ run: 'ab'.repeat(8), seq: 2 ** 45 }) } as never,
-    forwarded: () => undefined,
+    forwardableVersion: () => undefined,
     safeName: name => name,
     clock: completeClock({ now: () => 1 })
   })
   async function requestVersion(marks: string[], maxUnreadable?: number) {
     unreadable = marks
     const request = { author: 'ana', folder, after: 0, wait: false, maxUnreadable }
-    const sent = await versions.answer(request, 'ben', new AbortController().signal)
+    const sent = await versions.respond(request, 'ben', new AbortController().signal)
     const response = decodeFollowMessage(encodeFollowMessage(sent))
     return response.type === 'newer'
       ? decodeVersion((await seal.open(response.envelope))!.payload)

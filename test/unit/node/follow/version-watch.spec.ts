@@ -32,7 +32,7 @@ async function pollWith(envelope: Uint8Array, follow: Partial<SavedFollow> = {})
   const stop = new AbortController()
   const watch = new VersionWatch(saved as SavedFollow, {
     links: {
-      async ask(peer) {
+      async request(peer) {
         if (peer === author) throw new Error('offline')
         seen.asked++
         return { type: 'newer', envelope }

@@ -16,12 +16,12 @@ function browse(...responses: LibraryMessage[]): Promise<string[]> {
     clock: systemClock,
     self: 'self',
     ownPage: () => assert.fail(),
-    reach: async () => undefined,
+    connect: async () => undefined,
     request: async (_peer, request) =>
       'depth' in request && request.depth === 'item'
         ? page(false)
         : (responses.shift() ?? assert.fail('disconnected')),
-    async *wholeList() {
+    async *completeList() {
       for (const path of ['Music/b', 'Other/c', 'Music/a']) yield { ...FILE, path }
     },
     restrictedCids: { add: async () => {} },

@@ -11,7 +11,7 @@ function saturate(rateAt: (now: number) => number, rttAt: (now: number) => numbe
   for (let now = 0; now < 60_000; now += 5) {
     while ((responseTimes[0] ?? Infinity) <= now) {
       responseTimes.shift()
-      window.onAnswer(now)
+      window.onResponse(now)
     }
     for (let frame = window.allow(1 << 20); frame > 0; frame = window.allow(1 << 20)) {
       window.onSent(frame)

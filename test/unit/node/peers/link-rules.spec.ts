@@ -15,13 +15,13 @@ describe('the neighbour link rules', () => {
   })
 
   it('keep exactly one of two simultaneously opened links', () => {
-    const crossed = { isAsked: true, age: undefined }
+    const crossed = { isHelloPending: true, age: undefined }
     assert.deepEqual([keepsOwnLink('a', 'b', crossed), keepsOwnLink('b', 'a', crossed)], [true, false])
-    assert.equal(keepsOwnLink('a', 'b', { isAsked: false, age: CROSSING_MS - 1 }), true)
+    assert.equal(keepsOwnLink('a', 'b', { isHelloPending: false, age: CROSSING_MS - 1 }), true)
   })
 
   it('treat a later inbound link as a replacement for a link that the peer has lost', () => {
-    assert.equal(keepsOwnLink('a', 'b', { isAsked: false, age: CROSSING_MS }), false)
-    assert.equal(keepsOwnLink('a', 'b', { isAsked: false, age: undefined }), false)
+    assert.equal(keepsOwnLink('a', 'b', { isHelloPending: false, age: CROSSING_MS }), false)
+    assert.equal(keepsOwnLink('a', 'b', { isHelloPending: false, age: undefined }), false)
   })
 })

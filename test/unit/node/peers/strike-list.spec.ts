@@ -5,9 +5,9 @@ describe('StrikeList', () => {
   it('bans a peer for ten minutes at the third strike', () => {
     const list = new StrikeList()
     assert.deepEqual([list.add('eve', 0), list.add('eve', 1), list.add('eve', 2)], [false, false, true])
-    assert.equal(list.isOut('eve', 2 + BAN_MS - 1), true)
-    assert.equal(list.isOut('eve', 2 + BAN_MS), false)
-    assert.equal(list.isOut('ann', 2), false)
+    assert.equal(list.isBanned('eve', 2 + BAN_MS - 1), true)
+    assert.equal(list.isBanned('eve', 2 + BAN_MS), false)
+    assert.equal(list.isBanned('ann', 2), false)
   })
 
   it('expires old strikes', () => {
@@ -21,6 +21,6 @@ describe('StrikeList', () => {
     const list = new StrikeList()
     for (let i = 0; i < 3; i++) list.add('eve', i)
     for (let i = 0; i < 1_024; i++) list.add(`peer ${i}`, 10)
-    assert.equal(list.isOut('eve', 20), false)
+    assert.equal(list.isBanned('eve', 20), false)
   })
 })

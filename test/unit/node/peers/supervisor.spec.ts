@@ -13,10 +13,10 @@ class FakeNetwork {
   readonly alive = new Set<PeerKey>()
   readonly dialled: string[] = []
   readonly warnings: string[] = []
-  readonly told: Array<{ from: PeerKey | 'lan'; addresses: string[] }> = []
+  readonly learned: Array<{ from: PeerKey | 'lan'; addresses: string[] }> = []
   readonly forgotten: PeerKey[] = []
-  isBelieved: (from: PeerKey) => boolean = () => true
-  answer: (peer: PeerKey) => LinkOutcome = () => 'neighbour'
+  isTrusted: (from: PeerKey) => boolean = () => true
+  linkOutcome: (peer: PeerKey) => LinkOutcome = () => 'neighbour'
   remembered: PeerKey[] = []
   readonly supervisor: Supervisor
   readonly #stop = new AbortController()
@@ -37,22 +37,22 @@ class FakeNetwork {
           const target = peer ?? (address as string).split('/p2p/')[1] ?? (address as string)
           this.dialled.push(target)
           if (!this.alive.has(target)) throw new Error('nobody there')
-          this.meet(target, 'outbound')
+          this.addContact(target, 'outbound')
           return target
         },
         hangUp: async peer => this.lose(peer),
         remembered: async () => this.remembered,
         remember: async () => undefined,
         learn: async (_peer, addresses, from) => {
-          this.told.push({ from, addresses })
-          return from === 'lan' || this.isBelieved(from)
+          this.learned.push({ from, addresses })
+          return from === 'lan' || this.isTrusted(from)
         },
         forget: async peer => void this.forgotten.push(peer)
       },
       links: {
         neighbours: () => [...this.linked],
         open: async peer => {
-          const answer = this.answer(peer)
+          const answer = this.linkOutcome(peer)
           if (answer === 'neighbour') this.linked.add(peer)
           return answer
         }
@@ -60,7 +60,11 @@ class FakeNetwork {
     })
   }
 
-  meet(peer: PeerKey, direction: ConnectedPeer['direction'], path: ConnectedPeer['path'] = 'direct'): void {
+  addContact(
+    peer: PeerKey,
+    direction: ConnectedPeer['direction'],
+    path: ConnectedPeer['path'] = 'direct'
+  ): void {
     this.contacts.set(peer, { peer, direction, since: this.now, speaks: true, path })
   }
 
@@ -75,7 +79,7 @@ class FakeNetwork {
   }
 
   /** Advances the clock by `ms` in one-second steps. */
-  async pass(ms: number): Promise<void> {
+  async advance(ms: number): Promise<void> {
     for (let end = this.now + ms; this.now < end; this.now += 1_000) {
       this.supervisor.tick()
       await new Promise(resolve => setImmediate(resolve))
@@ -92,10 +96,10 @@ describe('Supervisor', () => {
   it('keeps dialling a bootstrap address until the peer is online, then links to it', async () => {
     await using network = new FakeNetwork({ bootstrap: ['/dns4/seed/tcp/1/p2p/seed'] })
     await network.start()
-    await network.pass(10 * 60_000)
+    await network.advance(10 * 60_000)
     assert.ok(network.dialled.length > 30 && network.dialled.length < 160, `${network.dialled.length} tries`)
     network.alive.add('seed')
-    await network.pass(20_000)
+    await network.advance(20_000)
     assert.ok(network.linked.has('seed'))
   })
 
@@ -103,7 +107,7 @@ describe('Supervisor', () => {
     await using network = new FakeNetwork({ bootstrap: ['/dns4/seed/tcp/1/p2p/seed'] })
     network.remembered = ['old']
     await network.start()
-    await network.pass(60_000)
+    await network.advance(60_000)
     assert.deepEqual(network.warnings, [
       'cannot connect to /dns4/seed/tcp/1/p2p/seed yet, retrying: nobody there'
     ])
@@ -113,14 +117,14 @@ describe('Supervisor', () => {
     await using network = new FakeNetwork()
     network.alive.add('ann')
     await network.start()
-    await network.supervisor.found('ann', [], 'lan')
-    await network.pass(3_000)
+    await network.supervisor.onDiscovered('ann', [], 'lan')
+    await network.advance(3_000)
     network.supervisor.onNeighbour('ann')
     network.alive.delete('ann')
     network.lose('ann')
-    await network.pass(24 * 60 * 60_000)
+    await network.advance(24 * 60 * 60_000)
     network.alive.add('ann')
-    await network.pass(60_000)
+    await network.advance(60_000)
     assert.ok(network.linked.has('ann'))
   })
 
@@ -133,9 +137,9 @@ describe('Supervisor', () => {
       await network.start()
       for (let i = 0; i < 30; i++) {
         network.alive.add(`p${i}`)
-        await network.supervisor.found(`p${i}`, [], source)
+        await network.supervisor.onDiscovered(`p${i}`, [], source)
       }
-      await network.pass(60_000)
+      await network.advance(60_000)
       assert.equal(network.linked.size, most, source)
     }
   })
@@ -144,8 +148,9 @@ describe('Supervisor', () => {
     await using network = new FakeNetwork()
     network.alive.add('ann')
     await network.start()
-    for (const peer of ['ann', 'made up']) await network.supervisor.found(peer, [`/p2p/${peer}`], 'lan')
-    await network.pass(5 * 60_000)
+    for (const peer of ['ann', 'made up'])
+      await network.supervisor.onDiscovered(peer, [`/p2p/${peer}`], 'lan')
+    await network.advance(5 * 60_000)
     assert.deepEqual(network.forgotten, ['made up'])
     assert.equal(network.dialled.filter(peer => peer === 'made up').length, 8)
   })
@@ -155,8 +160,8 @@ describe('Supervisor', () => {
     network.alive.add('seed').add('ann').add('old')
     network.remembered = ['old']
     await network.start()
-    await network.supervisor.found('ann', [], 'lan')
-    await network.pass(60_000)
+    await network.supervisor.onDiscovered('ann', [], 'lan')
+    await network.advance(60_000)
     assert.deepEqual([...network.linked], ['seed'])
     assert.deepEqual(network.dialled, ['seed'])
   })
@@ -164,23 +169,23 @@ describe('Supervisor', () => {
   it('dials the addresses included in a refusal', async () => {
     await using network = new FakeNetwork({ bootstrap: ['/dns4/seed/tcp/1/p2p/seed'] })
     network.alive.add('seed').add('ann')
-    network.answer = peer =>
+    network.linkOutcome = peer =>
       peer === 'seed' ? { refused: 'full', addresses: ['/ip4/1.2.3.4/tcp/1/p2p/ann'] } : 'neighbour'
     await network.start()
-    await network.pass(5_000)
+    await network.advance(5_000)
     assert.deepEqual([...network.linked], ['ann'])
   })
 
   it('warns while every peer is full, and retries after retryAfterS', async () => {
     await using network = new FakeNetwork({ bootstrap: ['/dns4/seed/tcp/1/p2p/seed'] })
     network.alive.add('seed')
-    network.answer = () => ({ refused: 'full', addresses: [], retryAfterS: 10 })
+    network.linkOutcome = () => ({ refused: 'full', addresses: [], retryAfterS: 10 })
     await network.start()
-    await network.pass(5_000)
-    network.answer = () => 'neighbour'
-    await network.pass(2_000)
+    await network.advance(5_000)
+    network.linkOutcome = () => 'neighbour'
+    await network.advance(2_000)
     assert.partialDeepStrictEqual(network.supervisor.warnings(), [{ reason: 'peers-full' }])
-    await network.pass(6_000)
+    await network.advance(6_000)
     assert.deepEqual([[...network.linked], network.supervisor.warnings()], [['seed'], []])
   })
 
@@ -188,11 +193,11 @@ describe('Supervisor', () => {
     await using network = new FakeNetwork({ bootstrap: ['/dns4/seed/tcp/1/p2p/seed'] })
     network.alive.add('seed').add('ann')
     const addresses = ['/ip4/127.0.0.1/tcp/1/p2p/ann']
-    network.answer = () => ({ refused: 'full', addresses })
-    network.isBelieved = from => from !== 'seed'
+    network.linkOutcome = () => ({ refused: 'full', addresses })
+    network.isTrusted = from => from !== 'seed'
     await network.start()
-    await network.pass(5_000)
-    assert.deepEqual(network.told, [{ from: 'seed', addresses }])
+    await network.advance(5_000)
+    assert.deepEqual(network.learned, [{ from: 'seed', addresses }])
     assert.deepEqual(network.dialled, ['seed'])
   })
 
@@ -200,9 +205,9 @@ describe('Supervisor', () => {
     await using network = new FakeNetwork({ bootstrap: ['/dns4/seed/tcp/1/p2p/seed'] })
     network.alive.add('seed')
     await network.start()
-    await network.pass(3_000)
+    await network.advance(3_000)
     await network.supervisor.disconnect('seed')
-    await network.pass(10 * 60_000)
+    await network.advance(10 * 60_000)
     assert.deepEqual([...network.linked], [])
     await network.supervisor.connect('/dns4/seed/tcp/1/p2p/seed', new AbortController().signal)
     assert.ok(network.linked.has('seed'))
@@ -211,10 +216,10 @@ describe('Supervisor', () => {
   it('waits for an inbound peer to open the link, then opens the link itself if it has no neighbours', async () => {
     await using network = new FakeNetwork()
     await network.start()
-    network.meet('ann', 'inbound')
-    await network.pass(2_000)
+    network.addContact('ann', 'inbound')
+    await network.advance(2_000)
     assert.deepEqual([...network.linked], [])
-    await network.pass(3_000)
+    await network.advance(3_000)
     assert.deepEqual([...network.linked], ['ann'])
   })
 
@@ -228,17 +233,17 @@ describe('Supervisor', () => {
       speaks: false,
       path: 'direct'
     })
-    await network.pass(5_000)
+    await network.advance(5_000)
     assert.deepEqual([...network.linked], [])
-    await network.pass(5_000)
+    await network.advance(5_000)
     assert.deepEqual([...network.linked], ['ann'])
   })
 
   it('links over a relay only while it has no other neighbour', async () => {
     await using network = new FakeNetwork()
     await network.start()
-    for (const peer of ['ana', 'ben']) network.meet(peer, 'outbound', 'relayed')
-    await network.pass(20_000)
+    for (const peer of ['ana', 'ben']) network.addContact(peer, 'outbound', 'relayed')
+    await network.advance(20_000)
     assert.deepEqual([...network.linked], ['ana'])
   })
 })

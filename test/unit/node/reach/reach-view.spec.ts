@@ -123,7 +123,12 @@ describe("doctor's connectivity diagnosis for", () => {
       /firewalls/
     ],
     ['a public node without inbound connections', { hasAddress: true }, /none yet: .*firewalls/, /UPnP/],
-    ['a node that listens only on loopback', { isLoopbackOnly: true }, /listens only on loopback/, /UPnP|this LAN only/]
+    [
+      'a node that listens only on loopback',
+      { isLoopbackOnly: true },
+      /listens only on loopback/,
+      /UPnP|this LAN only/
+    ]
   ]
   for (const [what, given, expected, absent] of cases) {
     it(what, () => {
@@ -174,18 +179,18 @@ describe('the operator of a relay', () => {
 
   it('is warned about networks that have exhausted their quota, until it refills', () => {
     const quota = new RelayQuota(1024 * MIB, 0)
-    assert.deepEqual(quotaWarnings(quota.use(0)), [])
+    assert.deepEqual(quotaWarnings(quota.usage(0)), [])
     quota.spend(['5.6.7.8', '5.6.7.9'], 64 * MIB, 0)
     quota.spend(['9.9.9.9'], MIB, 0)
-    assert.match(quotaWarnings(quota.use(NOW)).join(), /^2 networks .* 64 MiB per network.*--relay SIZE/)
-    assert.deepEqual(quotaWarnings(quota.use(12 * NOW)), [])
+    assert.match(quotaWarnings(quota.usage(NOW)).join(), /^2 networks .* 64 MiB per network.*--relay SIZE/)
+    assert.deepEqual(quotaWarnings(quota.usage(12 * NOW)), [])
   })
 
   it('is warned when the total quota is exhausted', () => {
     const quota = new RelayQuota(10 * MIB, 0)
     quota.spend(['5.6.7.8'], 10 * MIB, 0)
     assert.match(
-      quotaWarnings(quota.use(NOW)).join(),
+      quotaWarnings(quota.usage(NOW)).join(),
       /its daily quota of 10 MiB.*stop the node and start it with a larger --relay SIZE/
     )
   })

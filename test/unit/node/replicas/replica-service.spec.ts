@@ -3,33 +3,35 @@ import { completeClock } from '../../../../src/node/timing/system-clock.ts'
 import { eventually } from '../../../../src/testnet/eventually.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
 import { perTest } from '../../../support/per-test.ts'
-import { Village, type Villager } from './village.ts'
+import { type ClusterNode, ReplicaCluster } from './replica-cluster.ts'
 
 const WITHIN = { within: 30_000 }
 
 describe('nodes that store replicas for each other', () => {
   const test = perTest()
 
-  async function clusterOf(count: number): Promise<[Village, ...Villager[]]> {
-    const cluster = test.use(new Village())
-    const all: Villager[] = []
+  async function clusterOf(count: number): Promise<[ReplicaCluster, ...ClusterNode[]]> {
+    const cluster = test.use(new ReplicaCluster())
+    const all: ClusterNode[] = []
     for (let i = 0; i < count; i++) all.push(await cluster.add())
     return [cluster, ...all]
   }
 
   it('stay within the pledge when 20 offers arrive concurrently', async () => {
     const [cluster, ann, bob] = await clusterOf(2)
-    const files = await Promise.all(Array.from({ length: 20 }, () => cluster.order(ann as Villager, 1, 90)))
+    const files = await Promise.all(
+      Array.from({ length: 20 }, () => cluster.order(ann as ClusterNode, 1, 90))
+    )
     const isFull = async (): Promise<boolean> =>
       files.filter(file => cluster.holdersOf(file).length > 0).length === 11
     await eventually(isFull, { ...WITHIN, what: '11 of 20 files of 90 bytes in 1,000' })
-    assert.equal((await (bob as Villager).replicas.list()).pledge?.used, 990)
+    assert.equal((await (bob as ClusterNode).replicas.list()).pledge?.used, 990)
   })
 
   for (const port of ['isBlocked', 'isRemoved'] as const) {
     it(`immediately stop counting a replica, and replace it, when its holder ${port}`, async () => {
       const excluded = new Set<string>()
-      const cluster = test.use(new Village())
+      const cluster = test.use(new ReplicaCluster())
       const options = { pollMs: 10, repairAfterMs: 3_600_000 }
       const ann = await cluster.add({ [port]: (peer: string) => excluded.has(peer), options })
       const bob = await cluster.add()
@@ -45,19 +47,23 @@ describe('nodes that store replicas for each other', () => {
 
     it(`ignore forwarded orders and drops, and cancel unfinished replicas, when their author ${port}`, async () => {
       const excluded = new Set<string>()
-      const cluster = test.use(new Village())
+      const cluster = test.use(new ReplicaCluster())
       const ann = await cluster.add()
       const bob = await cluster.add({ [port]: (peer: string) => excluded.has(peer), options: { pollMs: 10 } })
       const kept = await cluster.order(ann, 1)
       await eventually(async () => bob.has.has(kept.order.cid), WITHIN)
       bob.stuck = true
       const { envelope } = await cluster.order(ann, 1)
-      await eventually(async () => bob.replicas.files.copies().length === 2, WITHIN)
+      await eventually(async () => bob.replicas.files.held().length === 2, WITHIN)
       excluded.add(ann.peer)
       bob.replicas.onAccessChanged()
       await ann.replicas.drop(kept.order.cid)
-      await eventually(async () => bob.replicas.files.copies().length < 2, WITHIN)
-      const response = await bob.replicas.answer('forwarder', { type: 'offer', order: envelope, holders: [] })
+      await eventually(async () => bob.replicas.files.held().length < 2, WITHIN)
+      const response = await bob.replicas.respond('forwarder', {
+        type: 'offer',
+        order: envelope,
+        holders: []
+      })
       assert.deepEqual([response, [...bob.has]], [{ type: 'refused', reason: 'unwilling' }, [kept.order.cid]])
     })
   }
@@ -65,8 +71,8 @@ describe('nodes that store replicas for each other', () => {
   it('replace each lost holder after an hour, over a simulated day with the default intervals @slow', async () => {
     const clock = new ManualClock()
     const passMinutes = (minutes: number): Promise<void> => clock.advanceInSteps(minutes * 60_000, 20_000)
-    const cluster = test.use(new Village())
-    const join = (): Promise<Villager> => cluster.add({ clock, options: {} })
+    const cluster = test.use(new ReplicaCluster())
+    const join = (): Promise<ClusterNode> => cluster.add({ clock, options: {} })
     const [ann] = [await join(), await join(), await join()]
     const file = await cluster.order(ann, 2)
     await passMinutes(10)
@@ -84,7 +90,7 @@ describe('nodes that store replicas for each other', () => {
 
   it('create exactly one new replica when the author and a holder go offline', async () => {
     const [cluster, ann, ...others] = await clusterOf(5)
-    const file = await cluster.order(ann as Villager, 2)
+    const file = await cluster.order(ann as ClusterNode, 2)
     await eventually(async () => cluster.holdersOf(file).length === 2, { ...WITHIN, what: 'two copies' })
     await eventually(async () => file.holders.every(({ hasAll }) => hasAll), {
       ...WITHIN,
@@ -101,18 +107,18 @@ describe('nodes that store replicas for each other', () => {
 
   it('resume an accepted replica after a crash', async () => {
     const [cluster, ann, bob] = await clusterOf(2)
-    ;(bob as Villager).stuck = true
-    const file = await cluster.order(ann as Villager, 1)
+    ;(bob as ClusterNode).stuck = true
+    const file = await cluster.order(ann as ClusterNode, 1)
     const isPromised = async (): Promise<boolean> => bob?.saved.length === 1 && file.holders.length === 1
     await eventually(isPromised, { ...WITHIN, what: 'a promise' })
-    const { saved, peer } = bob as Villager
+    const { saved, peer } = bob as ClusterNode
     await bob?.stop()
     const again = await cluster.add({}, saved, peer)
     await eventually(async () => again.has.has(file.order.cid), { ...WITHIN, what: 'the copy' })
   })
 
   it('free unused reservations, and reject offers when the disk is full', async () => {
-    const cluster = test.use(new Village())
+    const cluster = test.use(new ReplicaCluster())
     const ann = await cluster.add({ pledge: undefined })
     const options = { pollMs: 10, repairAfterMs: 100, checkMs: 50, reserveMs: 100 }
     const bob = await cluster.add({ options })
@@ -129,7 +135,7 @@ describe('nodes that store replicas for each other', () => {
   })
 
   it('tolerate a clock skew of one day', async () => {
-    const cluster = test.use(new Village())
+    const cluster = test.use(new ReplicaCluster())
     const ann = await cluster.add()
     const early = completeClock({ now: () => Date.now() - 86_400_000 })
     const late = completeClock({ now: () => Date.now() + 86_400_000 })
@@ -143,9 +149,9 @@ describe('nodes that store replicas for each other', () => {
 
   it('replace a replica that its holder dropped, and delete all replicas that the author drops', async () => {
     const [cluster, ann, bob, cay] = await clusterOf(3)
-    const file = await cluster.order(ann as Villager, 2)
+    const file = await cluster.order(ann as ClusterNode, 2)
     await eventually(async () => cluster.holdersOf(file).length === 2, { ...WITHIN, what: 'two copies' })
-    await bob?.replicas.drop((ann as Villager).peer)
+    await bob?.replicas.drop((ann as ClusterNode).peer)
     await eventually(async () => file.holders.length === 1, { ...WITHIN, what: 'the author knows' })
     const dan = await cluster.add()
     await eventually(async () => dan.has.has(file.order.cid), { ...WITHIN, what: 'another copy' })
@@ -156,7 +162,7 @@ describe('nodes that store replicas for each other', () => {
 
   it('warn that a file is lost when the author no longer has it and its only holder is offline', async () => {
     const [cluster, ann, bob] = await clusterOf(2)
-    const file = await cluster.order(ann as Villager, 1)
+    const file = await cluster.order(ann as ClusterNode, 1)
     await eventually(async () => file.holders[0]?.hasAll === true, { ...WITHIN, what: 'a copy' })
     await bob?.stop()
     await eventually(async () => (file.holders[0]?.awayMs ?? 0) > 0, { ...WITHIN, what: 'it is missed' })
@@ -168,7 +174,7 @@ describe('nodes that store replicas for each other', () => {
   })
 
   it('replace a holder that never completes its replica', async () => {
-    const cluster = test.use(new Village())
+    const cluster = test.use(new ReplicaCluster())
     const ann = await cluster.add({ options: { pollMs: 10, reserveMs: 30 } })
     const liar = await cluster.add()
     liar.lie = request =>
@@ -182,27 +188,27 @@ describe('nodes that store replicas for each other', () => {
   })
 
   it('accept no more offers than fit in their free disk space', async () => {
-    const cluster = test.use(new Village())
+    const cluster = test.use(new ReplicaCluster())
     const [ann, bob] = [await cluster.add(), await cluster.add()]
     Object.assign(bob, { stuck: true, freeBytes: 250 })
     for (let i = 0; i < 5; i++) {
       const { envelope } = await cluster.order(ann, 1, 100)
-      await bob.replicas.answer(ann.peer, { type: 'offer', order: envelope, holders: [] })
+      await bob.replicas.respond(ann.peer, { type: 'offer', order: envelope, holders: [] })
     }
     assert.equal((await bob.replicas.list()).pledge?.used, 200)
   })
 
   it("repair a non-LAN author's file on nodes that allow that author, but not on LAN-only nodes", async () => {
-    const cluster = test.use(new Village())
+    const cluster = test.use(new ReplicaCluster())
     const ann = await cluster.add({ pledge: undefined })
-    cluster.strangers.add(ann.peer)
+    cluster.outsideLan.add(ann.peer)
     const open = await cluster.add({ pledge: { size: 1_000, forAll: true, peers: [] } })
     const file = await cluster.order(ann, 3)
     await eventually(() => open.has.size === 1, { ...WITHIN, what: 'a copy' })
     await ann.stop()
     const neighbour = await cluster.add()
     const friend = await cluster.add({ pledge: { size: 1_000, forAll: false, peers: [ann.peer] } })
-    cluster.strangers.add(friend.peer)
+    cluster.outsideLan.add(friend.peer)
     await eventually(() => friend.has.has(file.order.cid), { ...WITHIN, what: 'a copy at the friend' })
     assert.equal(neighbour.has.size, 0)
   })

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
 import { setTimeout as wait } from 'node:timers/promises'
 import { eventually } from '../../../../src/testnet/eventually.ts'
-import { Village } from './village.ts'
+import { ReplicaCluster } from './replica-cluster.ts'
 
 describe('holders that take several poll intervals to save an offer', () => {
   it('still fetch the file from the author only once @slow', async () => {
-    await using cluster = new Village()
+    await using cluster = new ReplicaCluster()
     const store = { load: async () => [], update: () => wait(300), compact: async () => undefined }
     const author = await cluster.add()
     const holders = [await cluster.add({ store }), await cluster.add({ store })]

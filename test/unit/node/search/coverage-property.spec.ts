@@ -101,8 +101,8 @@ class Trial implements AsyncDisposable {
         () => net.kill(number),
         () => net.unlink(a, b),
         () => Object.assign(node, { isFrozen: true }),
-        () => node.budget.spent('somebody', 1_500, net.now),
-        () => this.#busy.add(node.budget) && node.budget.spent('somebody', 1_000_000, net.now),
+        () => node.budget.recordUsage('somebody', 1_500, net.now),
+        () => this.#busy.add(node.budget) && node.budget.recordUsage('somebody', 1_000_000, net.now),
         () => net.gossip(provider => this.#cached.has(provider) && provider !== number)
       ])
       if (isSudden) net.after(this.#below(this.#pick([20, 200, 2_000])), fail)

@@ -91,7 +91,7 @@ describe('Searches: the first page', () => {
     net.gossip()
     net.node(1).isFrozen = true
     assert.equal((await net.search(LOVE_SONG)).done.elapsedMs, COLLECT_MS)
-    await net.pass(COLLECT_MS)
+    await net.advance(COLLECT_MS)
     const { done } = await net.search(LOVE_SONG)
     assert.deepEqual([done.elapsedMs, done.gaps.map(({ reason }) => reason)], [0, ['more', 'unreachable']])
   })

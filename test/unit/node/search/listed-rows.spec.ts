@@ -31,12 +31,12 @@ describe('ListedRows', () => {
 
   it('does not fall back to an earlier continuation token after an incomplete or interrupted search', () => {
     const listed = new ListedRows({ load: async () => [], save: async () => {} }, assert.ifError)
-    listed.begin('one').noteSearch({ next: 'token' })
-    listed.begin('one', 'token').noteSearch()
+    listed.begin('one').recordSearch({ next: 'token' })
+    listed.begin('one', 'token').recordSearch()
     assert.equal(listed.nextOf('one'), 'token')
-    listed.begin('one').noteSearch({ truncated: true })
+    listed.begin('one').recordSearch({ truncated: true })
     assert.throws(() => listed.nextOf('one'), /was incomplete/)
-    listed.begin('one').noteSearch()
+    listed.begin('one').recordSearch()
     assert.throws(() => listed.nextOf('one'), /was interrupted/)
   })
 

@@ -38,7 +38,7 @@ function search(text: string, libraries: Record<string, string[]>, own: string[]
     query,
     ownPath: cid => own.find(path => nameIn(path) === cid),
     isConnected: () => false,
-    isWhole: false,
+    numbersAllMatches: false,
     earlier: earlier ?? { last: 0, folders: new Map() }
   })
   const lines = rows.map(({ row, kind, holders, path, have }) =>

@@ -164,15 +164,15 @@ describe('Searches: gaps', () => {
   it('reports a failed store read as a gap instead of an empty result', async () => {
     await using net = netOf([1, 1, 1, 1])
     net.gossip(node => node === 3)
-    for (const { store } of net.nodes.slice(0, 3)) store.search = () => ({ offers: [], isFailed: true })
+    for (const { store } of net.nodes.slice(0, 3)) store.search = () => ({ matches: [], isFailed: true })
     assert.deepEqual(outcomeOf(await net.search(SONG)), [1, 'busy n1 n2', 'unlisted n0'])
   })
 
   for (const [way, options] of Object.entries({ dials: {}, floods: NO_DIAL })) {
     it(`retries a busy provider by ${way}, and reports providers that stay busy`, async () => {
       await using net = netOf([0, 0, 1, 1, 1], options)
-      net.node(2).budget.spent('somebody', 1_500, net.now)
-      for (const node of [3, 4]) net.node(node).budget.spent('somebody', 1_000_000, net.now)
+      net.node(2).budget.recordUsage('somebody', 1_500, net.now)
+      for (const node of [3, 4]) net.node(node).budget.recordUsage('somebody', 1_000_000, net.now)
       let page = await net.search(SONG)
       assert.deepEqual(outcomeOf(page), [1, 'busy n3 n4'])
       for (let i = 0; i < 2; i++) page = await net.search({ after: page.done.next })
@@ -184,7 +184,7 @@ describe('Searches: gaps', () => {
     await using net = behindHub(9, NO_DIAL)
     for (const node of net.nodes.slice(2, 10)) {
       node.share(entries(100, 'song'))
-      node.budget.spent('somebody', 1_000_000, net.now)
+      node.budget.recordUsage('somebody', 1_000_000, net.now)
     }
     net.node(10).share(entries(60, 'song'))
     net.gossip()
@@ -227,8 +227,8 @@ describe('Searches: gaps', () => {
     it(`retries an absent provider by ${how}`, async () => {
       await using net = netOf([1, 0, 1], options)
       const retry = async (afterMs: number): Promise<void> => {
-        await net.pass(afterMs)
-        await net.until(net.node(0).searches.finds.retryAbsent(net.now, new AbortController().signal))
+        await net.advance(afterMs)
+        await net.runUntil(net.node(0).searches.finds.retryAbsent(net.now, new AbortController().signal))
       }
       net.kill(2)
       await net.search(SONG)
@@ -245,7 +245,7 @@ describe('Searches: gaps', () => {
 
   it('returns the hits of a legacy provider with an `old-version` gap, and reads its full list for `from`', async () => {
     await using net = netOf([0, 2])
-    net.node(1).isReleased = true
+    net.node(1).isLegacy = true
     net.gossip()
     assert.deepEqual(outcomeOf(await net.search(SONG)), [2, 'old-version n1'])
     assert.deepEqual(outcomeOf(await net.search({ ...SONG, from: net.node(1).id })), [2])
@@ -257,7 +257,7 @@ describe('Searches: gaps', () => {
   ] as const) {
     it(`covers a provider behind a legacy relay only by a dial: ${JSON.stringify(options)}`, async () => {
       await using net = netOf([0, 0, 2], options)
-      net.node(1).isReleased = true
+      net.node(1).isLegacy = true
       assert.deepEqual(outcomeOf(await net.search(SONG)), [2, ...gaps])
     })
   }
@@ -353,9 +353,9 @@ describe('Searches: pages', () => {
     const request = { after: (await net.search(SONG)).done.next }
     const second = await net.search(request)
     assert.deepEqual([second.hits[0]?.row, second.hits.length], [51, 50])
-    await net.pass(10 * 60_000 - 1)
+    await net.advance(10 * 60_000 - 1)
     assert.deepEqual((await net.search(request)).hits, second.hits)
-    await net.pass(1)
+    await net.advance(1)
     await assert.rejects(net.search(request), isExpired)
     await assert.rejects(net.search({ after: 'unknown' }), isExpired)
   })
@@ -413,7 +413,7 @@ describe('Searches: limits', () => {
     net.node(2).isDialable = false
     const dials: number[] = []
     for (const pauseMs of [0, 50_000, 10_000]) {
-      await net.pass(pauseMs)
+      await net.advance(pauseMs)
       net.clear()
       assert.deepEqual(outcomeOf(await net.search({ ...SONG, limit: 100 })), [60])
       dials.push(queriedNodes(net).length)
@@ -427,7 +427,7 @@ describe('Searches: limits', () => {
     assert.deepEqual(outcomeOf(await search()), [1])
     assert.deepEqual(outcomeOf(await search()), [0, 'busy n2'])
     assert.equal(net.floods.filter(({ ttl }) => ttl > 1).length, 1)
-    await net.pass(5_000)
+    await net.advance(5_000)
     assert.deepEqual(outcomeOf(await search()), [1])
   })
 
@@ -441,7 +441,7 @@ describe('Searches: limits', () => {
     assert.equal(countAccepted(), 64)
     assert.deepEqual(find(net, 'ann', 1), { type: 'busy', retryMs: 50 })
     assert.equal(find(net, 'bob', 1)?.type, 'found')
-    await net.pass(1_000)
+    await net.advance(1_000)
     assert.equal(countAccepted(), 20)
   })
 
@@ -451,7 +451,7 @@ describe('Searches: limits', () => {
     const { finds } = net.node(0).searches
     const request = (): Promise<FindResponse> =>
       finds.findInBackground(net.node(1).id, { ...SONG, limit: 1_000 }, new AbortController().signal)
-    const responses = await net.until(Promise.all(Array.from({ length: 15 }, request)))
+    const responses = await net.runUntil(Promise.all(Array.from({ length: 15 }, request)))
     const found = responses.filter(response => response.kind === 'found')
     assert.ok(found.every(({ bytes, cursor }) => bytes <= 256 * 1024 && cursor !== undefined))
     const mebibytes = found.reduce((sum, { bytes }) => sum + bytes, 0) / 2 ** 20
@@ -470,9 +470,9 @@ describe('Searches in a large network', () => {
   const index = {
     isNeeded: true,
     canLookUp: () => false,
-    known: () => [],
+    localHits: () => [],
     lookUp: () => assert.fail('the index was asked'),
-    ask: () => assert.fail('a server was asked')
+    request: () => assert.fail('a server was asked')
   }
 
   /** The heads of 40 providers claim 5,002 to 5,041 files. */

@@ -11,9 +11,9 @@ import { VirtualSearches } from './virtual-searches.ts'
 const NO_SERVERS: NonNullable<SearchesOptions['index']> = {
   isNeeded: true,
   canLookUp: () => false,
-  known: () => [],
+  localHits: () => [],
   lookUp: () => assert.fail('the index was asked'),
-  ask: () => assert.fail('a server was asked')
+  request: () => assert.fail('a server was asked')
 }
 
 const filesOf = (...files: number[]) => files.map(file => hitOf(file).entry)
@@ -136,7 +136,7 @@ describe('Searches', () => {
     const [query] = (await net.search({ text: 'file' })).hits
     assert.equal(query?.name, 'file 7 0.txt')
     net.node(1).store.dropProvider(peerId(1))
-    net.node(1).store.search = () => ({ offers: [{ provider: peerId(1), entry: hitOf(8).entry }] })
+    net.node(1).store.search = () => ({ matches: [{ provider: peerId(1), entry: hitOf(8).entry }] })
     assert.deepEqual((await net.search({ text: 'elephant', ttl: 1 })).hits, [])
     assert.equal(net.node(0).searches.stats()['hit-not-matching'], 1)
   })
@@ -181,7 +181,7 @@ describe('Searches', () => {
       .searches.search({ text: 'file', strategy: 'flood' }, { signal: new AbortController().signal })
     for await (const event of search) if (event.type === 'hit') break
     assert.equal(net.sent.at(-1)?.message.type, 'cancel')
-    await net.pass(5_000)
+    await net.advance(5_000)
     assert.equal(net.isTicking, false)
   })
 
@@ -220,8 +220,8 @@ describe('Searches', () => {
           done.push(always ? 'can, always' : 'can')
           return true
         },
-        known: () => held,
-        ask: () => Promise.reject(new Error('nobody answers')),
+        localHits: () => held,
+        request: () => Promise.reject(new Error('nobody answers')),
         lookUp: (_query, handlers, signal) => {
           signal.addEventListener('abort', () => done.push('ended'))
           let hasBegun = false
@@ -318,9 +318,9 @@ describe('Searches', () => {
     const failing = {
       isNeeded: true,
       canLookUp: ({ text }: { text: string }) => text === 'bad',
-      known: () => [],
+      localHits: () => [],
       lookUp: () => ({ tick: throwing }) as unknown as IndexRun,
-      ask: throwing
+      request: throwing
     }
     let isBroken = false
     function throwing(): never {
@@ -335,7 +335,7 @@ describe('Searches', () => {
     assert.equal((await good).hits.length, 1)
     assert.match(String(errors[0]), /the disk is gone/)
     isBroken = false
-    assert.equal((await net.until(bad)).hits.length, 0)
+    assert.equal((await net.runUntil(bad)).hits.length, 0)
   })
 
   it('does not respond to a neighbour that has exhausted its CPU budget elsewhere, e.g. on index requests', async () => {
@@ -343,7 +343,7 @@ describe('Searches', () => {
     net.node(1).share(filesOf(7))
     const searchOnce = () => net.search({ text: 'file 7', ttl: 1 })
     assert.equal((await searchOnce()).hits.length, 1)
-    for (let i = 0; i < 20; i++) net.node(1).budget.spent(peerId(0), 40, net.now)
+    for (let i = 0; i < 20; i++) net.node(1).budget.recordUsage(peerId(0), 40, net.now)
     assert.equal((await searchOnce()).hits.length, 0)
   })
 

@@ -90,7 +90,7 @@ export class VirtualNode {
   isFrozen = false
   isDialable = true
   /** Whether the node acts as version 0.3: it strips unknown query fields and has no library protocol. */
-  isReleased = false
+  isLegacy = false
   /** Modifies or drops each message that this node sends to a neighbour. */
   tamper: (message: SearchMessage) => SearchMessage | undefined = message => message
   server: LibraryServer | undefined
@@ -183,7 +183,7 @@ export class VirtualSearches implements AsyncDisposable {
   gossip(isCached: (provider: number) => boolean = () => false, at = 0): void {
     const { heads, store } = this.node(at)
     for (const [number, { hops, via }] of this.routesFrom(at)) {
-      const { id, own, entries, isReleased } = this.node(number)
+      const { id, own, entries, isLegacy } = this.node(number)
       if (number === at || (own.files === 0 && own.listing === 'whole')) continue
       const cacheStamp = isCached(number) ? ++this.#stamps : undefined
       store.dropProvider(id)
@@ -193,7 +193,7 @@ export class VirtualSearches implements AsyncDisposable {
         peer: id,
         nickname: `n${number}`,
         seq: (heads.get(number)?.seq ?? 0) + 1,
-        isReleased,
+        isLegacy,
         hops: Math.min(hops, MAX_HEAD_HOPS),
         via: this.node(via).id,
         cacheStamp
@@ -205,12 +205,12 @@ export class VirtualSearches implements AsyncDisposable {
     this.#heap.push(this.now + ms, task)
   }
 
-  async pass(ms: number): Promise<void> {
-    await this.until(new Promise<void>(resolve => this.after(ms, resolve)))
+  async advance(ms: number): Promise<void> {
+    await this.runUntil(new Promise<void>(resolve => this.after(ms, resolve)))
   }
 
   /** Advances virtual time until `promise` settles. */
-  async until<Result>(promise: Promise<Result>): Promise<Result> {
+  async runUntil<Result>(promise: Promise<Result>): Promise<Result> {
     const deadline = this.now + LONGEST_SEARCH_MS
     let isSettled = false
     const onSettled = (): void => {
@@ -231,7 +231,7 @@ export class VirtualSearches implements AsyncDisposable {
 
   /** Runs a search from node 0 to completion. */
   search(request: SearchQuery, options: Partial<InternalSearchOptions> = {}): Promise<Searched> {
-    return this.until(this.begin(request, options))
+    return this.runUntil(this.begin(request, options))
   }
 
   /** Starts a search like `search`, but leaves advancing the time to the caller. */
@@ -283,7 +283,7 @@ export class VirtualSearches implements AsyncDisposable {
         sign: payload => signatureOf(node.id, payload),
         verify: (provider, payload, signature) => signatureOf(provider, payload).equals(signature)
       },
-      answerBudget: node.budget,
+      responseBudget: node.budget,
       clock: tickingClock(
         () => this.now,
         (ms, task, options) =>
@@ -299,13 +299,13 @@ export class VirtualSearches implements AsyncDisposable {
 
   #linksOf(number: number): SearchLinks {
     const node = this.node(number)
-    const factsOf = (other: number) => ({
+    const infoOf = (other: number) => ({
       rttMs: 2 * this.#latencyMs(number, other),
-      hasLibrary: !this.node(other).isReleased
+      hasLibrary: !this.node(other).isLegacy
     })
     return {
-      neighbours: () => [...node.neighbours].map(other => ({ peer: this.node(other).id, ...factsOf(other) })),
-      factsOf: peer => factsOf(this.#numberOf(peer)),
+      neighbours: () => [...node.neighbours].map(other => ({ peer: this.node(other).id, ...infoOf(other) })),
+      infoOf: peer => infoOf(this.#numberOf(peer)),
       send: (peer, message) => this.#send(number, this.#numberOf(peer), message),
       strike: (peer, reason) => this.#errors.push(`${number} strikes ${this.#numberOf(peer)}: ${reason}`),
       onMessage: onMessage => Object.assign(node, { onMessage }),
@@ -320,7 +320,7 @@ export class VirtualSearches implements AsyncDisposable {
     const message = sender.isFrozen ? undefined : sender.tamper(given)
     if (message === undefined) return true
     this.sent.push({ from, to, message })
-    const isStripped = receiver.isReleased && message.type === 'query'
+    const isStripped = receiver.isLegacy && message.type === 'query'
     const bytes = encodeSearchMessage(
       isStripped ? { ...message, waitMs: undefined, receipts: undefined } : message
     )
@@ -363,7 +363,7 @@ export class VirtualSearches implements AsyncDisposable {
         if (!isConnected(to) || response === undefined) return { kind: 'unreachable' }
         const bytes = encodeLibraryMessage(response)
         const decoded = decodeLibraryMessage(bytes)
-        if (decoded.type === 'found' && !provider.isReleased)
+        if (decoded.type === 'found' && !provider.isLegacy)
           return { kind: 'found', bytes: bytes.length, ...decoded }
         return decoded.type === 'busy' ? { kind: 'busy', retryMs: decoded.retryMs } : { kind: 'old-version' }
       }

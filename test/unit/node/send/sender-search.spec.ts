@@ -18,7 +18,7 @@ function streamToImpostor(peer: string, onTag: () => void): SendStream {
     read: async () => responses.shift(),
     write: async message => {
       if (message.type === 'ask')
-        responses.push({ type: 'share', share: guard.onAsk('bob', message, 0) as Uint8Array })
+        responses.push({ type: 'share', share: guard.onRequest('bob', message, 0) as Uint8Array })
       if (message.type !== 'tag') return
       onTag()
       responses.push({ type: 'tag', tag: new Uint8Array(64) })

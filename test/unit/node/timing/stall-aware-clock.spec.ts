@@ -7,31 +7,31 @@ describe('StallAwareClock', () => {
 
   it('follows the underlying clock while timers fire on time or nearly so', () => {
     const stallAware = clock()
-    stallAware.expect(25)
+    stallAware.expectTick(25)
     for (const ms of [25, 60, 120]) {
       real += ms
-      stallAware.expect(25)
+      stallAware.expectTick(25)
     }
     assert.equal(stallAware.now(), real)
   })
 
   it('subtracts the time by which a timer fired late', () => {
     const stallAware = clock()
-    stallAware.expect(25)
+    stallAware.expectTick(25)
     real += 25 + 700
-    stallAware.expect(25)
+    stallAware.expectTick(25)
     assert.equal(stallAware.now(), real - 700)
     real += 25 + 300
-    stallAware.expect(25)
+    stallAware.expectTick(25)
     assert.equal(stallAware.now(), real - 1_000)
   })
 
   it('keeps running while no timer is expected', () => {
     const stallAware = clock()
-    stallAware.expect(25)
-    stallAware.rest()
+    stallAware.expectTick(25)
+    stallAware.stopExpecting()
     real += 5_000
-    stallAware.expect(25)
+    stallAware.expectTick(25)
     assert.equal(stallAware.now(), real)
   })
 })

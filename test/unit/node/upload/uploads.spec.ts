@@ -47,17 +47,17 @@ describe('Uploads', () => {
       [9_000, 'bob']
     ] as const) {
       now = at
-      uploads.sent(peer, file, 1)
+      uploads.onSent(peer, file, 1)
     }
     assert.deepEqual(began, ['ann', 'bob'])
   })
 
   it('lists active and queued uploads, and expires both', () => {
     const uploads = new Uploads({ clock, slots: 1 })
-    uploads.ask('ann', file)
-    uploads.sent('ann', file, 5)
-    uploads.ask('bob', file)
-    uploads.ask('cleo', { root: 'bafk', name: 'b.txt' })
+    uploads.requestSlot('ann', file)
+    uploads.onSent('ann', file, 5)
+    uploads.requestSlot('bob', file)
+    uploads.requestSlot('cleo', { root: 'bafk', name: 'b.txt' })
     const rows = uploads.list().map(({ peerId, name, bytes, state, position }) => ({
       peerId,
       name,
@@ -77,12 +77,12 @@ describe('Uploads', () => {
 
   it('keeps listing files that were sent completely or that the peer now shares', () => {
     const offered = new Set<string>()
-    const uploads = new Uploads({ clock, offers: (peer, root) => offered.has(`${peer} ${root}`) })
+    const uploads = new Uploads({ clock, isProvider: (peer, root) => offered.has(`${peer} ${root}`) })
     const states = () => uploads.list().map(({ peerId, state, sentAt }) => `${peerId} ${state} ${sentAt}`)
     const film = { ...file, size: 10 }
-    for (const peer of ['ann', 'bob', 'cleo']) uploads.sent(peer, film, 6)
+    for (const peer of ['ann', 'bob', 'cleo']) uploads.onSent(peer, film, 6)
     now = 1_000
-    uploads.sent('ann', film, 4)
+    uploads.onSent('ann', film, 4)
     offered.add('bob bafy')
     assert.deepEqual(states(), ['bob arrived 0', 'cleo sending 0', 'ann sent 1000'])
     // The upload stays `arrived` even if the peer deletes the file later.
@@ -93,12 +93,12 @@ describe('Uploads', () => {
 
   it('does not reassign the slot of a slow peer while a block is in flight', () => {
     const uploads = new Uploads({ clock, slots: 1 })
-    uploads.ask('ann', file)
-    uploads.work('ann', 'begins')
+    uploads.requestSlot('ann', file)
+    uploads.trackSending('ann', 'begins')
     for (; now < 30_000; now += 1_000) uploads.touch('ann')
-    assert.equal(uploads.ask('bob', file).kind, 'busy')
-    uploads.work('ann', 'ends')
+    assert.equal(uploads.requestSlot('bob', file).kind, 'busy')
+    uploads.trackSending('ann', 'ends')
     now += 11_000
-    assert.equal(uploads.ask('bob', file).kind, 'go')
+    assert.equal(uploads.requestSlot('bob', file).kind, 'go')
   })
 })

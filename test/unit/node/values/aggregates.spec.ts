@@ -37,11 +37,11 @@ class Row {
     this.links[b]?.join(this.links[a] as TestLinks)
   }
 
-  ask(node: number, request: Partial<AggregateRequest> = {}, signal = new AbortController().signal) {
+  query(node: number, request: Partial<AggregateRequest> = {}, signal = new AbortController().signal) {
     return (this.nodes[node] as Aggregates).aggregate({ op: 'sum', ...request }, { signal })
   }
 
-  turn(ms: number): void {
+  advance(ms: number): void {
     this.now += ms
     for (const task of [...this.#tasks]) task()
   }
@@ -60,7 +60,7 @@ class Row {
         sign: bytes => signature(peerId(i), bytes),
         verify: async (peer, bytes, given) => Buffer.from(given).equals(signature(peer, bytes))
       },
-      figure: name =>
+      summaryOf: name =>
         builtInSummary(name, () => ({ files: i, bytes: 10 * i })) ??
         summarize((this.held[i] as string[]).map(text => parseDecimal(text))),
       clock: tickingClock(
@@ -146,7 +146,7 @@ const refused = (code: string, message: RegExp) => (error: unknown) => {
 describe('aggregate queries', () => {
   it('return the answer in the API format', async () => {
     const chain = new Row(3)
-    const answer = await chain.ask(1, { op: 'mean', name: 'a', audit: true })
+    const answer = await chain.query(1, { op: 'mean', name: 'a', audit: true })
     assert.deepEqual(answer, {
       op: 'mean',
       name: 'a',
@@ -164,14 +164,14 @@ describe('aggregate queries', () => {
         .map(i => ({ peerId: peerId(i), values: 1, value: `${i + 1}` }))
         .sort((a, b) => (a.peerId < b.peerId ? -1 : 1))
     })
-    assert.equal('contributions' in (await chain.ask(1, { name: 'a' })), false)
+    assert.equal('contributions' in (await chain.query(1, { name: 'a' })), false)
     assert.ok(!chain.isTicking)
   })
 
   it('support the built-in names files, bytes and nodes', async () => {
     const chain = new Row(4)
     const query = async (op: 'sum' | 'count' | 'max', name: string) =>
-      (await chain.ask(0, { op, name })).value
+      (await chain.query(0, { op, name })).value
     assert.deepEqual(
       [
         await query('sum', 'files'),
@@ -185,37 +185,37 @@ describe('aggregate queries', () => {
 
   it('query the network every time, and reuse a cached answer only at the rate limit', async () => {
     const chain = new Row(2)
-    await chain.ask(0)
+    await chain.query(0)
     chain.held[1] = ['100']
-    assert.equal((await chain.ask(0, { op: 'max' })).value, '100')
-    for (let i = 0; i < 60; i++) await chain.ask(0)
+    assert.equal((await chain.query(0, { op: 'max' })).value, '100')
+    for (let i = 0; i < 60; i++) await chain.query(0)
     const messages = chain.sent.length
-    chain.turn(5)
-    const again = await chain.ask(0, { op: 'max' })
+    chain.advance(5)
+    const again = await chain.query(0, { op: 'max' })
     assert.deepEqual([again.value, again.ageMs, chain.sent.length], ['100', 5, messages])
   })
 
   it("discard cached and in-flight answers for later callers when this node's values change", async () => {
     const chain = new Row(2)
-    const before = chain.ask(0)
+    const before = chain.query(0)
     await Promise.resolve()
     assert.equal(chain.sent.length, 1)
     chain.held[0] = ['50']
-    chain.nodes[0]?.forget()
+    chain.nodes[0]?.invalidateCache()
     assert.equal((await before).value, '3')
-    assert.equal((await chain.ask(0)).value, '52')
-    const again = chain.ask(0, { name: 'b' })
+    assert.equal((await chain.query(0)).value, '52')
+    const again = chain.query(0, { name: 'b' })
     await Promise.resolve()
     chain.held[0] = ['0']
-    chain.nodes[0]?.forget()
-    const other = chain.ask(0, { name: 'b' })
+    chain.nodes[0]?.invalidateCache()
+    const other = chain.query(0, { name: 'b' })
     assert.deepEqual([(await again).value, (await other).value], ['52', '2'])
   })
 
   it('are deduplicated and batched when issued concurrently', async () => {
     const chain = new Row(2)
     const answers = await Promise.all(
-      ['a', 'b', 'a', 'c', 'b'].map(name => chain.ask(0, { name, op: name === 'c' ? 'count' : 'sum' }))
+      ['a', 'b', 'a', 'c', 'b'].map(name => chain.query(0, { name, op: name === 'c' ? 'count' : 'sum' }))
     )
     assert.deepEqual(
       answers.map(({ name, value }) => [name, value]),
@@ -233,20 +233,20 @@ describe('aggregate queries', () => {
   it('are not cached if the answer is incomplete', async () => {
     const chain = new Row(3)
     ;(chain.links[1] as TestLinks).isMute = true
-    const lost = chain.ask(0, { timeoutMs: 1_000 })
+    const lost = chain.query(0, { timeoutMs: 1_000 })
     await new Promise(setImmediate)
     assert.ok(chain.isTicking)
-    chain.turn(1_000)
+    chain.advance(1_000)
     const { complete, missing, failedLinks } = await lost
     assert.deepEqual([complete, missing, failedLinks[0]?.reason], [false, [peerId(1)], 'silent'])
     ;(chain.links[1] as TestLinks).isMute = false
-    assert.equal((await chain.ask(0)).value, '6')
+    assert.equal((await chain.query(0)).value, '6')
   })
 
   it('report a neighbour that disconnects during the query', async () => {
     const chain = new Row(2)
     ;(chain.links[1] as TestLinks).isMute = true
-    const lost = chain.ask(0)
+    const lost = chain.query(0)
     await new Promise(setImmediate)
     chain.links[0]?.leave(chain.links[1] as TestLinks)
     assert.deepEqual((await lost).failedLinks, [{ from: peerId(0), to: peerId(1), reason: 'gone' }])
@@ -262,7 +262,7 @@ describe('aggregate queries', () => {
   ]
   for (const [request, field, message] of wrong) {
     it(`are rejected for an invalid ${field}: ${JSON.stringify(request).slice(0, 40)}`, async () => {
-      await assert.rejects(new Row(1).ask(0, request), error => {
+      await assert.rejects(new Row(1).query(0, request), error => {
         refused('bad-input', message)(error)
         assert.equal((error as NodeError & { fault: { field: string } }).fault.field, field)
         return true
@@ -272,10 +272,10 @@ describe('aggregate queries', () => {
 
   it("are rejected while the neighbours' rate limit is exhausted", async () => {
     const chain = new Row(2)
-    for (let i = 0; i < 50; i++) await chain.ask(0, { name: `${i}` })
-    await assert.rejects(chain.ask(0, { name: 'one more' }), refused('conflict', /again in 2 s/))
-    chain.turn(1_250)
-    assert.equal((await chain.ask(0, { name: 'one more' })).value, '3')
+    for (let i = 0; i < 50; i++) await chain.query(0, { name: `${i}` })
+    await assert.rejects(chain.query(0, { name: 'one more' }), refused('conflict', /again in 2 s/))
+    chain.advance(1_250)
+    assert.equal((await chain.query(0, { name: 'one more' })).value, '3')
   })
 
   it('are rejected when too many are running', async () => {
@@ -284,36 +284,36 @@ describe('aggregate queries', () => {
     chain.links[0]?.join(new TestLinks(peerId(100), () => {}))
     const queries: Promise<unknown>[] = []
     for (let i = 0; i < MAX_RUNNING_QUESTIONS; i++) {
-      queries.push(chain.ask(0, { name: `${i}`, timeoutMs: 120_000 }))
+      queries.push(chain.query(0, { name: `${i}`, timeoutMs: 120_000 }))
       await Promise.resolve()
       if (i >= 40) chain.now += 1_250
     }
-    await assert.rejects(chain.ask(0), refused('conflict', /64 aggregate queries are already running/))
-    chain.turn(120_000)
+    await assert.rejects(chain.query(0), refused('conflict', /64 aggregate queries are already running/))
+    chain.advance(120_000)
     await Promise.all(queries)
   })
 
   it('reject for a caller that aborts, and continue for other callers', async () => {
     const chain = new Row(2)
     const controller = new AbortController()
-    const given = chain.ask(0, {}, controller.signal)
-    const kept = chain.ask(0)
+    const given = chain.query(0, {}, controller.signal)
+    const kept = chain.query(0)
     controller.abort(new Error('enough'))
     await assert.rejects(given, /enough/)
     assert.equal((await kept).value, '3')
-    await assert.rejects(chain.ask(0, {}, controller.signal), /enough/)
+    await assert.rejects(chain.query(0, {}, controller.signal), /enough/)
   })
 
   it('are rejected when the node stops', async () => {
     const chain = new Row(2)
     ;(chain.links[1] as TestLinks).isMute = true
-    const lost = assert.rejects(chain.ask(0), /stopping/)
+    const lost = assert.rejects(chain.query(0), /stopping/)
     await new Promise(setImmediate)
-    const gathered = assert.rejects(chain.ask(0, { name: 'other' }), /stopping/)
+    const gathered = assert.rejects(chain.query(0, { name: 'other' }), /stopping/)
     await chain.nodes[0]?.stop()
     await Promise.all([lost, gathered])
     assert.ok(!chain.isTicking)
-    await assert.rejects(chain.ask(0), /stopping/)
+    await assert.rejects(chain.query(0), /stopping/)
   })
 
   it('are rejected on a node with --aggregate off', async () => {
@@ -322,7 +322,7 @@ describe('aggregate queries', () => {
       neighbours: new TestLinks(peerId(0), () => {}),
       links: undefined,
       seal: { sign: () => new Uint8Array(64), verify: async () => true },
-      figure: () => summarize([]),
+      summaryOf: () => summarize([]),
       clock: completeClock({ now: () => 0 }),
       random: seededRandom(1)
     })

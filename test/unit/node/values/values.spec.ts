@@ -51,17 +51,17 @@ describe('the values of a node', () => {
     await values.add('a', ['1', '2'])
     const again = await started(store)
     assert.deepEqual(again.values.list(), values.list())
-    assert.equal(formatDecimal(again.values.figure('a').sum), '3')
+    assert.equal(formatDecimal(again.values.summaryOf('a').sum), '3')
   })
 
   it('have a summary for each name that reflects every change', async () => {
     const { values } = await started()
     await values.add('a', ['1', '-2', '4'])
-    const { values: count, sum, min, max } = values.figure('a')
+    const { values: count, sum, min, max } = values.summaryOf('a')
     assert.deepEqual([count, ...[sum, min, max].map(it => it && formatDecimal(it))], [3, '3', '-2', '4'])
     await values.remove('a', ['4'])
-    assert.equal(formatDecimal(values.figure('a').sum), '-1')
-    assert.equal(values.figure('b').values, 0)
+    assert.equal(formatDecimal(values.summaryOf('a').sum), '-1')
+    assert.equal(values.summaryOf('b').values, 0)
   })
 
   it('are removed individually in any notation, or all under one name', async () => {
@@ -115,7 +115,7 @@ describe('the values of a node', () => {
     const { store, values, changes } = await started()
     store.isFull = true
     await assert.rejects(values.add('a', ['1']), /full/)
-    assert.deepEqual([values.list(), values.figure('a').values, changes()], [[], 0, 0])
+    assert.deepEqual([values.list(), values.summaryOf('a').values, changes()], [[], 0, 0])
     store.isFull = false
     await values.add('a', ['2'])
     assert.deepEqual(store.saved, [{ name: 'a', value: '2' }])

@@ -103,7 +103,7 @@ describe('ProviderRecords', () => {
       records.start()
       await clock.advance(60_000)
       assert.equal(own.size, 4, 'nobody knows yet what is gone')
-      records.reconciled()
+      records.onSharesScanned()
       await clock.advance(1_000)
       assert.deepEqual([...own], [cidOf('folder'), cidOf('one')])
       assert.equal(records.counts.get('withdrawn'), 2)
@@ -117,7 +117,7 @@ describe('ProviderRecords', () => {
       left: ['gone', 'gone, too'],
       onWithdraw: () => void records.stop()
     })
-    records.reconciled()
+    records.onSharesScanned()
     records.start()
     await clock.advance(1_000)
     await records.stop()

@@ -3,18 +3,18 @@ import { NEIGHBOUR_RESPONSE_CPU_RATE } from '../../../../src/node/peers/response
 import { wordKey } from '../../../../src/search/word-index/index.ts'
 import type { IndexMessage } from '../../../../src/wire/index-message.ts'
 import { peerId } from '../../search/flood/virtual-network.ts'
-import { entry, Village, type VillageLinks } from './village.ts'
+import { type ClusterLinks, entry, IndexCluster } from './index-cluster.ts'
 
 const REFRESH_MS = 30 * 60_000
 
-const count = (cluster: Village, node: number, name: string): number =>
+const count = (cluster: IndexCluster, node: number, name: string): number =>
   cluster.nodes[node]?.stats()[name] ?? 0
-const sum = (cluster: Village, name: string): number =>
+const sum = (cluster: IndexCluster, name: string): number =>
   cluster.nodes.reduce((total, _, node) => total + count(cluster, node, name), 0)
-const linksOf = (cluster: Village, node: number): VillageLinks => cluster.links[node] as VillageLinks
+const linksOf = (cluster: IndexCluster, node: number): ClusterLinks => cluster.links[node] as ClusterLinks
 
 async function request(
-  cluster: Village,
+  cluster: IndexCluster,
   from: number,
   to: number,
   message: IndexMessage
@@ -26,15 +26,15 @@ async function request(
 }
 
 /** Returns a cluster in which node 0 shares one file with three words, each stored at five holders. */
-async function clusterWithOneFile(): Promise<Village> {
-  const cluster = await Village.of(9)
+async function clusterWithOneFile(): Promise<IndexCluster> {
+  const cluster = await IndexCluster.of(9)
   cluster.share(0, entry('blue whale.txt'))
-  await cluster.pass(5_000)
-  assert.equal(cluster.sum(), 15)
+  await cluster.advance(5_000)
+  assert.equal(cluster.totalRecords(), 15)
   return cluster
 }
 
-const holdersIn = (cluster: Village): number[] =>
+const holdersIn = (cluster: IndexCluster): number[] =>
   cluster.nodes.flatMap((_, node) => (cluster.records(node) > 0 ? [node] : []))
 
 describe('WordIndex statistics', () => {
@@ -48,10 +48,10 @@ describe('WordIndex statistics', () => {
     assert.deepEqual([sum(cluster, 'stores'), sum(cluster, 'withdraws')], [15, 0])
     cluster.stores[0]?.dropProvider(peerId(0))
     cluster.nodes[0]?.onEntriesChanged()
-    await cluster.pass(5_000)
+    await cluster.advance(5_000)
     assert.deepEqual(['stored-words', 'sent-withdraws'].map(provider), [15, 15])
     assert.equal(sum(cluster, 'withdraws'), 15)
-    assert.equal(cluster.sum(), 0)
+    assert.equal(cluster.totalRecords(), 0)
   })
 
   it('count each find request that was served @slow', async () => {
@@ -67,9 +67,9 @@ describe('WordIndex statistics', () => {
     const [dead] = holdersIn(cluster) as [number]
     linksOf(cluster, dead).isDead = true
     const lost = cluster.records(dead)
-    await cluster.pass(REFRESH_MS + 60_000)
+    await cluster.advance(REFRESH_MS + 60_000)
     assert.equal(count(cluster, 0, 'store-failed'), lost)
-    assert.equal(cluster.sum() - cluster.records(dead), 15)
+    assert.equal(cluster.totalRecords() - cluster.records(dead), 15)
   })
 
   it('count each unparsable query, whose response lists only closer servers', async () => {
@@ -86,8 +86,8 @@ describe('WordIndex statistics', () => {
   it('count each find that is declined because the peer has exhausted its CPU budget', async () => {
     const cluster = await clusterWithOneFile()
     const find = (text: string): IndexMessage => ({ type: 'find', key: wordKey(['whale']), text })
-    const budget = cluster.answerTimes[2]
-    budget?.spent(peerId(1), NEIGHBOUR_RESPONSE_CPU_RATE.burst + 10, cluster.now)
+    const budget = cluster.responseBudgets[2]
+    budget?.recordUsage(peerId(1), NEIGHBOUR_RESPONSE_CPU_RATE.burst + 10, cluster.now)
     assert.deepEqual(await request(cluster, 1, 2, find('whale')), { type: 'declined', reason: 'over-rate' })
     assert.equal(count(cluster, 2, 'no-time'), 1)
     // A find without text only lists servers, which costs no CPU budget. Each peer has its own budget.

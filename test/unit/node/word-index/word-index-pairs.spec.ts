@@ -3,7 +3,7 @@ import { wordKey } from '../../../../src/search/word-index/index.ts'
 import type { Entry } from '../../../../src/wire/entry.ts'
 import { peerId } from '../../search/flood/virtual-network.ts'
 import { cidOf } from '../../wire/samples.ts'
-import { Village } from './village.ts'
+import { IndexCluster } from './index-cluster.ts'
 
 /** Returns `count` entries with the same name and different cids. */
 function files(name: string, count: number, from = 0): Entry[] {
@@ -15,15 +15,15 @@ function files(name: string, count: number, from = 0): Entry[] {
 }
 
 /** Returns eight servers that are at their record limit for `words`: 25 providers have each stored 200 files on every server. */
-async function fullCluster(...words: string[]): Promise<Village> {
-  const cluster = await Village.of(8)
+async function fullCluster(...words: string[]): Promise<IndexCluster> {
+  const cluster = await IndexCluster.of(8)
   // Lets the nodes discover each other while they have no records to hand over.
-  await cluster.pass(2_000)
+  await cluster.advance(2_000)
   for (const word of words) fill(cluster, word)
   return cluster
 }
 
-function fill(cluster: Village, word: string): void {
+function fill(cluster: IndexCluster, word: string): void {
   for (let i = 0; i < 25; i++) {
     const entries = files(`${word}.txt`, 200, 200 * i)
     const store = {
@@ -35,7 +35,7 @@ function fill(cluster: Village, word: string): void {
       addresses: []
     }
     for (const { server } of cluster.links) {
-      const response = server?.answer(peerId(100 + i), store)
+      const response = server?.respond(peerId(100 + i), store)
       assert.ok(response?.type === 'stored' && response.verdicts.every(verdict => verdict === 'stored'))
     }
   }
@@ -44,17 +44,17 @@ function fill(cluster: Village, word: string): void {
 describe('WordIndex: words at the record limit', () => {
   const TEXT = 'live concert size:>1kB'
   const rare: Entry = { ...(files('live concert.txt', 1, 9_999)[0] as Entry), size: 5_000 }
-  const queriedKeys = (cluster: Village): string[] =>
+  const queriedKeys = (cluster: IndexCluster): string[] =>
     cluster.requests.flatMap(message => (message.type === 'find' && message.text !== '' ? [message.key] : []))
 
   it('are published and looked up in pairs @slow', async () => {
     const cluster = await fullCluster('live', 'concert')
     cluster.share(0, rare)
-    await cluster.pass(20_000)
+    await cluster.advance(20_000)
     const { 'full-words': full, 'published-pairs': pairs } = cluster.nodes[0]?.stats() ?? {}
     assert.deepEqual([full, pairs], [2, 1])
     // No holder of a single word has the file, and the provider is not queried.
-    assert.equal(cluster.sum(), 8 * 10_000 + 5)
+    assert.equal(cluster.totalRecords(), 8 * 10_000 + 5)
     const before = queriedKeys(cluster).length
     const { names, holders } = await cluster.lookUp(5, TEXT, [peerId(0)])
     assert.deepEqual(names, ['live concert.txt'])
@@ -71,7 +71,7 @@ describe('WordIndex: words at the record limit', () => {
     it(`are not paired with a word below the limit, which finds the file by itself, when '${full}' is full @slow`, async () => {
       const cluster = await fullCluster(full)
       cluster.share(0, rare)
-      await cluster.pass(20_000)
+      await cluster.advance(20_000)
       const { 'full-words': words, 'published-pairs': pairs } = cluster.nodes[0]?.stats() ?? {}
       assert.deepEqual([words, pairs], [1, 0])
       const before = queriedKeys(cluster).length
@@ -85,11 +85,11 @@ describe('WordIndex: words at the record limit', () => {
   it('have their pairs withdrawn when the file is no longer shared @slow', async () => {
     const cluster = await fullCluster('live', 'concert')
     cluster.share(0, rare)
-    await cluster.pass(20_000)
+    await cluster.advance(20_000)
     cluster.stores[0]?.dropProvider(peerId(0))
     cluster.nodes[0]?.onEntriesChanged()
-    await cluster.pass(20_000)
-    assert.equal(cluster.sum(), 8 * 10_000)
+    await cluster.advance(20_000)
+    assert.equal(cluster.totalRecords(), 8 * 10_000)
     assert.deepEqual((await cluster.lookUp(5, TEXT, [peerId(0)])).names, [])
   })
 })

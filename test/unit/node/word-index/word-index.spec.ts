@@ -4,43 +4,43 @@ import type { WordIndex } from '../../../../src/node/word-index/word-index.ts'
 import { wordKey } from '../../../../src/search/word-index/index.ts'
 import { cidOf } from '../../catalog/fixtures.ts'
 import { peerId } from '../../search/flood/virtual-network.ts'
-import { entry, Village, type VillageLinks } from './village.ts'
+import { type ClusterLinks, entry, IndexCluster } from './index-cluster.ts'
 
 describe('WordIndex', () => {
   it('publishes the words of its files to five holders, and looks them up @slow', async () => {
-    const cluster = await Village.of(12)
+    const cluster = await IndexCluster.of(12)
     cluster.share(0, entry('blue whale.txt'))
-    await cluster.pass(5_000)
+    await cluster.advance(5_000)
     // Two words of the name and one of the share, at five holders each.
-    assert.equal(cluster.sum(), 15)
+    assert.equal(cluster.totalRecords(), 15)
     const { names, holders, sent } = await cluster.lookUp(7, 'whale')
     assert.deepEqual(names, ['blue whale.txt'])
     assert.ok(holders >= 3 && sent <= 6, `${holders} holders, ${sent} requests`)
   })
 
   it('neither publishes nor looks up words in a small, fully cached network', async () => {
-    const cluster = await Village.of(4)
-    cluster.facts.providers = 3
+    const cluster = await IndexCluster.of(4)
+    cluster.catalogState.providers = 3
     cluster.share(0, entry('blue whale.txt'))
-    await cluster.pass(5_000)
-    assert.equal(cluster.sum(), 0)
+    await cluster.advance(5_000)
+    assert.equal(cluster.totalRecords(), 0)
     const [node] = cluster.nodes as [WordIndex]
     const query = parseQuery('whale', 0)
     assert.equal(node.search.canLookUp(query, false), false)
     assert.equal(node.search.canLookUp(query, true), true)
-    cluster.facts.providers = 512
-    await cluster.pass(5_000)
-    assert.ok(cluster.sum() > 0)
+    cluster.catalogState.providers = 512
+    await cluster.advance(5_000)
+    assert.ok(cluster.totalRecords() > 0)
     assert.equal(node.search.canLookUp(query, false), true)
   })
 
   it('needs provider records but no index at 200 providers or more, or if the cache stays incomplete', async () => {
-    const cluster = await Village.of(4)
+    const cluster = await IndexCluster.of(4)
     const [node] = cluster.nodes as [WordIndex]
-    const needs = async (facts: Village['facts'], afterMs: number): Promise<boolean> => {
-      Object.assign(cluster.facts, facts)
+    const needs = async (facts: IndexCluster['catalogState'], afterMs: number): Promise<boolean> => {
+      Object.assign(cluster.catalogState, facts)
       void node.needsProviderRecords
-      await cluster.pass(afterMs)
+      await cluster.advance(afterMs)
       return node.needsProviderRecords
     }
     cluster.share(0, entry('blue whale.txt'))
@@ -49,15 +49,15 @@ describe('WordIndex', () => {
     assert.equal(await needs({ providers: 3, complete: false }, 20_000), false)
     assert.equal(await needs({ providers: 3, complete: false }, 20_000), true)
     assert.equal(await needs({ providers: 200, complete: true }, 5_000), true)
-    assert.equal(cluster.sum(), 0)
+    assert.equal(cluster.totalRecords(), 0)
   })
 
   it('marks its responses as full in a small network, so that a legacy node still floods', async () => {
-    const cluster = await Village.of(2)
+    const cluster = await IndexCluster.of(2)
     const isFull = (providers: number): boolean => {
-      cluster.facts.providers = providers
+      cluster.catalogState.providers = providers
       const request = { type: 'find' as const, key: wordKey(['whale']), text: 'whale' }
-      const response = cluster.links[1]?.server?.answer(peerId(0), request)
+      const response = cluster.links[1]?.server?.respond(peerId(0), request)
       return response?.type === 'found' && response.full
     }
     assert.deepEqual([isFull(511), isFull(512)], [true, false])
@@ -66,7 +66,7 @@ describe('WordIndex', () => {
   it('publishes 2,000 files of a library of 30,000, and none of a larger one @slow', async () => {
     const published: boolean[] = []
     for (const count of [30_000, 30_001]) {
-      const cluster = await Village.of(2)
+      const cluster = await IndexCluster.of(2)
       const old = entry('the.txt')
       const newest = Array.from({ length: 2_000 }, (_, i) => ({
         ...entry(i === 0 ? 'whale.txt' : 'the.txt'),
@@ -76,9 +76,9 @@ describe('WordIndex', () => {
         ...Array.from({ length: count - 2_000 }, () => ({ ...old })),
         ...newest
       ])
-      await cluster.pass(60_000)
+      await cluster.advance(60_000)
       const whale = wordKey(['whale'])
-      const response = cluster.links[1]?.server?.answer(peerId(5), {
+      const response = cluster.links[1]?.server?.respond(peerId(5), {
         type: 'find',
         key: whale,
         text: 'whale'
@@ -89,119 +89,119 @@ describe('WordIndex', () => {
   })
 
   it('cannot look up a query of only stop words, or any query without other servers', async () => {
-    const cluster = await Village.of(2)
+    const cluster = await IndexCluster.of(2)
     assert.equal(cluster.nodes[0]?.search.canLookUp(parseQuery('the of mp3', 0), true), false)
-    const alone = await Village.of(1)
+    const alone = await IndexCluster.of(1)
     assert.equal(alone.nodes[0]?.search.canLookUp(parseQuery('whale', 0), true), false)
   })
 
   it('stores at no more than sixteen holders concurrently, because each may need a dial @slow', async () => {
-    const cluster = await Village.of(12)
+    const cluster = await IndexCluster.of(12)
     cluster.share(0, ...Array.from({ length: 40 }, (_, i) => entry(`word${i}.txt`, i)))
-    await cluster.pass(20_000)
+    await cluster.advance(20_000)
     assert.equal(cluster.storing.most, 16)
     // One word from each of the 40 names, plus the word of the share.
     assert.equal(cluster.nodes[0]?.stats()['stored-words'], 41 * 5)
   })
 
   it("paces its stores to a holder's rate limit @slow", async () => {
-    const cluster = await Village.of(2)
+    const cluster = await IndexCluster.of(2)
     // 1,000 records for the only other node, which accepts a burst of 500 and then 20 per second.
     const words = 'red green blue black white brown pink grey violet'
     cluster.share(0, ...Array.from({ length: 100 }, (_, i) => entry(`w${i} ${words}.txt`, i)))
-    await cluster.pass(25_000)
+    await cluster.advance(25_000)
     const early = cluster.records(1)
     assert.ok(early >= 400 && early < 850, `${early} records`)
-    await cluster.pass(60_000)
+    await cluster.advance(60_000)
     assert.ok(cluster.records(1) > 1_000, `${cluster.records(1)} records`)
     assert.equal(cluster.nodes[0]?.stats()['store-declined'] ?? 0, 0)
     assert.equal(cluster.nodes[1]?.stats()['store-over-rate'] ?? 0, 0)
   })
 
   it('keeps the hits of a response even if storing its addresses fails', async () => {
-    const cluster = await Village.of(7)
+    const cluster = await IndexCluster.of(7)
     cluster.share(0, entry('blue whale.txt'))
-    await cluster.pass(5_000)
-    const links = cluster.links[5] as VillageLinks
+    await cluster.advance(5_000)
+    const links = cluster.links[5] as ClusterLinks
     links.introduce = async () => await Promise.reject(new Error('no such address'))
     assert.deepEqual((await cluster.lookUp(5, 'whale')).names, ['blue whale.txt'])
   })
 
   it('includes its own files in responses, even before publishing them', async () => {
-    const cluster = await Village.of(3)
+    const cluster = await IndexCluster.of(3)
     cluster.share(1, entry('blue whale.txt'))
     assert.deepEqual((await cluster.lookUp(0, 'whale')).names, ['blue whale.txt'])
-    assert.equal(cluster.sum(), 0)
+    assert.equal(cluster.totalRecords(), 0)
   })
 
   it('republishes its words before the records expire @slow', async () => {
-    const cluster = await Village.of(7)
+    const cluster = await IndexCluster.of(7)
     cluster.share(0, entry('blue whale.txt'))
-    await cluster.pass(3 * 60 * 60_000)
-    assert.equal(cluster.sum(), 15)
+    await cluster.advance(3 * 60 * 60_000)
+    assert.equal(cluster.totalRecords(), 15)
     assert.deepEqual((await cluster.lookUp(6, 'whale')).names, ['blue whale.txt'])
   })
 
   it('expires the records of a provider that stops republishing @slow', async () => {
-    const cluster = await Village.of(7)
+    const cluster = await IndexCluster.of(7)
     cluster.share(0, entry('blue whale.txt'))
-    await cluster.pass(5_000)
+    await cluster.advance(5_000)
     await cluster.nodes[0]?.stop()
-    await cluster.pass(2 * 60 * 60_000 + 120_000)
-    assert.equal(cluster.sum(), 0)
+    await cluster.advance(2 * 60 * 60_000 + 120_000)
+    assert.equal(cluster.totalRecords(), 0)
   })
 
   it('still finds a file when two holders are offline @slow', async () => {
-    const cluster = await Village.of(12)
+    const cluster = await IndexCluster.of(12)
     cluster.share(0, entry('blue whale.txt'))
-    await cluster.pass(5_000)
+    await cluster.advance(5_000)
     const holders = cluster.nodes.flatMap((_, i) => (cluster.records(i) > 0 ? [i] : []))
-    for (const i of holders.slice(0, 2)) (cluster.links[i] as VillageLinks).isDead = true
+    for (const i of holders.slice(0, 2)) (cluster.links[i] as ClusterLinks).isDead = true
     const requester = cluster.nodes.findIndex((_, i) => i > 0 && !holders.slice(0, 2).includes(i))
     assert.deepEqual((await cluster.lookUp(requester, 'whale')).names, ['blue whale.txt'])
   })
 
   it('withdraws the records of files that are no longer shared', async () => {
-    const cluster = await Village.of(7)
+    const cluster = await IndexCluster.of(7)
     cluster.share(0, entry('blue whale.txt'))
-    await cluster.pass(5_000)
+    await cluster.advance(5_000)
     cluster.stores[0]?.dropProvider(peerId(0))
     cluster.nodes[0]?.onEntriesChanged()
-    await cluster.pass(5_000)
-    assert.equal(cluster.sum(), 0)
+    await cluster.advance(5_000)
+    assert.equal(cluster.totalRecords(), 0)
   })
 
   it('withdraws all its records when it leaves', async () => {
-    const cluster = await Village.of(7)
+    const cluster = await IndexCluster.of(7)
     cluster.share(0, entry('blue whale.txt'))
     cluster.share(1, entry('blue sky.txt', 1))
-    await cluster.pass(5_000)
+    await cluster.advance(5_000)
     await cluster.nodes[0]?.leave()
     cluster.stores[0]?.dropProvider(peerId(0))
-    assert.equal(cluster.sum(), 15)
+    assert.equal(cluster.totalRecords(), 15)
     assert.deepEqual((await cluster.lookUp(5, 'blue')).names, ['blue sky.txt'])
   })
 
   it('drops all stored records when it becomes a client', async () => {
-    const cluster = await Village.of(9)
+    const cluster = await IndexCluster.of(9)
     cluster.share(0, entry('blue whale.txt'))
-    await cluster.pass(5_000)
+    await cluster.advance(5_000)
     const holder = cluster.nodes.findIndex((_, i) => i > 0 && cluster.records(i) > 0)
     await cluster.nodes[holder]?.setRole('client')
-    await cluster.pass(1_000)
+    await cluster.advance(1_000)
     assert.equal(cluster.records(holder), 0)
     assert.equal(cluster.links[holder]?.server, undefined)
     assert.deepEqual((await cluster.lookUp(holder, 'whale')).names, ['blue whale.txt'])
   })
 
   it('does not query a server that is marked as a liar, even if other servers refer to it', async () => {
-    const cluster = await Village.of(9)
+    const cluster = await IndexCluster.of(9)
     cluster.share(0, entry('blue whale.txt'))
-    await cluster.pass(5_000)
+    await cluster.advance(5_000)
     const queriedWithout = async (liars: readonly string[]): Promise<string[]> => {
-      const before = cluster.asked.length
+      const before = cluster.recipients.length
       assert.deepEqual((await cluster.lookUp(1, 'whale', liars)).names, ['blue whale.txt'])
-      return cluster.asked.slice(before)
+      return cluster.recipients.slice(before)
     }
     const liars = (await queriedWithout([])).slice(0, 2)
     assert.equal(liars.length, 2)
@@ -209,7 +209,7 @@ describe('WordIndex', () => {
   })
 
   it('stops querying servers that have become clients', async () => {
-    const cluster = await Village.of(3)
+    const cluster = await IndexCluster.of(3)
     await cluster.nodes[1]?.setRole('client')
     await cluster.nodes[2]?.setRole('client')
     const { holders } = await cluster.lookUp(0, 'whale')

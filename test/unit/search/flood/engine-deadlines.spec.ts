@@ -10,7 +10,7 @@ const REQUEST = { text: 'file', ttl: 7, budget: 512, ownOnly: true, report: true
 /** Creates an engine whose only neighbour has a round-trip time of 100 ms. */
 function originEngine(link: Partial<NeighbourInfo> = {}): SearchEngine<number> {
   const linkOf = () => ({ rttMs: 100, hasLibrary: true, ...link })
-  const node = new SearchEngine<number>({ answer: () => [], sizeOf, random: seededRandom(1), linkOf }, 0)
+  const node = new SearchEngine<number>({ respond: () => [], sizeOf, random: seededRandom(1), linkOf }, 0)
   node.addNeighbour(1, 0)
   return node
 }
@@ -38,24 +38,24 @@ describe('SearchEngine: deadlines', () => {
     [null, 9_200]
   ] as const) {
     it(`gives ${waitMs} of 10,000 ms to a neighbour whose round-trip time is ${rttMs}`, () => {
-      const [forwarded] = sentTo(originEngine({ rttMs }).ask(REQUEST, 0).actions, 1)
+      const [forwarded] = sentTo(originEngine({ rttMs }).startFlood(REQUEST, 0).actions, 1)
       assert.equal(forwarded?.type === 'query' && forwarded.waitMs, waitMs)
     })
   }
 
   it('pings a silent child, abandons it, and waits for it again only after it sends a message', () => {
     const node = originEngine()
-    node.ask(REQUEST, 0)
+    node.startFlood(REQUEST, 0)
     assert.deepEqual(tickUntilEnd(node), { pings: [450], endedAt: 1_450, truncated: true })
-    assert.equal(endOf(node.ask(REQUEST, 2_000).actions)?.truncated, true)
+    assert.equal(endOf(node.startFlood(REQUEST, 2_000).actions)?.truncated, true)
     node.onMessage(1, { type: 'pong', nonce: 0 }, 3_000)
-    assert.equal(endOf(node.ask(REQUEST, 3_000).actions), undefined)
+    assert.equal(endOf(node.startFlood(REQUEST, 3_000).actions), undefined)
   })
 
   it('waits until the deadline for a child that responds to pings, with one ping for all floods', () => {
     const node = originEngine()
-    node.ask(REQUEST, 0)
-    node.ask(REQUEST, 0)
+    node.startFlood(REQUEST, 0)
+    node.startFlood(REQUEST, 0)
     const { pings, endedAt } = tickUntilEnd(node, now => node.onMessage(1, { type: 'pong', nonce: 0 }, now))
     assert.deepEqual([pings.slice(0, 3), endedAt], [[450, 1_550, 2_650], 10_000])
   })
@@ -63,15 +63,15 @@ describe('SearchEngine: deadlines', () => {
   it('keeps waiting while other data arrives on the connection', () => {
     const link = { bytesRead: 0 }
     const node = originEngine(link)
-    node.ask(REQUEST, 0)
+    node.startFlood(REQUEST, 0)
     assert.equal(tickUntilEnd(node, () => link.bytesRead++).endedAt, 10_000)
   })
 
   it('waits for a legacy child only for its fixed timeout, and flags it in the report', () => {
     const node = originEngine({ hasLibrary: false })
-    node.ask({ ...REQUEST, receipts: {} }, 0)
+    node.startFlood({ ...REQUEST, receipts: {} }, 0)
     assert.equal(tickUntilEnd(node, now => node.onMessage(1, { type: 'pong', nonce: 0 }, now)).endedAt, 2_600)
-    const { id } = node.ask({ ...REQUEST, receipts: {} }, 3_000)
+    const { id } = node.startFlood({ ...REQUEST, receipts: {} }, 3_000)
     assert.equal(endOf(node.onMessage(1, report(id), 3_010))?.released, true)
   })
 

@@ -13,7 +13,7 @@ import { sizeOf, VirtualNetwork } from './virtual-network.ts'
 describe('SearchEngine: forwarding for busy neighbours', () => {
   it('stays within the next hop’s rate and gets no strike while eleven neighbours send at their limit @slow', () => {
     const forwarder = engine(12)
-    const next = new SearchEngine<number>({ answer: () => [], sizeOf, random: seededRandom(2) }, 0)
+    const next = new SearchEngine<number>({ respond: () => [], sizeOf, random: seededRandom(2) }, 0)
     // The next hop's other neighbours never respond, so it reports the cost of each query late.
     for (const peer of [0, 13, 14, 15]) next.addNeighbour(peer, 0)
     let forwarded = 0
@@ -65,7 +65,7 @@ describe('SearchEngine: drops', () => {
 
   it('counts neighbours that are skipped for lack of budget', () => {
     const node = engine(5)
-    const started = node.ask({ text: 'file', ttl: 2, budget: 3, ownOnly: false, report: true }, 0)
+    const started = node.startFlood({ text: 'file', ttl: 2, budget: 3, ownOnly: false, report: true }, 0)
     assert.equal(started.queries, 3)
     assert.equal(node.drops.get('no-budget'), 2)
   })
@@ -82,7 +82,7 @@ describe('SearchEngine: drops', () => {
 
   it('closes the oldest round when too many are waiting for reports @slow', () => {
     const limits = { ...FLOOD_LIMITS, rate: undefined }
-    const node = new SearchEngine<number>({ answer: () => [], sizeOf, random: seededRandom(1), limits }, 0)
+    const node = new SearchEngine<number>({ respond: () => [], sizeOf, random: seededRandom(1), limits }, 0)
     for (const peer of [1, 2]) node.addNeighbour(peer, 0)
     const first = query()
     node.onMessage(1, first, 0)
@@ -99,7 +99,7 @@ describe('SearchEngine: drops', () => {
 describe('SearchEngine: a neighbour that swallows queries', () => {
   /** Floods a query, to which only the `reporting` neighbours respond. Returns the budgets given to neighbours 1 and 2. */
   const flood = (node: SearchEngine<number>, now: number, reporting: readonly number[]): number[] => {
-    const started = node.ask({ text: 'file', ttl: 3, budget: 22, ownOnly: false, report: true }, now)
+    const started = node.startFlood({ text: 'file', ttl: 3, budget: 22, ownOnly: false, report: true }, now)
     const budgets = [1, 2].map(
       peer => sentTo(started.actions, peer).map(m => (m.type === 'query' ? m.budget : -1))[0] ?? -1
     )

@@ -16,10 +16,10 @@ export type QueryMessage = Extract<SearchMessage, { type: 'query' }>
 /** Creates an engine with neighbours 1 to `neighbours`. By default it has no local hits. */
 export function engine(
   neighbours = 2,
-  answer: () => WireHit[] | undefined = () => [],
+  respond: () => WireHit[] | undefined = () => [],
   limits: FloodLimits = FLOOD_LIMITS
 ): SearchEngine<number> {
-  const made = new SearchEngine<number>({ answer, sizeOf, random: seededRandom(1), limits }, 0)
+  const made = new SearchEngine<number>({ respond, sizeOf, random: seededRandom(1), limits }, 0)
   for (let peer = 1; peer <= neighbours; peer++) made.addNeighbour(peer, 0)
   return made
 }

@@ -65,8 +65,8 @@ describe('SearchEngine among hostile neighbours', () => {
     fc.assert(
       fc.property(fc.array(steps, { maxLength: 80 }), plan => {
         let now = 0
-        const answer = (): ReturnType<typeof hitOf>[] => [hitOf(99)]
-        const engine = new SearchEngine<number>({ answer, sizeOf, random: seededRandom(1) }, now)
+        const respond = (): ReturnType<typeof hitOf>[] => [hitOf(99)]
+        const engine = new SearchEngine<number>({ respond, sizeOf, random: seededRandom(1) }, now)
         const neighbours = new Set([1, 2, 3, 4])
         for (const each of neighbours) engine.addNeighbour(each, now)
         const queriesReceived = new Map<string, number>()

@@ -17,7 +17,7 @@ import { hitOf, line, sizeOf, star, VirtualNetwork } from './virtual-network.ts'
 describe('SearchEngine: own queries', () => {
   it('are not sent to excluded neighbours', () => {
     const request = { text: 'file', ttl: 1, budget: 512, ownOnly: false, report: false }
-    const { actions } = engine(5).ask({ ...request, exclude: [2] }, 0)
+    const { actions } = engine(5).startFlood({ ...request, exclude: [2] }, 0)
     assert.deepEqual(
       actions.map(action => action.kind === 'send' && action.to),
       [1, 3, 4, 5]
@@ -113,17 +113,17 @@ describe('SearchEngine: drop notifications', () => {
 
   it('cover unsolicited, excess and late hits of own queries', () => {
     const node = engine(2)
-    const { id } = node.ask({ ...own, exclude: [2] }, 0)
+    const { id } = node.startFlood({ ...own, exclude: [2] }, 0)
     assert.deepEqual(dropsOf(feedHits(node, 2, id, many(2, 3))), ['hits-dropped unasked-hits 3'])
     assert.deepEqual(dropsOf(feedHits(node, 1, id, many(1, 210))), ['hits-dropped hit-limit 10'])
-    const ended = node.ask(own, 0)
+    const ended = node.startFlood(own, 0)
     node.cancel(ended.id, 2)
     assert.deepEqual(dropsOf(feedHits(node, 1, ended.id, many(1, 2))), ['hits-dropped cancelled 2'])
   })
 
   it('cover own queries that had no budget, failed to send or got no report', () => {
     const node = engine(5)
-    const search = node.ask({ ...own, budget: 3 }, 0)
+    const search = node.startFlood({ ...own, budget: 3 }, 0)
     assert.deepEqual(dropsOf(search.actions), ['copies-dropped no-budget 2'])
     const [first] = search.actions.flatMap(action => (action.kind === 'send' ? [action] : []))
     assert.ok(first !== undefined)
@@ -172,7 +172,7 @@ describe('SearchEngine: rates', () => {
     for (let i = 0; i < 400; i++) node.onMessage(3 + (i % 28), query({ budget: 500, report: false }), 0)
     assert.ok(node.drops.get('send-rate') > 0)
     const own = { text: 'mine', ttl: 7, budget: 512, ownOnly: false, report: true }
-    const search = node.ask(own, 0)
+    const search = node.startFlood(own, 0)
     assert.equal(search.queries, 30)
   })
 
@@ -190,7 +190,7 @@ describe('SearchEngine: rates', () => {
 
   it('continues the flood when a send fails, and counts the failure', () => {
     const node = engine(2)
-    const search = node.ask({ text: 'file', ttl: 2, budget: 9, ownOnly: false, report: true }, 0)
+    const search = node.startFlood({ text: 'file', ttl: 2, budget: 9, ownOnly: false, report: true }, 0)
     const [forwarded] = sentTo(search.actions, 1)
     assert.ok(forwarded !== undefined)
     node.onSendFailed(1, forwarded, 0)
@@ -257,7 +257,7 @@ describe('SearchEngine: relaying hits', () => {
 
   it('delivers at most 200 hits per neighbour for an own query', () => {
     const node = engine(2)
-    const search = node.ask({ text: 'file', ttl: 2, budget: 9, ownOnly: false, report: true }, 0)
+    const search = node.startFlood({ text: 'file', ttl: 2, budget: 9, ownOnly: false, report: true }, 0)
     const got = feedHits(node, 1, search.id, many(1, 230))
     assert.equal(
       got.reduce((sum, action) => sum + (action.kind === 'hits' ? action.hits.length : 0), 0),
@@ -268,7 +268,7 @@ describe('SearchEngine: relaying hits', () => {
 
   it('tolerates hits that were in flight when the query was cancelled, but gives a strike for a flood of them @slow', () => {
     const node = engine(2)
-    const search = node.ask({ text: 'file', ttl: 2, budget: 9, ownOnly: false, report: true }, 0)
+    const search = node.startFlood({ text: 'file', ttl: 2, budget: 9, ownOnly: false, report: true }, 0)
     node.cancel(search.id, 0)
     const kinds = feedHits(node, 1, search.id, many(1, 200)).map(({ kind }) => kind)
     assert.ok(!kinds.includes('hits') && !kinds.includes('strike'), kinds.join())
@@ -281,7 +281,7 @@ describe('SearchEngine: relaying hits', () => {
 
   it('gives a strike for a flood of hits beyond the query’s limit @slow', () => {
     const node = engine(2)
-    const search = node.ask({ text: 'file', ttl: 2, budget: 9, ownOnly: false, report: true }, 0)
+    const search = node.startFlood({ text: 'file', ttl: 2, budget: 9, ownOnly: false, report: true }, 0)
     let struck = 0
     for (let i = 0; i < 420; i++) struck += strikes(feedHits(node, 1, search.id, many(1, 50)))
     assert.equal(struck, 1)

@@ -11,7 +11,7 @@ const WANTS: Record<number, boolean | undefined> = { 1: true, 2: true, 3: false,
 
 function node(): SearchEngine<number> {
   const linkOf = (peer: number) => ({ rttMs: 10, hasLibrary: true, wantsSweeps: WANTS[peer] })
-  const engine = new SearchEngine<number>({ answer: () => [], linkOf, sizeOf, random: seededRandom(1) }, 0)
+  const engine = new SearchEngine<number>({ respond: () => [], linkOf, sizeOf, random: seededRandom(1) }, 0)
   for (const peer of Object.keys(WANTS)) engine.addNeighbour(Number(peer), 0)
   return engine
 }
@@ -23,7 +23,10 @@ const receivers = (actions: SearchAction<number>[]) =>
 
 describe('A sweep', () => {
   it('goes to all neighbours for two hops, then only to subscribed and legacy neighbours', () => {
-    assert.deepEqual(receivers(node().ask({ ...TERMS, text: 'file', ttl: 7 }, 0).actions), [1, 2, 3, 4, 5])
+    assert.deepEqual(
+      receivers(node().startFlood({ ...TERMS, text: 'file', ttl: 7 }, 0).actions),
+      [1, 2, 3, 4, 5]
+    )
     assert.deepEqual(receivers(node().onMessage(3, sweep(0), 0)), [1, 2, 4, 5])
     assert.deepEqual(receivers(node().onMessage(3, sweep(1), 0)), [1, 2, 5])
     assert.deepEqual(receivers(node().onMessage(3, sweep(6), 0)), [])
@@ -38,7 +41,7 @@ describe('A sweep', () => {
 
   it('can be started five times in a burst, and again after a second', () => {
     const engine = node()
-    const queriesSent = (now: number) => engine.ask({ ...TERMS, text: 'file', ttl: 7 }, now).queries
+    const queriesSent = (now: number) => engine.startFlood({ ...TERMS, text: 'file', ttl: 7 }, now).queries
     assert.deepEqual([0, 0, 0, 0, 0, 0, 1_000].map(queriesSent), [5, 5, 5, 5, 5, 0, 5])
   })
 

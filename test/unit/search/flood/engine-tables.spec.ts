@@ -67,8 +67,8 @@ describe('SearchEngine: open own queries', () => {
 
   it('are limited to 256: another query ends the oldest and sends a cancel for it', () => {
     const node = engine(1, { isFree: true })
-    const ids = Array.from({ length: MAX_OWN_QUERIES }, () => node.ask(request, 0).id)
-    const { actions } = node.ask(request, 0)
+    const ids = Array.from({ length: MAX_OWN_QUERIES }, () => node.startFlood(request, 0).id)
+    const { actions } = node.startFlood(request, 0)
     assert.deepEqual(
       sentTo(actions, 1).map(({ type, ...rest }) => [type, 'id' in rest && rest.id === ids[0]]),
       [
@@ -84,10 +84,10 @@ describe('SearchEngine: open own queries', () => {
 
   it('free their slot when they are cancelled', () => {
     const node = engine(1, { isFree: true })
-    const ids = Array.from({ length: MAX_OWN_QUERIES }, () => node.ask(request, 0).id)
+    const ids = Array.from({ length: MAX_OWN_QUERIES }, () => node.startFlood(request, 0).id)
     node.cancel(ids[7] as string, 0)
     assert.deepEqual(
-      sentTo(node.ask(request, 0).actions, 1).map(({ type }) => type),
+      sentTo(node.startFlood(request, 0).actions, 1).map(({ type }) => type),
       ['query']
     )
   })
@@ -98,7 +98,7 @@ describe('SearchEngine: neighbours that send queries at the maximum rate', () =>
 
   it('do not evict an open own query @slow', () => {
     const node = engine(5)
-    const { id } = node.ask(request, 0)
+    const { id } = node.startFlood(request, 0)
     for (let i = 0; i < SEEN_QUERIES; i++) node.onMessage(2 + (i % 4), query({ ttl: 1, budget: 0 }), 20)
     assert.equal(node.drops.get('over-rate'), 0)
     assert.equal(node.onMessage(1, { type: 'hits', id, hits: [hitOf(1)] }, 30)[0]?.kind, 'hits')
@@ -165,7 +165,7 @@ describe('SearchEngine: undeliverable messages', () => {
     const node = engine(1)
     const request = { text: 'file', ttl: 2, budget: 512, ownOnly: false, report: true }
     const sent = Array.from({ length: 100 }, () => {
-      const [outgoing] = sentTo(node.ask(request, 0).actions, 1)
+      const [outgoing] = sentTo(node.startFlood(request, 0).actions, 1)
       if (outgoing !== undefined) node.onSendFailed(1, outgoing, 0)
       return outgoing
     })
@@ -206,7 +206,7 @@ describe('SearchEngine: a neighbour that floods', () => {
       dropped,
       honestDrops,
       cutOffAt: disconnectedAt,
-      isOut: list.isOut(`${flooder}`, seconds * 1_000)
+      isOut: list.isBanned(`${flooder}`, seconds * 1_000)
     }
   }
 

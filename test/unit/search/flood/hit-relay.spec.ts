@@ -100,7 +100,7 @@ describe('HitReturn', () => {
       })
       query.parents = [1]
       for (const child of [2, 3, 4]) query.link(child).sentTtl = 1
-      back.pass(query, 2, hits, undefined)
+      back.forward(query, 2, hits, undefined)
       return query
     }
     const each = 131 * 1_000

@@ -101,7 +101,7 @@ export class VirtualNetwork {
       (_, node) =>
         new SearchEngine<number>(
           {
-            answer: (_text, _ownOnly, limit) => {
+            respond: (_text, _ownOnly, limit) => {
               this.answered.set(node, (this.answered.get(node) ?? 0) + 1)
               const count = Math.min(limit, options.sharers?.get(node) ?? 0)
               return Array.from({ length: count }, (_, i) => hitOf(node, i))
@@ -124,7 +124,7 @@ export class VirtualNetwork {
 
   ask(node: number, ask: Partial<FloodRequest<number>> = {}): string {
     const full = { text: 'file', ttl: 7, budget: 512, ownOnly: false, report: true, ...ask }
-    const started = this.engine(node).ask(full, this.now)
+    const started = this.engine(node).startFlood(full, this.now)
     this.apply(node, started.actions)
     return started.id
   }

@@ -35,7 +35,11 @@ describe('peersByHop', () => {
       visits: [visit('a', 3), visit('a', 1, true)],
       expect: [1]
     },
-    { name: 'zero for a hop with no reported visits', visits: [visit('a', 1), visit('b', 3)], expect: [1, 0, 1] }
+    {
+      name: 'zero for a hop with no reported visits',
+      visits: [visit('a', 1), visit('b', 3)],
+      expect: [1, 0, 1]
+    }
   ]
   for (const { name, visits, expect } of cases) {
     it(`counts ${name}`, () => assert.deepEqual(peersByHop(visits), expect))
@@ -57,7 +61,11 @@ describe('the cost of a flood', () => {
   const queryCases = [
     { name: 'all are accounted for', report: { queries: 7, nodes: 5, duplicates: 2 }, expect: undefined },
     { name: 'two got lost', report: { queries: 9, nodes: 5, duplicates: 2 }, expect: { 'no-report': 2 } },
-    { name: 'a peer overstates its counts', report: { queries: 3, nodes: 5, duplicates: 2 }, expect: undefined }
+    {
+      name: 'a peer overstates its counts',
+      report: { queries: 3, nodes: 5, duplicates: 2 },
+      expect: undefined
+    }
   ]
   for (const { name, report, expect } of queryCases) {
     it(`counts unreported queries when ${name}`, () => {

@@ -30,9 +30,10 @@ function search(reputation = new Reputation(0)) {
     reputation,
     send: (cid: string, from: string, now = 100, stage: SearchStage = 'index') =>
       cids(trust.onHit(hit(cid, from, stage), DECOY_METHODS[stage], 0, now)),
-    due: (now: number, isFinalRound = false) => trust.due(now, isFinalRound).map(({ peer }) => peer),
-    answer: (peer: string, hits: number | null, now = 500) => cids(trust.onAnswer(peer, hits, now)),
-    lies: (peer: string, now = 1_000) => assert.deepEqual(trust.onAnswer(peer, 1, now), [])
+    due: (now: number, isFinalRound = false) =>
+      trust.takeDueDecoys(now, isFinalRound).map(({ peer }) => peer),
+    answer: (peer: string, hits: number | null, now = 500) => cids(trust.onResponse(peer, hits, now)),
+    lies: (peer: string, now = 1_000) => assert.deepEqual(trust.onResponse(peer, 1, now), [])
   }
 }
 
@@ -46,7 +47,7 @@ describe('HitTrust', () => {
   it('tests the provider of a flood hit immediately', () => {
     const { trust, send } = search()
     assert.deepEqual(send('a', 'ann', 100, 'flood'), [])
-    assert.deepEqual(trust.due(100, false), [{ peer: 'ann', way: 'find', stage: 'flood' }])
+    assert.deepEqual(trust.takeDueDecoys(100, false), [{ peer: 'ann', way: 'find', stage: 'flood' }])
   })
 
   it('shows both peers’ hits, without a decoy, when a second peer returns the same file', () => {
@@ -75,7 +76,7 @@ describe('HitTrust', () => {
 
   it('trusts no untested peer while a liar is remembered, and sends decoys immediately', () => {
     const reputation = new Reputation(0)
-    reputation.note('liar', 'liar', 0)
+    reputation.record('liar', 'liar', 0)
     const { send, due, answer } = search(reputation)
     assert.deepEqual(send('a', 'ann'), [])
     assert.deepEqual(send('a', 'bob'), [], 'they may be accomplices')
@@ -88,7 +89,7 @@ describe('HitTrust', () => {
 
   it('never shows hits from accomplices that all return hits for their decoys', () => {
     const reputation = new Reputation(0)
-    reputation.note('liar', 'liar', 0)
+    reputation.record('liar', 'liar', 0)
     const { trust, send, due, answer } = search(reputation)
     for (const from of ['x', 'y', 'z']) send('fake', from)
     const tested: string[] = []
@@ -97,8 +98,8 @@ describe('HitTrust', () => {
       for (const peer of peersDue) assert.deepEqual(answer(peer, 5), [])
     }
     assert.deepEqual(tested, ['x', 'y', 'z'])
-    assert.equal(trust.held, 0)
-    assert.deepEqual(trust.rest(), [])
+    assert.equal(trust.heldCount, 0)
+    assert.deepEqual(trust.releaseAll(), [])
   })
 
   it('sends the decoy without delay in the final round', () => {
@@ -114,7 +115,7 @@ describe('HitTrust', () => {
     due(1_000)
     assert.deepEqual(answer('ann', 0, 1_100), ['a', 'b'])
     assert.deepEqual(send('c', 'ann'), ['c'])
-    assert.equal(reputation.of('ann', 1_100), 'passed')
+    assert.equal(reputation.verdictOf('ann', 1_100), 'passed')
     assert.deepEqual(search(reputation).send('d', 'ann', 1_200), ['d'], 'in the next search')
   })
 
@@ -125,11 +126,11 @@ describe('HitTrust', () => {
     assert.deepEqual(due(1_000), ['liar', 'ann'])
     lies('liar')
     assert.deepEqual(send('fake 2', 'liar'), [])
-    assert.deepEqual(cids(trust.rest()), ['true'])
-    assert.equal(trust.lies, 2)
+    assert.deepEqual(cids(trust.releaseAll()), ['true'])
+    assert.equal(trust.fakeHitCount, 2)
     const next = search(reputation)
     assert.deepEqual(next.send('fake 3', 'liar', 600), [])
-    assert.deepEqual([next.due(9_000, true), cids(next.trust.rest())], [[], []])
+    assert.deepEqual([next.due(9_000, true), cids(next.trust.releaseAll())], [[], []])
   })
 
   it('shows a file returned by a liar if an honest peer also returns it', () => {
@@ -161,9 +162,9 @@ describe('HitTrust', () => {
       if (isSilent) assert.deepEqual(cids(trust.expire(1_000 + DECOY_MS)), [])
       else assert.deepEqual(answer('mute', null, 1_100), [])
       assert.equal(trust.isWaiting, false)
-      assert.deepEqual(cids(trust.rest()), ['a'])
-      assert.deepEqual(cids(trust.rest()), [])
-      assert.equal(reputation.of('mute', 2_000), undefined)
+      assert.deepEqual(cids(trust.releaseAll()), ['a'])
+      assert.deepEqual(cids(trust.releaseAll()), [])
+      assert.equal(reputation.verdictOf('mute', 2_000), undefined)
     }
   })
 
@@ -187,7 +188,7 @@ describe('HitTrust', () => {
     due(1_000)
     trust.expire(1_200)
     answer('late', 5, 1_300)
-    assert.equal(reputation.of('late', 1_300), 'liar')
+    assert.equal(reputation.verdictOf('late', 1_300), 'liar')
     assert.deepEqual(send('b', 'late', 1_400), [])
   })
 
@@ -199,7 +200,7 @@ describe('HitTrust', () => {
     trust.expire(1_000 + DECOY_MS)
     assert.deepEqual(answer('slow', 0, 2_500), ['a'])
     lies('liar', 2_500)
-    assert.equal(reputation.of('liar', 2_500), 'liar')
+    assert.equal(reputation.verdictOf('liar', 2_500), 'liar')
   })
 
   it('sends decoys only for the first ten rows, and more if some rows prove false', () => {
@@ -213,7 +214,7 @@ describe('HitTrust', () => {
   it('sends a bounded number of decoys', () => {
     const { trust, send, due, answer } = search()
     for (let i = 0; i < 300; i++) for (let j = 0; j < 2; j++) send(`${i} ${j}`, `liar${i}`, 100, 'flood')
-    const open = () => trust.due(1_000, false, true).map(({ peer }) => peer)
+    const open = () => trust.takeDueDecoys(1_000, false, true).map(({ peer }) => peer)
     let tested = 0
     for (let peersDue = open(); peersDue.length > 0; peersDue = open()) {
       tested += peersDue.length
@@ -222,14 +223,14 @@ describe('HitTrust', () => {
       for (const peer of peersDue) answer(peer, 1)
     }
     assert.equal(tested, MAX_DECOYS_AMONG_LIARS)
-    assert.equal(trust.rest().length, (300 - MAX_DECOYS_AMONG_LIARS) * 2)
+    assert.equal(trust.releaseAll().length, (300 - MAX_DECOYS_AMONG_LIARS) * 2)
   })
 
   it('tests all senders of a file concurrently once one of them has lied', () => {
     const { trust, reputation, send, answer } = search()
-    reputation.note('met before', 'liar', 0)
+    reputation.record('met before', 'liar', 0)
     for (const from of ['a', 'b', 'c', 'd']) send('fake', from, 100, 'flood')
-    const open = () => trust.due(1_000, false, true).map(({ peer }) => peer)
+    const open = () => trust.takeDueDecoys(1_000, false, true).map(({ peer }) => peer)
     assert.deepEqual(open(), ['a'])
     answer('a', 1)
     assert.deepEqual(open(), ['b', 'c', 'd'])
@@ -249,7 +250,7 @@ describe('HitTrust', () => {
           for (const peer of peersDue) show(answer(peer, isLiar(Number(peer)) ? 1 : 0))
         }
         if (trust.isWaiting) return false
-        show(cids(trust.rest()))
+        show(cids(trust.releaseAll()))
         const honest = steps.filter(({ from }) => !isLiar(from)).map(({ cid }) => `${cid}`)
         const tooMany = [...shown].filter(cid => cid.includes(' '))
         return honest.every(cid => shown.has(cid)) && (shown.size >= 10 || tooMany.length === 0)
@@ -261,25 +262,25 @@ describe('HitTrust', () => {
 describe('Reputation', () => {
   it('forgets a pass after minutes and a lie after an hour, so that peers are tested again', () => {
     const reputation = new Reputation(0)
-    reputation.note('ann', 'passed', 1_000)
-    reputation.note('liar', 'liar', 1_000)
-    assert.equal(reputation.of('ann', 1_000 + PASSED_MS - 1), 'passed')
-    assert.equal(reputation.of('ann', 1_000 + PASSED_MS), undefined)
+    reputation.record('ann', 'passed', 1_000)
+    reputation.record('liar', 'liar', 1_000)
+    assert.equal(reputation.verdictOf('ann', 1_000 + PASSED_MS - 1), 'passed')
+    assert.equal(reputation.verdictOf('ann', 1_000 + PASSED_MS), undefined)
     assert.equal(reputation.isLiar('liar', 1_000 + LIAR_MS - 1), true)
     assert.equal(reputation.isLiar('liar', 1_000 + LIAR_MS), false)
   })
 
   it('keeps a peer marked as a liar even if it passes later', () => {
     const reputation = new Reputation(0)
-    reputation.note('liar', 'liar', 0)
-    reputation.note('liar', 'passed', 1_000)
-    assert.equal(reputation.of('liar', 1_000), 'liar')
+    reputation.record('liar', 'liar', 0)
+    reputation.record('liar', 'passed', 1_000)
+    assert.equal(reputation.verdictOf('liar', 1_000), 'liar')
   })
 
   it('uses bounded memory, and never evicts a liar for peers that passed', () => {
     const reputation = new Reputation(0)
-    reputation.note('liar', 'liar', 0)
-    for (let i = 0; i < 20_000; i++) reputation.note(`peer ${i}`, 'passed', 0)
+    reputation.record('liar', 'liar', 0)
+    for (let i = 0; i < 20_000; i++) reputation.record(`peer ${i}`, 'passed', 0)
     assert.equal(reputation.isLiar('liar', 0), true)
     assert.ok(reputation.size <= 4_097)
   })

@@ -16,7 +16,7 @@ import {
 import type { Entry } from '../../../../src/wire/entry.ts'
 import type { IndexHit } from '../../../../src/wire/index-message.ts'
 import type { SearchMessage } from '../../../../src/wire/search-message.ts'
-import { hitOf, optionsOf, report, SURROUNDINGS } from './session-fixture.ts'
+import { hitOf, NETWORK_VIEW, optionsOf, report } from './session-fixture.ts'
 
 type QueryMessage = Extract<SearchMessage, { type: 'query' }>
 
@@ -35,7 +35,7 @@ function searchOf({
 } = {}) {
   let now = 1_000
   const engine = new SearchEngine<string>(
-    { answer: () => [], sizeOf: () => 50, random: seededRandom(1) },
+    { respond: () => [], sizeOf: () => 50, random: seededRandom(1) },
     now
   )
   for (const peer of ['ann', 'bob']) engine.addNeighbour(peer, now)
@@ -51,31 +51,31 @@ function searchOf({
     }
   }
   const ports: SearchPorts = {
-    ...SURROUNDINGS,
+    ...NETWORK_VIEW,
     now: () => now,
     random: seededRandom(2),
     knownNodes: () => 1_000,
     find: () => assert.fail('no provider is known'),
     verify: () => false,
     neighbours: () => ['ann', 'bob'].map(peer => ({ peer, rttMs: 300, hasLibrary: true })),
-    ask: (ask, isAsked) => {
+    prepareQuery: (ask, isAsked) => {
       const exclude = ['ann', 'bob'].filter(peer => !isAsked(peer) || (hasLeft && ask.text !== 'kernel'))
-      const { actions, ...asked } = engine.ask({ ...ask, exclude }, now)
+      const { actions, ...asked } = engine.startFlood({ ...ask, exclude }, now)
       return { ...asked, send: () => perform(actions) }
     },
     cancel: id => void cancelled.push(id),
     index: {
       isNeeded: true,
       canLookUp: () => hasIndex,
-      known: () => [],
+      localHits: () => [],
       lookUp: (_query, { onHits }) => ({
         tick: () => void onHits('carl', [indexHit('kernel.iso', 'dora')], 90)
       })
     },
-    askServer: (_peer, decoy, { onSent, onAnswered }) => {
+    queryServer: (_peer, decoy, { onSent, onResponse }) => {
       const hits = answer(decoy.text)
       onSent(70)
-      onAnswered(hits && { hits, bytes: 90 })
+      onResponse(hits && { hits, bytes: 90 })
     },
     confirm: undefined,
     onEvent: event => void events.push(event)
@@ -100,7 +100,7 @@ function searchOf({
     const hits = [
       { entry: entry('kernel.iso'), providers: [{ peer: 'ann', nickname: 'ann', how: 'own' as const }] }
     ]
-    search.onNews({ kind: 'hits', id: query?.message.id ?? '', from: 'ann', hits, bytes: 80 })
+    search.onFloodEvent({ kind: 'hits', id: query?.message.id ?? '', from: 'ann', hits, bytes: 80 })
     advance(DECOY_DELAY_MS)
   }
   return { search, sent, events, cancelled, counts, pass: advance, answerAsAnn }
@@ -129,11 +129,11 @@ describe('SearchRun', () => {
     const id = sent[2]?.message.id ?? ''
     const answer = (name: string) => ({ entry: entry(name), providers: [] })
     const event = { kind: 'hits' as const, id, from: 'ann', bytes: 80 }
-    assert.equal(search.onNews({ ...event, hits: [answer('casino.exe')] }), true)
+    assert.equal(search.onFloodEvent({ ...event, hits: [answer('casino.exe')] }), true)
     assert.deepEqual([counts.get('decoy-passed'), counts.get('decoy-bitten')], [1, 0])
-    assert.equal(search.onNews({ ...event, hits: [answer(`${sent[2]?.message.text}.exe`)] }), true)
+    assert.equal(search.onFloodEvent({ ...event, hits: [answer(`${sent[2]?.message.text}.exe`)] }), true)
     assert.equal(counts.get('decoy-bitten'), 1)
-    assert.equal(search.onNews({ ...event, id: 'of another search', hits: [] }), false)
+    assert.equal(search.onFloodEvent({ ...event, id: 'of another search', hits: [] }), false)
   })
 
   it('cancels and forgets its decoys when it stops', () => {
@@ -142,13 +142,13 @@ describe('SearchRun', () => {
     search.stop()
     const id = sent[2]?.message.id ?? ''
     assert.ok(cancelled.includes(id))
-    assert.equal(search.onNews({ kind: 'hits', id, from: 'ann', hits: [], bytes: 80 }), false)
+    assert.equal(search.onFloodEvent({ kind: 'hits', id, from: 'ann', hits: [], bytes: 80 }), false)
   })
 
   it('charges a decoy and its response to the stage of the tested hits', () => {
     const { search, sent, events, pass: advance, answerAsAnn } = searchOf()
     answerAsAnn()
-    search.onNews({ kind: 'hits', id: sent[2]?.message.id ?? '', from: 'ann', hits: [], bytes: 30 })
+    search.onFloodEvent({ kind: 'hits', id: sent[2]?.message.id ?? '', from: 'ann', hits: [], bytes: 30 })
     advance(1_000)
     const { messages, bytes, decoys } = stageOf(events, 'neighbours')
     assert.deepEqual([messages, bytes, decoys], [2 + 1 + 2, 2 * 50 + 80 + 50 + 30, 1])
@@ -157,9 +157,9 @@ describe('SearchRun', () => {
   it('counts dropped queries and the peers reached', () => {
     const { search, sent, events } = searchOf({ strategy: 'flood' })
     const id = sent[0]?.message.id ?? ''
-    search.onNews({ kind: 'copies-dropped', id, reason: 'no-budget', count: 2 })
-    search.onNews({ kind: 'copies-dropped', id, reason: 'no-report', count: 1 })
-    search.onNews({ kind: 'ended', id, report: { ...report, nodes: 9, queries: 12, truncated: true } })
+    search.onFloodEvent({ kind: 'copies-dropped', id, reason: 'no-budget', count: 2 })
+    search.onFloodEvent({ kind: 'copies-dropped', id, reason: 'no-report', count: 1 })
+    search.onFloodEvent({ kind: 'ended', id, report: { ...report, nodes: 9, queries: 12, truncated: true } })
     const flood = stageOf(events, 'flood')
     assert.deepEqual(flood.droppedCopies, { 'no-budget': 2, 'no-report': 1 })
     assert.deepEqual([flood.peersByHop, flood.peersUntold, flood.truncated], [[1], 8, true])

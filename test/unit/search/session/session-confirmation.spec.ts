@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
 import type { Hit } from '../../../../src/search/index.ts'
-import { done, facts, hitOf, SELF, type SessionStep, session, some } from './session-fixture.ts'
+import { done, hitOf, hitsFrom, initialState, SELF, type SessionStep, session } from './session-fixture.ts'
 
 describe('SearchSession: confirmation', () => {
-  const canConfirm = (neighbours = 3) => ({ ...facts([], neighbours), canConfirm: true })
+  const canConfirm = (neighbours = 3) => ({ ...initialState([], neighbours), canConfirm: true })
   const claims = (cid: string, ...providers: string[]): Hit => {
     const [first = '', ...rest] = providers
     const claim = hitOf(cid, 'teller', { provider: first })
@@ -41,7 +41,7 @@ describe('SearchSession: confirmation', () => {
     flood.begin(canConfirm())
     assert.deepEqual(confirmsOf(flood.hits([claims('a', 'p1')], 10, 5)), [])
     const unable = session()
-    unable.begin(facts())
+    unable.begin(initialState())
     assert.deepEqual(confirmsOf(unable.hits([claims('a', 'p1')], 10, 5)), [])
   })
 
@@ -90,7 +90,7 @@ describe('SearchSession: confirmation', () => {
     const search = session()
     search.begin({ ...canConfirm(), hits: [known('a', ['p1'])] })
     assert.equal(done(search.tick(200))?.elapsedMs, 200)
-    const enough = [...some(29, SELF), known('a', ['p1'])]
+    const enough = [...hitsFrom(29, SELF), known('a', ['p1'])]
     const step = session().begin({ ...canConfirm(), hits: enough })
     assert.deepEqual([confirmsOf(step), done(step)?.elapsedMs], [[], 0])
     const alone = session().begin({ ...canConfirm(0), hits: [known('a', ['p1'])] })

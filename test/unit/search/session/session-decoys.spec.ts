@@ -1,9 +1,19 @@
 import assert from 'node:assert/strict'
 import { DECOY_DELAY_MS } from '../../../../src/search/index.ts'
-import { asks, done, facts, hitOf, report, SELF, type SessionStep, session, some } from './session-fixture.ts'
+import {
+  done,
+  hitOf,
+  hitsFrom,
+  initialState,
+  queriesOf,
+  report,
+  SELF,
+  type SessionStep,
+  session
+} from './session-fixture.ts'
 
 describe('SearchSession: decoys', () => {
-  const withIndex = { ...facts(), hasIndex: true }
+  const withIndex = { ...initialState(), hasIndex: true }
   const decoysOf = ({ commands }: SessionStep) =>
     commands.flatMap(command =>
       command.kind === 'decoy' ? [{ peer: command.peer, way: command.way, stage: command.stage }] : []
@@ -20,7 +30,7 @@ describe('SearchSession: decoys', () => {
     assert.deepEqual(shownOf(search.hits([hitOf('a', 'ann')], 10, 120)), ['a'])
     assert.deepEqual(decoysOf(search.tick(100 + DECOY_DELAY_MS - 1)), [])
     assert.deepEqual(decoysOf(search.tick(100 + DECOY_DELAY_MS)), [holder])
-    const [hit] = search.onDecoyAnswered(holder, 0, 480).events
+    const [hit] = search.onDecoyResponse(holder, 0, 480).events
     assert.ok(hit?.type === 'hit')
     assert.deepEqual([hit.cid, hit.row, hit.stage, hit.elapsedMs], ['x', 2, 'index', 480])
   })
@@ -32,8 +42,8 @@ describe('SearchSession: decoys', () => {
     search.tick(200)
     search.onIndexHits([hitOf('y', 'stranger')], 100, 250)
     assert.deepEqual(decoysOf(search.onIndexEnded(3, 300)), [mallory, holder])
-    assert.deepEqual(decoysOf(search.onDecoyAnswered(mallory, 5, 350)), [])
-    const end = done(search.onDecoyAnswered(holder, 0, 400))
+    assert.deepEqual(decoysOf(search.onDecoyResponse(mallory, 5, 350)), [])
+    const end = done(search.onDecoyResponse(holder, 0, 400))
     assert.deepEqual(
       end?.stages.slice(1).map(({ hits, droppedHits }) => [hits, droppedHits]),
       [
@@ -58,24 +68,24 @@ describe('SearchSession: decoys', () => {
   it('prevent fake hits from ending a search, so that a flood follows if there are no real hits', () => {
     const search = session()
     search.begin(withIndex)
-    for (let i = 0; i < 8; i++) search.hits(some(5, `liar ${i}`), 10, 50)
+    for (let i = 0; i < 8; i++) search.hits(hitsFrom(5, `liar ${i}`), 10, 50)
     assert.deepEqual([search.hasEnough, search.isClosing], [false, false])
     search.onIndexEnded(1, 100)
     const steps = [search.tick(200)]
     for (const step of steps) {
-      for (const decoy of decoysOf(step)) steps.push(search.onDecoyAnswered(decoy, 5, 250))
+      for (const decoy of decoysOf(step)) steps.push(search.onDecoyResponse(decoy, 5, 250))
     }
     assert.deepEqual(steps.flatMap(shownOf), [])
     assert.deepEqual(
-      steps.flatMap(asks).map(({ ttl }) => ttl),
+      steps.flatMap(queriesOf).map(({ ttl }) => ttl),
       [7]
     )
-    assert.equal(search.lies, 40)
+    assert.equal(search.fakeHitCount, 40)
   })
 
   it('are skipped if there are enough trusted hits', () => {
     const search = session()
-    search.begin(facts(some(12, SELF)))
+    search.begin(initialState(hitsFrom(12, SELF)))
     search.hits([hitOf('x', 'mallory')], 10, 100)
     const end = search.tick(200)
     assert.deepEqual(decoysOf(end), [])
@@ -85,7 +95,7 @@ describe('SearchSession: decoys', () => {
 
   it('are not sent in a classic flood', () => {
     const search = session({ strategy: 'flood' })
-    search.begin(facts())
+    search.begin(initialState())
     assert.deepEqual(shownOf(search.hits([hitOf('x', 'mallory')], 10, 100)), ['x'])
     assert.deepEqual(decoysOf(search.ended(report, 9_000)), [])
   })
@@ -113,11 +123,11 @@ describe('SearchSession: decoys', () => {
 
   it('that cannot be sent defer the rows to the end, without triggering a flood', () => {
     const search = session()
-    search.begin(facts())
+    search.begin(initialState())
     search.hits([hitOf('x', 'mallory')], 10, 100)
     assert.deepEqual(decoysOf(search.tick(200)), [mallory])
-    const end = search.onDecoyAnswered(mallory, null, 200)
-    assert.deepEqual([asks(end), shownOf(end), done(end)?.hits], [[], ['x'], 1])
+    const end = search.onDecoyResponse(mallory, null, 200)
+    assert.deepEqual([queriesOf(end), shownOf(end), done(end)?.hits], [[], ['x'], 1])
   })
 })
 
@@ -127,7 +137,7 @@ describe('SearchSession: drops', () => {
 
   it('reports the hits that it did not show, by reason', () => {
     const search = session({ limit: 4 })
-    search.begin({ ...facts([hitOf('a')]), hasIndex: true })
+    search.begin({ ...initialState([hitOf('a')]), hasIndex: true })
     search.hits([hitOf('a'), hitOf('b', 'bob')], 10, 5)
     search.stages.dropHits('neighbours', 'hit-limit', 30)
     search.stages.dropHits('neighbours', 'hit-limit', 20)
@@ -143,13 +153,13 @@ describe('SearchSession: drops', () => {
   })
 
   it('counts catalog hits beyond the limit', () => {
-    const { catalogue } = stagesOf(session({ limit: 2 }).begin(facts(some(7, SELF))))
+    const { catalogue } = stagesOf(session({ limit: 2 }).begin(initialState(hitsFrom(7, SELF))))
     assert.deepEqual(catalogue?.droppedHits, { limit: 5 })
   })
 
   it('counts providers that exceed a row’s capacity, and providers that deny', () => {
     const search = session()
-    search.begin({ ...facts(), canConfirm: true })
+    search.begin({ ...initialState(), canConfirm: true })
     for (let i = 0; i < 32; i++) search.hits([hitOf('a', 'ann', { provider: `p${i}` })], 10, 5)
     search.hits([hitOf('a', 'ann', { provider: 'one more' })], 10, 6)
     for (const peer of ['p0', 'p1', 'p2']) search.onConfirmed({ cid: 'a', peer }, peer !== 'p1', 10)
@@ -158,11 +168,11 @@ describe('SearchSession: drops', () => {
 
   it('counts an untested peer’s hits that are left for the next page', () => {
     const search = session({ limit: 2 })
-    search.begin(facts())
-    search.hits(some(5, 'stranger'), 10, 5)
+    search.begin(initialState())
+    search.hits(hitsFrom(5, 'stranger'), 10, 5)
     search.tick(200)
     const { neighbours } = stagesOf(
-      search.onDecoyAnswered({ peer: 'stranger', way: 'probe', stage: 'neighbours' }, 0, 300)
+      search.onDecoyResponse({ peer: 'stranger', way: 'probe', stage: 'neighbours' }, 0, 300)
     )
     assert.deepEqual(neighbours?.droppedHits, { limit: 3 })
   })

@@ -35,7 +35,7 @@ export function hitOf(
   return { entry, providers: [{ peerId, nickname: peerId, how, confirmed }], from }
 }
 
-export const some = (count: number, from: string): Hit[] =>
+export const hitsFrom = (count: number, from: string): Hit[] =>
   Array.from({ length: count }, (_, i) => hitOf(`${from}-${i}`, from))
 
 /** Senders that have just passed a decoy test and are trusted. Untested senders are covered in hit-trust.spec.ts. */
@@ -43,7 +43,7 @@ const TESTED_PEERS = ['ann', 'bob', 'teller', 'holder', 'a', 'b', 'c', 'd', 'e']
 
 export function optionsOf(given: Partial<SearchSessionOptions> = {}): SearchSessionOptions {
   const reputation = new Reputation(0)
-  for (const peer of TESTED_PEERS) reputation.note(peer, 'passed', 0)
+  for (const peer of TESTED_PEERS) reputation.record(peer, 'passed', 0)
   const query = { text: 'x', wholeText: 'x', strategy: 'auto' as const, ttl: 7, wide: false }
   const page = { limit: 50, timeoutMs: 10_000 }
   return {
@@ -58,7 +58,7 @@ export function optionsOf(given: Partial<SearchSessionOptions> = {}): SearchSess
 }
 
 /** A network view in which no catalog head is known. */
-export const SURROUNDINGS: NetworkView = {
+export const NETWORK_VIEW: NetworkView = {
   census: () => ({ own: { files: 0, listing: 'whole' }, providers: [], isJoining: false, hasHorizon: false }),
   neighbours: () => [],
   restrictedProviders: () => [],
@@ -73,7 +73,7 @@ export const SURROUNDINGS: NetworkView = {
 }
 
 /** Builds the input of `begin`: the catalog hits and the neighbours. */
-export const facts = (hits: Hit[] = [], neighbours = 3, rttMs: number | null = 10) => ({
+export const initialState = (hits: Hit[] = [], neighbours = 3, rttMs: number | null = 10) => ({
   hits,
   neighbours: () => Array.from({ length: neighbours }, (_, i) => ({ peer: `n${i}`, rttMs, hasLibrary: true }))
 })
@@ -83,7 +83,7 @@ class DrivenSession extends SearchSession {
   readonly #network: NetworkView
   #query!: OpenQuery
 
-  constructor(options: SearchSessionOptions, network = { ...SURROUNDINGS }) {
+  constructor(options: SearchSessionOptions, network = { ...NETWORK_VIEW }) {
     super(options, network, new SearchProgress(), 0)
     this.#network = network
   }
@@ -99,7 +99,7 @@ class DrivenSession extends SearchSession {
   }
 
   asked(cost: { queries: number; bytes: number }): void {
-    this.onAsked(this.#query, cost)
+    this.onQuerySent(this.#query, cost)
   }
 
   hits(hits: Hit[], bytes: number, now: number): SessionStep {
@@ -119,12 +119,12 @@ class DrivenSession extends SearchSession {
 export const session = (given?: Partial<SearchSessionOptions>): DrivenSession =>
   new DrivenSession(optionsOf(given))
 
-export function asks(
+export function queriesOf(
   step: SessionStep
 ): Array<{ ttl: number; budget: number; report: boolean; ownOnly: boolean }> {
   return step.commands.flatMap(command => {
     if (command.kind !== 'ask') return []
-    const { ttl, budget, report, ownOnly } = command.query.ask
+    const { ttl, budget, report, ownOnly } = command.query.request
     return [{ ttl, budget, report, ownOnly }]
   })
 }

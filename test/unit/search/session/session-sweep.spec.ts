@@ -2,10 +2,10 @@ import assert from 'node:assert/strict'
 import { MissingProviders, SearchProgress, type SearchSessionOptions } from '../../../../src/search/index.ts'
 import { SearchSession } from '../../../../src/search/session/session.ts'
 import type { NetworkView, OpenQuery } from '../../../../src/search/session/session-steps.ts'
-import { done, optionsOf, type SessionStep, SURROUNDINGS, some } from './session-fixture.ts'
+import { done, hitsFrom, NETWORK_VIEW, optionsOf, type SessionStep } from './session-fixture.ts'
 
 const SWEEP_NETWORK: NetworkView = {
-  ...SURROUNDINGS,
+  ...NETWORK_VIEW,
   neighbours: () => [{ peer: 'n0', rttMs: 10, hasLibrary: true, wantsSweeps: true }]
 }
 
@@ -30,7 +30,7 @@ function page(
 
 describe('SearchSession: sweeps', () => {
   it('replace the flood only in a large network, with seven hops and without a trace', () => {
-    const { ttl, budget, report, receipts } = page().flood.ask
+    const { ttl, budget, report, receipts } = page().flood.request
     assert.deepEqual([ttl, budget, report, receipts?.sweep !== undefined], [7, 0, false, true])
     const legacyNeighbours = () => [{ peer: 'n0', rttMs: 10, hasLibrary: true }]
     for (const { flood } of [
@@ -40,39 +40,39 @@ describe('SearchSession: sweeps', () => {
       page({}, { mayFlood: () => false }),
       page({}, { neighbours: legacyNeighbours })
     ])
-      assert.deepEqual([flood.ask.report, flood.ask.receipts?.sweep], [true, undefined])
+      assert.deepEqual([flood.request.report, flood.request.receipts?.sweep], [true, undefined])
   })
 
   it('end a second after the last hit, but not before the wait for all hops has passed', () => {
     const { session, flood } = page()
-    session.onAsked(flood, { queries: 1, bytes: 50 })
-    session.onHits(flood, { hits: some(1, 'ann'), bytes: 90, receipts: [] }, 100)
+    session.onQuerySent(flood, { queries: 1, bytes: 50 })
+    session.onHits(flood, { hits: hitsFrom(1, 'ann'), bytes: 90, receipts: [] }, 100)
     assert.equal(done(session.tick(2_200)), undefined)
-    session.onHits(flood, { hits: some(1, 'bob'), bytes: 90, receipts: [] }, 2_200)
+    session.onHits(flood, { hits: hitsFrom(1, 'bob'), bytes: 90, receipts: [] }, 2_200)
     assert.equal(done(session.tick(3_199)), undefined)
     assert.equal(done(session.tick(3_200))?.hits, 2)
   })
 
   it('report a busy gap if no link has rate left, and are retried by the next page', () => {
     const { session, flood, progress } = page()
-    session.onAsked(flood, { queries: 0, bytes: 0 })
+    session.onQuerySent(flood, { queries: 0, bytes: 0 })
     assert.deepEqual(
       done(session.tick(200))?.gaps.map(({ reason }) => reason),
       ['busy']
     )
     assert.equal(session.hasMore, true)
-    assert.notEqual(page({}, {}, progress).flood.ask.receipts?.sweep, undefined)
+    assert.notEqual(page({}, {}, progress).flood.request.receipts?.sweep, undefined)
   })
 
   it('report a provider that sent no receipt as a gap, but do not remember it as absent', () => {
     const far = { peer: 'far', nickname: 'far', seq: 1, files: 9_000, listing: 'whole', hops: 3 } as const
-    const providers = [{ ...far, isReleased: false, via: 'n0', cacheStamp: undefined }]
+    const providers = [{ ...far, isLegacy: false, via: 'n0', cacheStamp: undefined }]
     const absences = new MissingProviders()
     const { session, flood } = page(
       { absences },
       { census: () => ({ ...SWEEP_NETWORK.census(), providers }) }
     )
-    session.onAsked(flood, { queries: 1, bytes: 50 })
+    session.onQuerySent(flood, { queries: 1, bytes: 50 })
     assert.deepEqual(
       done(session.tick(2_300))?.gaps.map(({ reason, count }) => [reason, count]),
       [['unreachable', 1]]
@@ -82,10 +82,10 @@ describe('SearchSession: sweeps', () => {
 
   it('leave the hits of an untested provider for the next page once a liar is found', () => {
     const { session, flood } = page({}, { canDial: true })
-    session.onAsked(flood, { queries: 1, bytes: 50 })
-    session.onHits(flood, { hits: some(5, 'liar'), bytes: 90, receipts: [] }, 100)
-    session.onDecoyAnswered({ peer: 'liar', way: 'find', stage: 'flood' }, 5, 200)
-    session.onHits(flood, { hits: some(5, 'late'), bytes: 90, receipts: [] }, 9_990)
+    session.onQuerySent(flood, { queries: 1, bytes: 50 })
+    session.onHits(flood, { hits: hitsFrom(5, 'liar'), bytes: 90, receipts: [] }, 100)
+    session.onDecoyResponse({ peer: 'liar', way: 'find', stage: 'flood' }, 5, 200)
+    session.onHits(flood, { hits: hitsFrom(5, 'late'), bytes: 90, receipts: [] }, 9_990)
     const end = done(session.tick(10_000))
     assert.equal(end?.hits, 0)
     assert.deepEqual(end?.gaps.find(({ reason }) => reason === 'more')?.peers, [

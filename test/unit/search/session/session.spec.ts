@@ -1,10 +1,20 @@
 import assert from 'node:assert/strict'
 import type { Hit } from '../../../../src/search/index.ts'
-import { asks, done, facts, hitOf, report, SELF, type SessionStep, session, some } from './session-fixture.ts'
+import {
+  done,
+  hitOf,
+  hitsFrom,
+  initialState,
+  queriesOf,
+  report,
+  SELF,
+  type SessionStep,
+  session
+} from './session-fixture.ts'
 
 describe('SearchSession: stages', () => {
   it('shows catalog hits immediately, then queries the neighbours with ttl 1', () => {
-    const step = session().begin(facts([hitOf('a', SELF), hitOf('b')]))
+    const step = session().begin(initialState([hitOf('a', SELF), hitOf('b')]))
     assert.deepEqual(
       step.events.map(event => event.type === 'hit' && [event.row, event.cid, event.stage, event.elapsedMs]),
       [
@@ -12,12 +22,12 @@ describe('SearchSession: stages', () => {
         [2, 'b', 'catalogue', 0]
       ]
     )
-    assert.deepEqual(asks(step), [{ ttl: 1, budget: 512, report: false, ownOnly: false }])
+    assert.deepEqual(queriesOf(step), [{ ttl: 1, budget: 512, report: false, ownOnly: false }])
   })
 
   it('ends after the neighbour stage if there are hits', () => {
     const search = session()
-    search.begin(facts([hitOf('a')]))
+    search.begin(initialState([hitOf('a')]))
     search.asked({ queries: 3, bytes: 90 })
     search.hits([hitOf('b', 'bob')], 100, 20)
     assert.equal(done(search.tick(199)), undefined)
@@ -39,9 +49,9 @@ describe('SearchSession: stages', () => {
 
   it('floods when nothing was found', () => {
     const search = session()
-    search.begin(facts())
+    search.begin(initialState())
     const flood = search.tick(200)
-    assert.deepEqual(asks(flood), [{ ttl: 7, budget: 512, report: true, ownOnly: false }])
+    assert.deepEqual(queriesOf(flood), [{ ttl: 7, budget: 512, report: true, ownOnly: false }])
     search.hits([hitOf('a', 'bob')], 100, 300)
     const end = done(search.ended(report, 400))
     assert.deepEqual(end?.stages.at(-1), {
@@ -58,7 +68,7 @@ describe('SearchSession: stages', () => {
 
   it('floods immediately with the given ttl in a wide search, even if there are hits', () => {
     const search = session({ wide: true, ttl: 3 })
-    assert.deepEqual(asks(search.begin(facts(some(40, SELF)))).at(-1), {
+    assert.deepEqual(queriesOf(search.begin(initialState(hitsFrom(40, SELF)))).at(-1), {
       ttl: 3,
       budget: 4_096,
       report: true,
@@ -68,18 +78,18 @@ describe('SearchSession: stages', () => {
 
   it('does not flood with ttl 1, which the probe already covered', () => {
     const search = session({ ttl: 1 })
-    search.begin(facts())
+    search.begin(initialState())
     assert.equal(done(search.tick(200))?.hits, 0)
   })
 
   it('floods immediately with the flood strategy', () => {
-    const step = session({ strategy: 'flood', ttl: 4 }).begin(facts([hitOf('a', SELF)]))
-    assert.deepEqual(asks(step), [{ ttl: 4, budget: 4_096, report: true, ownOnly: true }])
+    const step = session({ strategy: 'flood', ttl: 4 }).begin(initialState([hitOf('a', SELF)]))
+    assert.deepEqual(queriesOf(step), [{ ttl: 4, budget: 4_096, report: true, ownOnly: true }])
   })
 
   it('queries only the index with the index strategy, and does not flood', () => {
     const search = session({ strategy: 'index' })
-    assert.deepEqual(search.begin({ ...facts(), hasIndex: true }).commands, [{ kind: 'lookup' }])
+    assert.deepEqual(search.begin({ ...initialState(), hasIndex: true }).commands, [{ kind: 'lookup' }])
     assert.deepEqual(
       done(search.onIndexEnded(0, 200))?.stages.map(({ stage }) => stage),
       ['catalogue', 'index']
@@ -87,11 +97,11 @@ describe('SearchSession: stages', () => {
   })
 
   it('ends after the catalog with the index strategy if there is no index', () => {
-    assert.equal(done(session({ strategy: 'index' }).begin(facts()))?.stages.length, 1)
+    assert.equal(done(session({ strategy: 'index' }).begin(initialState()))?.stages.length, 1)
   })
 
   it('sends no query if there are no neighbours', () => {
-    const step = session().begin(facts([], 0))
+    const step = session().begin(initialState([], 0))
     assert.deepEqual(step.commands, [])
     assert.deepEqual(done(step)?.hits, 0)
   })
@@ -105,7 +115,7 @@ describe('SearchSession: stages', () => {
   for (const { rtt, ms } of deadlines) {
     it(`gives neighbours ${ms} ms when the slowest round trip is ${rtt}`, () => {
       const search = session()
-      search.begin(facts([hitOf('a')], 3, rtt))
+      search.begin(initialState([hitOf('a')], 3, rtt))
       assert.equal(done(search.tick(ms - 1)), undefined)
       assert.notEqual(done(search.tick(ms)), undefined)
     })
@@ -114,7 +124,7 @@ describe('SearchSession: stages', () => {
 
 describe('SearchSession: the word index', () => {
   const withIndex = (hits: Hit[] = [], neighbours = 3) => ({
-    ...facts(hits, neighbours),
+    ...initialState(hits, neighbours),
     hasIndex: true
   })
   const looksUp = (step: SessionStep): boolean => step.commands.some(({ kind }) => kind === 'lookup')
@@ -141,8 +151,8 @@ describe('SearchSession: the word index', () => {
 
   it('is not queried if the neighbours returned enough hits', () => {
     const search = session()
-    search.begin(withIndex(some(10, SELF)))
-    for (const from of ['a', 'b', 'c', 'd']) search.hits(some(5, from), 10, 20)
+    search.begin(withIndex(hitsFrom(10, SELF)))
+    for (const from of ['a', 'b', 'c', 'd']) search.hits(hitsFrom(5, from), 10, 20)
     assert.equal(search.isDone, true)
     assert.equal(looksUp(search.tick(200)), false)
   })
@@ -167,7 +177,7 @@ describe('SearchSession: the word index', () => {
     search.begin(withIndex())
     search.onIndexEnded(2, 100)
     const end = search.tick(200)
-    assert.deepEqual(asks(end), [])
+    assert.deepEqual(queriesOf(end), [])
     assert.equal(done(end)?.hits, 0)
   })
 
@@ -188,7 +198,7 @@ describe('SearchSession: the word index', () => {
       search.begin(withIndex())
       search.tick(200)
       assert.deepEqual(
-        asks(search.onIndexEnded(holders, 300)).map(({ ttl }) => ttl),
+        queriesOf(search.onIndexEnded(holders, 300)).map(({ ttl }) => ttl),
         [7]
       )
     })
@@ -196,17 +206,17 @@ describe('SearchSession: the word index', () => {
 
   it('is also queried in a wide search', () => {
     const search = session({ wide: true })
-    search.begin(withIndex(some(40, SELF)))
+    search.begin(withIndex(hitsFrom(40, SELF)))
     assert.equal(looksUp(search.tick(150)), true)
   })
 
   it('counts at most 5 hits per holder towards ending the search', () => {
     const search = session({ limit: 50 })
     search.begin(withIndex())
-    for (const from of ['a', 'b', 'c', 'd', 'e']) search.onIndexHits(some(8, from), 10, 5)
+    for (const from of ['a', 'b', 'c', 'd', 'e']) search.onIndexHits(hitsFrom(8, from), 10, 5)
     assert.equal(search.isDone, false)
     assert.equal(search.hasEnough, false)
-    search.onIndexHits(some(5, 'ann'), 10, 6)
+    search.onIndexHits(hitsFrom(5, 'ann'), 10, 6)
     assert.equal(search.isDone, true)
   })
 })
@@ -214,7 +224,7 @@ describe('SearchSession: the word index', () => {
 describe('SearchSession: rows', () => {
   it('gives each cid one row, and emits an update when its providers change', () => {
     const search = session()
-    search.begin(facts([hitOf('a', 'ann')]))
+    search.begin(initialState([hitOf('a', 'ann')]))
     const [updated] = search.hits([hitOf('a', 'bob')], 10, 5).events
     assert.ok(updated?.type === 'hit-updated')
     assert.equal(updated.row, 1)
@@ -228,7 +238,7 @@ describe('SearchSession: rows', () => {
 
   it('shows confirmed providers first', () => {
     const search = session()
-    search.begin(facts([hitOf('a', 'ann')]))
+    search.begin(initialState([hitOf('a', 'ann')]))
     const [updated] = search.hits([hitOf('a', 'bob', { confirmed: true })], 10, 5).events
     assert.deepEqual(updated?.type === 'hit-updated' && updated.providers.map(({ peerId }) => peerId), [
       'bob',
@@ -238,15 +248,15 @@ describe('SearchSession: rows', () => {
 
   it('ends at the limit, and reports that there may be more', () => {
     const search = session({ limit: 3 })
-    search.begin(facts())
-    const step = search.hits(some(5, 'ann'), 10, 5)
+    search.begin(initialState())
+    const step = search.hits(hitsFrom(5, 'ann'), 10, 5)
     assert.equal(step.events.filter(({ type }) => type === 'hit').length, 3)
     assert.deepEqual([done(step)?.hits, done(step)?.truncated], [3, true])
     assert.equal(search.hasMore, true)
   })
 
   it('reports truncation if the catalog has more hits than were read', () => {
-    const step = session().begin({ ...facts(), hits: some(60, 'ann'), cursor: 'rest' })
+    const step = session().begin({ ...initialState(), hits: hitsFrom(60, 'ann'), cursor: 'rest' })
     const end = done(step)
     assert.equal(end?.truncated, true)
     assert.equal(end?.stages[0]?.truncated, true)
@@ -254,7 +264,7 @@ describe('SearchSession: rows', () => {
 
   it('ends at its timeout', () => {
     const search = session({ strategy: 'flood', timeoutMs: 700 })
-    search.begin(facts())
+    search.begin(initialState())
     const step = search.tick(700)
     assert.equal(done(step)?.truncated, true)
     assert.deepEqual(search.tick(800), { events: [], commands: [] })
@@ -263,23 +273,23 @@ describe('SearchSession: rows', () => {
 
 describe('SearchSession: the threshold for ending early', () => {
   it('is 30 hits from this node’s own files', () => {
-    assert.equal(done(session().begin(facts(some(29, SELF)))), undefined)
-    assert.equal(done(session().begin(facts(some(30, SELF))))?.hits, 30)
+    assert.equal(done(session().begin(initialState(hitsFrom(29, SELF)))), undefined)
+    assert.equal(done(session().begin(initialState(hitsFrom(30, SELF))))?.hits, 30)
   })
 
   it('counts at most 5 hits per sender', () => {
     const peers = ['a', 'b', 'c', 'd', 'e', 'f']
     const search = session({ limit: 50 })
-    search.begin(facts())
-    search.hits(some(20, 'ann'), 10, 1)
+    search.begin(initialState())
+    search.hits(hitsFrom(20, 'ann'), 10, 1)
     assert.equal(search.isDone, false)
-    for (const peer of peers.slice(0, 4)) search.hits(some(5, peer), 10, 2)
+    for (const peer of peers.slice(0, 4)) search.hits(hitsFrom(5, peer), 10, 2)
     assert.equal(search.isDone, false, '25 count')
-    search.hits(some(5, 'e'), 10, 3)
+    search.hits(hitsFrom(5, 'e'), 10, 3)
     assert.equal(search.isDone, true)
   })
 
   it('rises with the requested limit', () => {
-    assert.equal(done(session({ limit: 100 }).begin(facts(some(60, SELF)))), undefined)
+    assert.equal(done(session({ limit: 100 }).begin(initialState(hitsFrom(60, SELF)))), undefined)
   })
 })

@@ -36,7 +36,7 @@ function newHolder(given: Partial<HolderLimits> = {}, rank = 0) {
     store,
     limits: given,
     rankOf: () => rank,
-    onFlood: peer => flooders.push(peer)
+    onRateAbuse: peer => flooders.push(peer)
   })
   const put = (from: string, items: Entry[], { key = 'k', lifeMs = HOUR, now = 0 } = {}) =>
     holder.put({ from, key, items, lifeMs }, now)

@@ -5,11 +5,19 @@ import {
   MAX_PUBLISHED_PAIRS,
   MAX_REMEMBERED_HOLDERS
 } from '../../../../src/search/word-index/index.ts'
-import { type Command, FACTS, type Item, item, MINUTE, Press, REFRESH } from './press.ts'
+import {
+  type Command,
+  type Item,
+  item,
+  MINUTE,
+  PUBLISH_CONDITIONS,
+  PublisherHarness,
+  REFRESH
+} from './publisher-harness.ts'
 
 describe('IndexPublisher', () => {
   it('publishes every word of a file to five holders', () => {
-    const harness = new Press()
+    const harness = new PublisherHarness()
     harness.holders = [1, 2, 3, 4, 5, 6, 7]
     harness.add(item('blue', 'whale'))
     harness.run(5_000)
@@ -19,14 +27,14 @@ describe('IndexPublisher', () => {
   })
 
   it('publishes nothing while the network needs no index', () => {
-    const harness = new Press()
+    const harness = new PublisherHarness()
     harness.add(item('blue'))
-    harness.run(MINUTE, { ...FACTS, isIndexed: false })
+    harness.run(MINUTE, { ...PUBLISH_CONDITIONS, isIndexed: false })
     assert.deepEqual(harness.located, [])
   })
 
   it('publishes the rarest word of every file first', () => {
-    const harness = new Press()
+    const harness = new PublisherHarness()
     harness.add(...Array.from({ length: 30 }, (_, i) => item('holiday', `place${i}`)))
     harness.run(MINUTE)
     assert.equal(harness.words().length, 31)
@@ -34,7 +42,7 @@ describe('IndexPublisher', () => {
   })
 
   it('publishes the twelve rarest words of a file', () => {
-    const harness = new Press()
+    const harness = new PublisherHarness()
     const rare = Array.from({ length: 12 }, (_, i) => `rare${i}`)
     harness.add(item('usual', ...rare), item('usual'))
     harness.run(MINUTE)
@@ -43,7 +51,7 @@ describe('IndexPublisher', () => {
   })
 
   it('publishes five words per second, with a burst of ten', () => {
-    const harness = new Press()
+    const harness = new PublisherHarness()
     harness.add(
       item(...Array.from({ length: 12 }, (_, i) => `a${i}`)),
       item('b1', 'b2', 'b3', 'b4', 'b5', 'b6')
@@ -55,7 +63,7 @@ describe('IndexPublisher', () => {
   })
 
   it('republishes to the same holders without a new lookup, spread over each period', () => {
-    const harness = new Press()
+    const harness = new PublisherHarness()
     harness.add(...Array.from({ length: 50 }, (_, i) => item(`word${i}`)))
     harness.run(MINUTE)
     harness.run(REFRESH)
@@ -68,7 +76,7 @@ describe('IndexPublisher', () => {
   })
 
   it('republishes every record before it expires', () => {
-    const harness = new Press()
+    const harness = new PublisherHarness()
     harness.add(...Array.from({ length: 200 }, (_, i) => item(`word${i}`)))
     harness.run(4 * REFRESH)
     const last = new Map<string, { at: number; lifeMs: number }>()
@@ -80,7 +88,7 @@ describe('IndexPublisher', () => {
   })
 
   it('looks up the holders again soon if a holder names a closer server', () => {
-    const harness = new Press()
+    const harness = new PublisherHarness()
     harness.holders = [1, 2, 3, 4, 9]
     harness.closer = [5, 9, 3, 12]
     harness.add(item('blue'))
@@ -94,7 +102,7 @@ describe('IndexPublisher', () => {
   })
 
   it('backs off its lookups if the named closer server is never found', () => {
-    const harness = new Press()
+    const harness = new PublisherHarness()
     harness.holders = [1, 2, 3, 4, 9]
     harness.closer = [5]
     harness.add(item('blue'))
@@ -106,7 +114,7 @@ describe('IndexPublisher', () => {
   })
 
   it('looks up the holders again soon if there are fewer than five', () => {
-    const harness = new Press()
+    const harness = new PublisherHarness()
     harness.holders = [1, 2]
     harness.add(item('blue'))
     harness.run(5_000)
@@ -116,7 +124,7 @@ describe('IndexPublisher', () => {
   })
 
   it('looks up a replacement soon if a holder fails', () => {
-    const harness = new Press()
+    const harness = new PublisherHarness()
     harness.add(item('blue'))
     harness.run(5_000)
     harness.verdict = (_words, to) => (to === 4 ? 'failed' : 'stored')
@@ -127,7 +135,7 @@ describe('IndexPublisher', () => {
   })
 
   it('resets its lookup backoff after it has had enough holders', () => {
-    const harness = new Press()
+    const harness = new PublisherHarness()
     harness.holders = [1, 2]
     harness.add(item('blue'))
     harness.run(REFRESH)
@@ -142,7 +150,7 @@ describe('IndexPublisher', () => {
   })
 
   it('keeps a holder that declines a request, and retries it soon', () => {
-    const harness = new Press()
+    const harness = new PublisherHarness()
     harness.verdict = (_words, to) => (to === 2 ? 'declined' : 'stored')
     harness.add(item('a'))
     harness.run(5_000)
@@ -154,7 +162,7 @@ describe('IndexPublisher', () => {
   })
 
   it('retries soon if no holder was found', () => {
-    const harness = new Press()
+    const harness = new PublisherHarness()
     harness.holders = []
     harness.add(item('blue'))
     harness.run(5_000)
@@ -166,7 +174,7 @@ describe('IndexPublisher', () => {
   })
 
   it('republishes a quarter as often if all holders respond `enough`', () => {
-    const harness = new Press()
+    const harness = new PublisherHarness()
     harness.verdict = words => (words.includes('popular') ? 'enough' : 'stored')
     harness.add(item('popular', 'singular'))
     harness.run(8 * REFRESH + MINUTE)
@@ -176,7 +184,7 @@ describe('IndexPublisher', () => {
   })
 
   it('publishes pairs of words that are both full', () => {
-    const harness = new Press()
+    const harness = new PublisherHarness()
     harness.verdict = words => (words.length === 1 && words[0] !== 'rare' ? 'full' : 'stored')
     harness.add(item('live', 'concert', 'rare'), item('live'))
     harness.run(MINUTE)
@@ -191,7 +199,7 @@ describe('IndexPublisher', () => {
   })
 
   it('withdraws a removed file from its words and word pairs', () => {
-    const harness = new Press()
+    const harness = new PublisherHarness()
     harness.verdict = words => (words.length === 1 ? 'full' : 'stored')
     const removed = item('live', 'concert')
     harness.add(removed, item('live', 'show'))
@@ -209,7 +217,7 @@ describe('IndexPublisher', () => {
   })
 
   it('also withdraws from closer servers, to which records may have been handed over', () => {
-    const harness = new Press()
+    const harness = new PublisherHarness()
     const removed = item('blue')
     harness.add(removed)
     harness.run(5_000)
@@ -221,7 +229,7 @@ describe('IndexPublisher', () => {
   })
 
   it('also withdraws from former holders, until their records have expired', () => {
-    const harness = new Press()
+    const harness = new PublisherHarness()
     const removed = item('blue')
     harness.add(removed)
     harness.run(5_000)
@@ -247,7 +255,7 @@ describe('IndexPublisher', () => {
   })
 
   it('withdraws from at most the last fifteen holders, however often they change', () => {
-    const harness = new Press()
+    const harness = new PublisherHarness()
     const removed = item('blue')
     harness.closer = [1]
     harness.add(removed)
@@ -265,19 +273,19 @@ describe('IndexPublisher', () => {
   })
 
   it('withdraws even if the network no longer needs an index', () => {
-    const harness = new Press()
+    const harness = new PublisherHarness()
     const removed = item('blue')
     harness.add(removed, { ...item('blue'), id: 'other' })
     harness.run(5_000)
     const storeCount = harness.stores.length
     harness.remove(removed)
-    harness.run(5_000, { ...FACTS, isIndexed: false })
+    harness.run(5_000, { ...PUBLISH_CONDITIONS, isIndexed: false })
     assert.equal(harness.withdrawn.length, 5)
     assert.equal(harness.stores.length, storeCount)
   })
 
   it('does not withdraw a file that was never published or was added again', () => {
-    const harness = new Press()
+    const harness = new PublisherHarness()
     const toggled = item('blue')
     harness.add(toggled)
     harness.remove(toggled)
@@ -292,7 +300,7 @@ describe('IndexPublisher', () => {
   })
 
   it('promptly publishes a new file under an already published word', () => {
-    const harness = new Press()
+    const harness = new PublisherHarness()
     harness.add(item('blue', 'one'))
     harness.run(MINUTE)
     harness.add(item('blue', 'two'))
@@ -304,10 +312,10 @@ describe('IndexPublisher', () => {
   })
 
   it('promptly publishes a file that was added while its word’s request was in flight', () => {
-    const harness = new Press()
+    const harness = new PublisherHarness()
     const { publisher } = harness
     harness.add(item('blue', 'one'))
-    const [locate] = publisher.tick(0, FACTS) as [Command]
+    const [locate] = publisher.tick(0, PUBLISH_CONDITIONS) as [Command]
     assert.equal(locate.kind, 'locate')
     const key = locate.key
     publisher.onLocated(key, [1], 0)
@@ -319,7 +327,7 @@ describe('IndexPublisher', () => {
   })
 
   it('sends as many records in one request as fit into a frame', () => {
-    const harness = new Press()
+    const harness = new PublisherHarness()
     harness.holders = [1]
     harness.add(...Array.from({ length: 150 }, (_, i) => ({ ...item('blue'), id: `${i}` })))
     harness.run(5_000)
@@ -327,7 +335,7 @@ describe('IndexPublisher', () => {
       harness.stores.map(({ items }) => items.length),
       [64, 64, 22]
     )
-    const long = new Press()
+    const long = new PublisherHarness()
     long.holders = [1]
     long.add(...Array.from({ length: 30 }, (_, i) => ({ ...item('blue'), id: `${i}`, bytes: 5_000 })))
     long.run(5_000)
@@ -338,7 +346,7 @@ describe('IndexPublisher', () => {
   })
 
   it('limits the number of published words and files', () => {
-    const harness = new Press()
+    const harness = new PublisherHarness()
     harness.add(
       ...Array.from({ length: 3_000 }, (_, i) => item(...['a', 'b', 'c', 'd'].map(word => `${word}${i}`)))
     )
@@ -347,7 +355,7 @@ describe('IndexPublisher', () => {
   })
 
   it('limits the number of pairs, and frees capacity when files are removed @slow', () => {
-    const harness = new Press()
+    const harness = new PublisherHarness()
     harness.verdict = words => (words.length === 1 ? 'full' : 'stored')
     // The 12 words of a file form 66 pairs.
     const files = Array.from({ length: 17 }, (_, i) =>
@@ -367,7 +375,7 @@ describe('IndexPublisher', () => {
   })
 
   it('publishes the newest files if there are too many, and withdraws the oldest @slow', () => {
-    const harness = new Press()
+    const harness = new PublisherHarness()
     const file = (id: string, modified: number): Item => ({ id, words: [id], modified })
     harness.add(...Array.from({ length: MAX_PUBLISHED_ITEMS }, (_, i) => file(`old ${i}`, 1_000 + i)))
     harness.run(20 * MINUTE)
@@ -380,7 +388,7 @@ describe('IndexPublisher', () => {
   })
 
   it('limits the number of files per word', () => {
-    const harness = new Press()
+    const harness = new PublisherHarness()
     harness.holders = [1]
     harness.add(...Array.from({ length: 500 }, (_, i) => ({ ...item('common'), id: `${i}` })))
     harness.run(5_000)

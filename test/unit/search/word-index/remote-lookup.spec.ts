@@ -22,7 +22,7 @@ function run(servers: VirtualServers, search: RemoteLookup<number, number>): voi
       return search.isDone
     },
     next: now => search.next(now),
-    onAnswer: (...answer) => search.onAnswer(...answer),
+    onResponse: (...answer) => search.onResponse(...answer),
     onFailed: (...failed) => search.onFailed(...failed)
   }
   servers.run(machine, WORD)

@@ -29,7 +29,7 @@ export type Behaviour =
 export interface Machine {
   readonly isDone: boolean
   next(now: number): Array<{ peer: number; key?: number; timeoutMs: number }>
-  onAnswer(peer: number, key: number, answer: { found: number; full: boolean; closer: number[] }): void
+  onResponse(peer: number, key: number, answer: { found: number; full: boolean; closer: number[] }): void
   onFailed(peer: number, key: number): void
 }
 
@@ -109,6 +109,6 @@ export class VirtualServers {
       return
     }
     const { found = 0, full = false, closer = this.closer(peer, key) } = behaviour
-    events.push({ at, happen: () => machine.onAnswer(peer, key, { found, full, closer }) })
+    events.push({ at, happen: () => machine.onResponse(peer, key, { found, full, closer }) })
   }
 }

@@ -32,7 +32,7 @@ function machineOf(walk: IndexWalk<number, number>): Machine {
       return walk.isDone
     },
     next: now => walk.next(now),
-    onAnswer: (peer, _key, answer) => walk.onAnswer(peer, answer),
+    onResponse: (peer, _key, answer) => walk.onResponse(peer, answer),
     onFailed: peer => walk.onFailed(peer)
   }
 }
@@ -73,7 +73,7 @@ describe('IndexWalk', () => {
     const walk = walkTo(servers, { known: servers.peers, closest: 5 })
     assert.equal(walk.next(0).length, 3)
     assert.equal(walk.next(1).length, 0)
-    walk.onAnswer(servers.nearest(KEY, 1)[0] as number, { found: 0, closer: [] })
+    walk.onResponse(servers.nearest(KEY, 1)[0] as number, { found: 0, closer: [] })
     assert.equal(walk.next(2).length, 1)
   })
 
@@ -85,16 +85,16 @@ describe('IndexWalk', () => {
       walk.next(0).map(({ peer }) => peer),
       [slow, ...others.slice(0, 2)]
     )
-    for (const peer of others.slice(0, 2)) walk.onAnswer(peer, { found: 1, closer: [] })
+    for (const peer of others.slice(0, 2)) walk.onResponse(peer, { found: 1, closer: [] })
     assert.deepEqual(walk.next(HEDGE_MS - 1), [])
     assert.deepEqual(
       walk.next(HEDGE_MS).map(({ peer }) => peer),
       others.slice(2)
     )
-    walk.onAnswer(others[2] as number, { found: 1, closer: [] })
+    walk.onResponse(others[2] as number, { found: 1, closer: [] })
     walk.next(HEDGE_MS + 100)
     assert.equal(walk.isDone, false)
-    walk.onAnswer(slow, { found: 1, closer: [] })
+    walk.onResponse(slow, { found: 1, closer: [] })
     walk.next(1_000)
     assert.equal(walk.isDone, true)
     assert.deepEqual(walk.holders, servers.nearest(KEY, 3))
@@ -170,7 +170,7 @@ describe('IndexWalk', () => {
     const servers = new VirtualServers(100)
     const walk = walkTo(servers, { known: [servers.peers[0] as number], closest: 50, maxRequests: 60 })
     walk.next(0)
-    walk.onAnswer(servers.peers[0] as number, { found: 0, closer: servers.peers.slice(1, 40) })
+    walk.onResponse(servers.peers[0] as number, { found: 0, closer: servers.peers.slice(1, 40) })
     walk.next(1)
     assert.equal(walk.requests, 1 + 3)
     for (let now = 1; !walk.isDone && now < 50_000; now += 100) walk.next(now)
@@ -195,7 +195,7 @@ describe('IndexWalk', () => {
     const walk = walkTo(servers, { known: farthest })
     assert.equal(walk.next(0).length, 3)
     walk.add(sorted.slice(0, 80))
-    for (const peer of farthest) walk.onAnswer(peer, { found: 0, closer: [] })
+    for (const peer of farthest) walk.onResponse(peer, { found: 0, closer: [] })
     assert.deepEqual(walk.queried, farthest)
   })
 
@@ -203,7 +203,7 @@ describe('IndexWalk', () => {
     const servers = new VirtualServers(100)
     const walk = walkTo(servers)
     walk.next(0)
-    walk.onAnswer(servers.peers[99] as number, { found: 5, closer: servers.peers })
+    walk.onResponse(servers.peers[99] as number, { found: 5, closer: servers.peers })
     walk.onFailed(servers.peers[98] as number)
     assert.equal(walk.queried.length, 0)
   })

@@ -98,7 +98,7 @@ export class DirectPaths extends HostService<DirectPathsOptions> {
     const agent = await this.#createAgent(relayed)
     try {
       const answer = await this.#sendOffer(relayed, await agent.offer(limit.signal), limit.signal)
-      agent.meet(answer, publicEndpointsOf(answer))
+      agent.acceptAnswer(answer, publicEndpointsOf(answer))
       const connection = await this.#connect(agent, relayed, 'outbound', limit.signal)
       return await this.options.components.upgrader.upgradeOutbound(connection, {
         ...asAuthenticated(relayed),
@@ -178,7 +178,7 @@ export class DirectPaths extends HostService<DirectPathsOptions> {
     signal: AbortSignal
   ): Promise<ChannelConnection> {
     const channel = await agent.opened(signal)
-    const { ip, port } = agent.place() ?? { ip: '0.0.0.0', port: 0 }
+    const { ip, port } = agent.remoteEndpoint() ?? { ip: '0.0.0.0', port: 0 }
     const connection = new ChannelConnection({
       channel,
       direction,

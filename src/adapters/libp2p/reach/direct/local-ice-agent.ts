@@ -56,7 +56,7 @@ export class LocalIceAgent {
     return await this.#describe(signal)
   }
 
-  meet(answer: IceParameters, endpoints: readonly IpEndpoint[]): void {
+  acceptAnswer(answer: IceParameters, endpoints: readonly IpEndpoint[]): void {
     this.#connection.setRemoteDescription(descriptionOf(answer, endpoints, 'answer'), 'answer')
   }
 
@@ -66,7 +66,7 @@ export class LocalIceAgent {
   }
 
   /** Returns the remote address of the selected candidate pair. */
-  place(): IpEndpoint | undefined {
+  remoteEndpoint(): IpEndpoint | undefined {
     const remote = this.#connection.getSelectedCandidatePair()?.remote
     return remote && { ip: remote.address, port: remote.port }
   }

@@ -19,7 +19,7 @@ export interface PunchComponents {
 
 export interface ObservedPort {
   localPort: number
-  place: IpEndpoint
+  endpoint: IpEndpoint
   /** Whether two successive connections from the local port had different public addresses, which makes `endpoint` useless. */
   hasRandomPorts: boolean
 }
@@ -51,7 +51,7 @@ export async function observePort(
       const { observedAddr } = await host.services.identify.identify(connection, { signal })
       const endpoint = observedAddr && tcpEndpointOf(observedAddr)
       if (endpoint === undefined) throw new Error('the relay sees no public IPv4 address of this node')
-      return { localPort, place: endpoint }
+      return { localPort, endpoint }
     } finally {
       await reset(raw)
     }
@@ -60,8 +60,11 @@ export async function observePort(
     await host.unhandle(host.getProtocols())
     const first = await observe(0)
     // A router that changes the port may still change it in the same way each time.
-    const { place: endpoint } = first.place.port === first.localPort ? first : await observe(first.localPort)
-    return { ...first, hasRandomPorts: endpoint.port !== first.place.port || endpoint.ip !== first.place.ip }
+    const { endpoint } = first.endpoint.port === first.localPort ? first : await observe(first.localPort)
+    return {
+      ...first,
+      hasRandomPorts: endpoint.port !== first.endpoint.port || endpoint.ip !== first.endpoint.ip
+    }
   } finally {
     await host.stop()
   }

@@ -18,7 +18,7 @@ const RESPONSE_RATE = { perSecond: 10, burst: 256 }
 const MAX_ADDRESSES = 1_024
 
 /** Builds the response to a datagram from the given IPv4 address and port. Undefined if the datagram is not a Binding request. */
-export function stunAnswer(request: Uint8Array, address: string, port: number): Buffer | undefined {
+export function stunResponse(request: Uint8Array, address: string, port: number): Buffer | undefined {
   const message = Buffer.from(request.buffer, request.byteOffset, request.length)
   const isBindingRequest =
     message.length >= HEADER_BYTES &&
@@ -57,7 +57,7 @@ export class StunServer {
     if (this.#socket !== undefined) return
     const socket = createSocket('udp4', (message: Buffer, from: RemoteInfo) => {
       const now = this.#clock.now()
-      const response = stunAnswer(message, from.address, from.port)
+      const response = stunResponse(message, from.address, from.port)
       if (response === undefined || !this.#rates.of(from.address, now).take(1, now)) return
       // Send errors are ignored, because the client retransmits its request.
       socket.send(response, from.port, from.address, () => undefined)

@@ -10,7 +10,7 @@ import type { RandomPorts } from '../../../../node/reach/reach-view.ts'
 import { systemClock } from '../../../../node/timing/system-clock.ts'
 import { TaskLanes } from '../../../../node/timing/task-lanes.ts'
 import { timeLimit } from '../../../../node/timing/time-limit.ts'
-import { DialBackLimits, type IpEndpoint, isFreePort } from '../../../../reach/dial-back-limits.ts'
+import { DialBackLimits, type IpEndpoint, isDialBackPort } from '../../../../reach/dial-back-limits.ts'
 import {
   type DirectRefusal,
   decodePunchMessage,
@@ -143,7 +143,7 @@ export class TcpPunches extends HostService<TcpPunchesOptions> {
   #dialableEndpointOf(end: PunchEndpoint, peer: PeerKey): IpEndpoint | undefined {
     const [address] = parsePeerAddress(end.address, peer)
     const endpoint = address && !this.options.policy.isBlocked(address) ? tcpEndpointOf(address) : undefined
-    return endpoint !== undefined && isFreePort(endpoint.port) ? endpoint : undefined
+    return endpoint !== undefined && isDialBackPort(endpoint.port) ? endpoint : undefined
   }
 
   async #observe(relayed: Connection, signal: AbortSignal): Promise<ObservedPort> {
@@ -185,6 +185,6 @@ export class TcpPunches extends HostService<TcpPunchesOptions> {
   }
 }
 
-function toPunchEndpoint({ place: endpoint, hasRandomPorts }: ObservedPort): PunchEndpoint {
+function toPunchEndpoint({ endpoint, hasRandomPorts }: ObservedPort): PunchEndpoint {
   return { address: tcpAddress(endpoint).toString(), hasRandomPorts }
 }

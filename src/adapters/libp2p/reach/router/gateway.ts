@@ -7,9 +7,7 @@ import { abortable } from '../../../../base/abort.ts'
 import { systemClock } from '../../../../node/timing/system-clock.ts'
 import { timeLimit } from '../../../../node/timing/time-limit.ts'
 
-/**
- * Times at which a request is sent, in ms: the start of the schedule in RFC 6886, 3.1. Most routers respond immediately or never.
- */
+/** Times at which a request is sent, in ms: the start of the schedule in RFC 6886, 3.1. Most routers respond immediately or never. */
 const SEND_AT_MS = [0, 250, 750, 1_750]
 const RESPONSE_TIMEOUT_MS = 3_000
 

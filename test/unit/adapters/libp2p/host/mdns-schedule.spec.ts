@@ -61,9 +61,9 @@ describe('MdnsSchedule, by RFC 6762,', () => {
   it('resets its query interval on request, at most once a minute', () => {
     const link = newSchedule()
     run(link, 50 * SECOND)
-    assert.equal(link.startOver(50 * SECOND), false)
+    assert.equal(link.restartIfBackedOff(50 * SECOND), false)
     run(link, 70 * SECOND)
-    assert.equal(link.startOver(70 * SECOND), true)
+    assert.equal(link.restartIfBackedOff(70 * SECOND), true)
     assert.deepEqual(
       run(link, 72 * SECOND).map(({ at }) => at),
       [70_020, 71_020]
@@ -73,7 +73,7 @@ describe('MdnsSchedule, by RFC 6762,', () => {
   it('delays an answer by 20 to 120 ms, because other nodes also answer (section 6)', () => {
     for (const [i, next] of RANDOM_EXTREMES.entries()) {
       const link = newSchedule(next)
-      link.onQuestion(QUESTION, 500)
+      link.onQuery(QUESTION, 500)
       assert.deepEqual(answersOf(link, SECOND).map(Math.round), [[520, 620][i]])
     }
   })
@@ -82,7 +82,7 @@ describe('MdnsSchedule, by RFC 6762,', () => {
     const link = newSchedule()
     const answers: number[] = []
     for (let now = 0; now < 3 * SECOND; now += 10) {
-      link.onQuestion({ ...QUESTION, from: `10.0.0.${now % 7}` }, now)
+      link.onQuery({ ...QUESTION, from: `10.0.0.${now % 7}` }, now)
       answers.push(...answersOf(link, now))
     }
     assert.deepEqual(answers, [20, 1_020, 2_020])
@@ -90,19 +90,19 @@ describe('MdnsSchedule, by RFC 6762,', () => {
 
   it('does not answer a query that lists this node as a known answer (section 7.1)', () => {
     const link = newSchedule()
-    link.onQuestion({ ...QUESTION, knowsUs: true }, 0)
+    link.onQuery({ ...QUESTION, knowsUs: true }, 0)
     assert.deepEqual(answersOf(link, 10 * SECOND), [])
   })
 
   it('waits 400 to 500 ms after a truncated query, and does not answer if its continuation lists this node (section 7.2)', () => {
     for (const [i, next] of RANDOM_EXTREMES.entries()) {
       const link = newSchedule(next)
-      link.onQuestion(unfinished, 0)
+      link.onQuery(unfinished, 0)
       assert.deepEqual(answersOf(link, SECOND).map(Math.round), [[400, 500][i]])
     }
     const link = newSchedule()
-    link.onQuestion(unfinished, 0)
-    link.onQuestion(rest, 1)
+    link.onQuery(unfinished, 0)
+    link.onQuery(rest, 1)
     assert.deepEqual(answersOf(link, SECOND), [])
   })
 
@@ -112,9 +112,9 @@ describe('MdnsSchedule, by RFC 6762,', () => {
   ]) {
     it(`still answers a second querier ${who} (section 7.2)`, () => {
       const link = newSchedule()
-      link.onQuestion(unfinished, 0)
-      link.onQuestion({ ...unfinished, from }, 0)
-      link.onQuestion(rest, 1)
+      link.onQuery(unfinished, 0)
+      link.onQuery({ ...unfinished, from }, 0)
+      link.onQuery(rest, 1)
       assert.deepEqual(answersOf(link, SECOND), [400])
     })
   }

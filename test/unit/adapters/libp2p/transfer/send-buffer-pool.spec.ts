@@ -12,7 +12,7 @@ const HEADROOM = 64
 class Stream {
   readonly memory = new SendBufferPool(HEADROOM)
   /** The buffers that the pool has allocated. */
-  readonly made = new Set<ArrayBufferLike>()
+  readonly allocated = new Set<ArrayBufferLike>()
   /** Client messages that the server has not read yet. */
   readonly #clientMessages: Array<{ id: number; bytes: number } | { cancel: number }> = []
   /** Blocks that the server has yet to send, in order. */
@@ -23,7 +23,7 @@ class Stream {
   readonly #open = new Map<number, number>()
   #nextId = 1
 
-  ask(bytes: number): void {
+  request(bytes: number): void {
     const open = [...this.#open.values()].reduce((sum, each) => sum + each, 0)
     if (open + bytes > MAX_STREAM_BYTES || this.#open.size >= 16) return
     const id = this.#nextId++
@@ -45,7 +45,7 @@ class Stream {
     if ('cancel' in message) {
       this.memory.cancel(message.cancel)
       this.#due = this.#due.filter(({ id }) => id !== message.cancel)
-    } else this.#due.push(...this.memory.ask(message.id, [message.bytes]))
+    } else this.#due.push(...this.memory.addRequest(message.id, [message.bytes]))
   }
 
   send(): void {
@@ -54,7 +54,7 @@ class Stream {
     const { buffer, length } = this.memory.memoryFor(block)
     assert.equal(length, HEADROOM + block.bytes)
     assert.ok(!this.#inFlight.some(sent => sent.buffer === buffer), 'memory that is still under way')
-    this.made.add(buffer)
+    this.allocated.add(buffer)
     this.#inFlight.push({ id: block.id, buffer })
   }
 
@@ -68,12 +68,12 @@ describe('SendBufferPool', () => {
   it('serves a large file from a few MiB of buffers', () => {
     const stream = new Stream()
     for (let i = 0; i < 1_000; i++) {
-      stream.ask(BLOCK_BYTES)
+      stream.request(BLOCK_BYTES)
       stream.read()
       stream.send()
       if (i > 0) stream.receive()
     }
-    assert.ok(stream.made.size <= 5, `${stream.made.size} blocks of memory`)
+    assert.ok(stream.allocated.size <= 5, `${stream.allocated.size} blocks of memory`)
   })
 
   it('never reuses a buffer that may still be in flight to a well-behaved client @slow', () => {
@@ -89,7 +89,7 @@ describe('SendBufferPool', () => {
       fc.property(fc.array(step, { maxLength: 400, size: 'max' }), steps => {
         const stream = new Stream()
         for (const each of steps) {
-          if (typeof each === 'number') stream.ask(each)
+          if (typeof each === 'number') stream.request(each)
           else if (typeof each === 'string') stream[each]()
           else stream.cancel(each.cancel)
         }
@@ -100,22 +100,22 @@ describe('SendBufferPool', () => {
 
   it('does not pool the buffers of tiny blocks', () => {
     const stream = new Stream()
-    stream.ask(BLOCK_BYTES)
+    stream.request(BLOCK_BYTES)
     stream.read()
     stream.send()
     stream.receive()
     for (let i = 0; i < 5_000; i++) {
-      stream.ask(0)
+      stream.request(0)
       stream.read()
       stream.send()
       stream.receive()
     }
     for (let i = 0; i < 3; i++) {
-      stream.ask(BLOCK_BYTES)
+      stream.request(BLOCK_BYTES)
       stream.read()
       stream.send()
       stream.receive()
     }
-    assert.ok(stream.made.size > 5_000, 'small ones are made anew')
+    assert.ok(stream.allocated.size > 5_000, 'small ones are made anew')
   })
 })

@@ -7,7 +7,7 @@ import type {
   DownloadSnapshot,
   SchedulerInput
 } from '../../../../../src/node/download/scheduling/scheduler-types.ts'
-import { Evening } from './evening.ts'
+import { DownloadSimulation } from './download-simulation.ts'
 
 function download(id: string, sources: string, more: Partial<DownloadSnapshot> = {}): DownloadSnapshot {
   return {
@@ -19,7 +19,7 @@ function download(id: string, sources: string, more: Partial<DownloadSnapshot> =
     isListed: true,
     hasSource: sources !== '',
     sources: [...sources],
-    needsTurn: true,
+    needsSlot: true,
     turns: more.status === 'running' ? [...sources] : [],
     path: join('/music', id),
     disk: undefined,
@@ -33,7 +33,7 @@ function download(id: string, sources: string, more: Partial<DownloadSnapshot> =
 const many = (name: string, sources: string, count: number, more?: Partial<DownloadSnapshot>) =>
   Array.from({ length: count }, (_, i) => download(`${name} ${i}`, sources, more))
 const running = { status: 'running' } as const
-const claim = (bytes: number, isPromised = false) => ({ disk: { id: 1, bytes, isPromised } })
+const claim = (bytes: number, isReserved = false) => ({ disk: { id: 1, bytes, isReserved } })
 
 /** Returns the decision for each download: `run`, `search`, or the reason why it waits. */
 function outcomes(downloads: DownloadSnapshot[], servedAt: Record<string, number> = {}): string[] {
@@ -60,7 +60,7 @@ describe('the download scheduler', () => {
       'run source-busy'
     ],
     'lets an overtaken folder receive its open requests': [
-      [download('album 2', 'a'), download('album 1', 'a', { ...running, needsTurn: false })],
+      [download('album 2', 'a'), download('album 1', 'a', { ...running, needsSlot: false })],
       'run run'
     ],
     'gives a source to the account that was served longest ago': [
@@ -151,7 +151,7 @@ describe('the download scheduler', () => {
   it('keeps its invariants through a long random simulation, and finishes every download @slow', () => {
     const seen = new Set<string>()
     const run = (seed: number): void => {
-      const simulation = new Evening(seededRandom(seed))
+      const simulation = new DownloadSimulation(seededRandom(seed))
       const bulkAt = new Map<string, number>()
       const step = (): void => {
         const [situation, decided] = simulation.decide()

@@ -22,8 +22,8 @@ describe('ProviderFinder', () => {
 
   it('lists last the peers that reported not having the cid', async () => {
     const finder = finderOf([])
-    finder.name(CID, ['ann', 'bob', 'me'])
-    finder.name(CID, ['bob', 'ann', 'cid'], ['ann'])
+    finder.addHints(CID, ['ann', 'bob', 'me'])
+    finder.addHints(CID, ['bob', 'ann', 'cid'], ['ann'])
     assert.deepEqual(await finder.known(CID), ['bob', 'cid', 'ann'])
   })
 

@@ -36,9 +36,9 @@ describe('SourcePool', () => {
     const pool = await poolWithAnn()
     const ann = pool.get('ann')
     assert.ok(ann)
-    pool.onGiven(ann, 10)
+    pool.onDelivered(ann, 10)
     pool.end('ann', { status: 'left', reason: 'closed' })
-    pool.onGiven(ann, 5)
+    pool.onDelivered(ann, 5)
     assert.deepEqual(pool.views(), [
       { peer: 'ann', bytes: 15, rate: 0, state: { status: 'left', reason: 'closed' } }
     ])
@@ -66,7 +66,7 @@ describe('SourcePool', () => {
     })
     assert.ok(pool.join('ben') && pool.join('dialled'))
     await setImmediate()
-    for (const peer of ['ann', 'ben']) pool.onHeard(pool.get(peer)!)
+    for (const peer of ['ann', 'ben']) pool.onResponded(pool.get(peer)!)
     assert.equal(pool.get('dialled'), undefined)
     assert.deepEqual([pool.join('carla'), pool.join('connected')], [false, true])
     now = 60_000
@@ -86,8 +86,8 @@ describe('SourcePool', () => {
         }
       }
     })
-    pool.onGiven(pool.get('ann')!, 1)
-    pool.workFor({})
+    pool.onDelivered(pool.get('ann')!, 1)
+    pool.attach({})
     await setImmediate()
     await pool.close()
     assert.equal(found, 1)
@@ -98,13 +98,13 @@ describe('SourcePool', () => {
     const pool = await poolWithAnn({ blocks: () => 1, clock: completeClock({ now: () => now }) })
     assert.ok(pool.join('ben'))
     for (const peer of ['ann', 'ben']) {
-      pool.onHeard(pool.get(peer)!)
+      pool.onResponded(pool.get(peer)!)
       pool.end(peer, { status: 'left', reason: 'not-found' }, true)
     }
     now = 60_000
     assert.ok(pool.join('ann') && pool.join('ben'))
     await setImmediate()
-    for (const peer of ['ann', 'ben']) pool.onHeard(pool.get(peer)!)
+    for (const peer of ['ann', 'ben']) pool.onResponded(pool.get(peer)!)
     assert.ok(pool.join('carla'))
     await pool.close()
   })
@@ -117,7 +117,7 @@ describe('SourcePool', () => {
     now = 60_000
     assert.ok(pool.join('ben'))
     await setImmediate()
-    for (const peer of ['ann', 'ben']) pool.onHeard(pool.get(peer)!)
+    for (const peer of ['ann', 'ben']) pool.onResponded(pool.get(peer)!)
     assert.equal(pool.join('carla'), false)
     await pool.close()
   })
@@ -126,9 +126,9 @@ describe('SourcePool', () => {
     const pool = await poolWithAnn()
     const ann = pool.get('ann')
     assert.ok(ann)
-    pool.onHeard(ann)
+    pool.onResponded(ann)
     await pool.close()
-    pool.onGiven(ann, 5)
+    pool.onDelivered(ann, 5)
     assert.deepEqual(pool.views(), [{ peer: 'ann', bytes: 5, rate: 0, state: { status: 'waiting' } }])
   })
 })

@@ -25,7 +25,7 @@ async function sourcesWith(response: 'busy' | 'piece'): Promise<number> {
           id: 'd1',
           isAbandoned: () => false,
           mayRun: () => true,
-          hasTurn: () => true,
+          hasSlot: () => true,
           isSmall: () => false,
           onRequestedAll: () => undefined
         },
@@ -39,11 +39,11 @@ async function sourcesWith(response: 'busy' | 'piece'): Promise<number> {
     swarm: new Swarm({ blocks: 4 }, ports.random),
     pieces: 4,
     bytesOf: () => 1,
-    askHave: async () => 'all',
+    requestHave: async () => 'all',
     fetch: async () =>
       response === 'busy'
         ? { kind: 'refused', reason: 'busy', position: 3 }
-        : { kind: 'piece', bytes: 1, keep: async () => 'whole' }
+        : { kind: 'piece', bytes: 1, save: async () => 'whole' }
   }
   const pool: SourcePool = new SourcePool(
     { cid: 'cid', name: 'film.mkv', sources: [] },
@@ -53,7 +53,7 @@ async function sourcesWith(response: 'busy' | 'piece'): Promise<number> {
       client: { open: async () => session },
       finder: { known: async () => [], find: async function* () {} },
       onRestricted: () => undefined,
-      use: async source => (source.isGuest ? undefined : runner.use(source, session))
+      use: async source => (source.isSwarmPeer ? undefined : runner.use(source, session))
     }
   )
   const runner = new SwarmRunner(plan, pool, { ...ports, introduce: async () => undefined })

@@ -31,7 +31,7 @@ describe('HashQueue', () => {
         absolute: `/s/${agoMs}`,
         mtimeNs: BigInt(now - agoMs) * 1_000_000n
       }))
-      const scanner = { facts: async (path: string) => files.find(({ absolute }) => absolute === path) }
+      const scanner = { metadata: async (path: string) => files.find(({ absolute }) => absolute === path) }
       const queue = new HashQueue({
         scanner,
         hasher,
@@ -55,7 +55,7 @@ describe('HashQueue', () => {
     const errors: unknown[] = []
     const bug = new Error('a bug')
     const checks = [() => Promise.reject(bug), async () => fresh]
-    const scanner = { facts: () => checks[errors.length]!() }
+    const scanner = { metadata: () => checks[errors.length]!() }
     const queue = new HashQueue({ scanner, hasher, clock, onError: error => errors.push(error) })
     assert.deepEqual(await outcomeOf(queue, fresh), { kind: 'hashed', file: fresh, digests })
     assert.deepEqual(errors, [bug])
@@ -65,7 +65,7 @@ describe('HashQueue', () => {
   it('reports an error thrown by a `done` callback, and continues', async () => {
     const errors: unknown[] = []
     const bug = new Error('a bug')
-    const scanner = { facts: async () => undefined }
+    const scanner = { metadata: async () => undefined }
     const queue = new HashQueue({ scanner, hasher, clock, onError: error => errors.push(error) })
     const done = (): void => {
       throw bug

@@ -5,7 +5,7 @@ import { resolve } from 'node:path'
 import { Readable } from 'node:stream'
 import type { ProcessContext } from '../../src/cli/process-context.ts'
 
-export interface KeptWorld extends ProcessContext {
+export interface CapturingContext extends ProcessContext {
   /** The output captured so far. */
   printed: { out: string; err: string }
 }
@@ -16,7 +16,7 @@ export function plainHints(text: string): string {
 }
 
 /** @param keepsHints - whether to capture the output without applying `plainHints` */
-export function aWorld(given: Partial<ProcessContext> = {}, keepsHints = false): KeptWorld {
+export function aProcessContext(given: Partial<ProcessContext> = {}, keepsHints = false): CapturingContext {
   const printed = { out: '', err: '' }
   const screen = (of: 'out' | 'err') => ({
     write: (text: string | Uint8Array, done?: () => void) => {

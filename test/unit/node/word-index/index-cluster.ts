@@ -27,39 +27,39 @@ export function entry(name: string, number = 0): Entry {
   return { cid, name, path: `share/${name}`, size: 1, mime: 'text/plain', modified: 0 }
 }
 
-export class Village {
+export class IndexCluster {
   now = 1_000_000
   readonly nodes: WordIndex[] = []
-  readonly links: VillageLinks[] = []
+  readonly links: ClusterLinks[] = []
   readonly stores: MemoryEntryStore[] = []
-  readonly answerTimes: ResponseCpuBudget[] = []
+  readonly responseBudgets: ResponseCpuBudget[] = []
   readonly requests: IndexMessage[] = []
   /** The recipient of each request, in order. */
-  readonly asked: string[] = []
+  readonly recipients: string[] = []
   /** The current and maximum number of concurrent store requests. */
   readonly storing = { now: 0, most: 0 }
-  readonly facts = { complete: true, providers: 512 }
+  readonly catalogState = { complete: true, providers: 512 }
   readonly #tasks = new Map<() => void, number>()
 
-  static async of(count: number): Promise<Village> {
-    const cluster = new Village()
+  static async of(count: number): Promise<IndexCluster> {
+    const cluster = new IndexCluster()
     for (let i = 0; i < count; i++) await cluster.add()
     return cluster
   }
 
   async add(): Promise<number> {
     const number = this.nodes.length
-    const links = new VillageLinks(number, this)
+    const links = new ClusterLinks(number, this)
     const store = new MemoryEntryStore()
-    const answerBudget = new ResponseCpuBudget(this.now)
+    const responseBudget = new ResponseCpuBudget(this.now)
     const node = new WordIndex({
       self: peerId(number),
       nickname: `n${number}`,
       links,
       store,
       neighbours: { onJoin: () => {}, onLeave: () => {} },
-      catalog: () => this.facts,
-      answerBudget,
+      catalog: () => this.catalogState,
+      responseBudget,
       clock: tickingClock(
         () => this.now,
         (ms, task) => {
@@ -71,13 +71,13 @@ export class Village {
     })
     this.links.push(links)
     this.stores.push(store)
-    this.answerTimes.push(answerBudget)
+    this.responseBudgets.push(responseBudget)
     this.nodes.push(node)
     await node.start(new AbortController().signal)
     await node.setRole('server')
     for (const other of this.links) {
-      other.meet(number)
-      links.meet(other.number)
+      other.discover(number)
+      links.discover(other.number)
     }
     return number
   }
@@ -88,7 +88,7 @@ export class Village {
   }
 
   /** Advances the clock by `ms`, and lets pending requests complete. */
-  async pass(ms: number): Promise<void> {
+  async advance(ms: number): Promise<void> {
     const step = ms > 60_000 ? 5_000 : 500
     for (const end = this.now + ms; this.now < end; ) {
       this.now += step
@@ -137,24 +137,24 @@ export class Village {
     return this.nodes[node]?.stats().records ?? 0
   }
 
-  sum(): number {
+  totalRecords(): number {
     return this.nodes.reduce((sum, _, i) => sum + this.records(i), 0)
   }
 }
 
-export class VillageLinks implements IndexLinks {
+export class ClusterLinks implements IndexLinks {
   readonly number: number
   server: IndexServer | undefined
   isDead = false
-  readonly #cluster: Village
+  readonly #cluster: IndexCluster
   #onServer: (peer: string, isServer: boolean) => void = () => {}
 
-  constructor(number: number, cluster: Village) {
+  constructor(number: number, cluster: IndexCluster) {
     this.number = number
     this.#cluster = cluster
   }
 
-  meet(other: number, isServer = true): void {
+  discover(other: number, isServer = true): void {
     if (other !== this.number) this.#onServer(peerId(other), isServer)
   }
 
@@ -169,7 +169,7 @@ export class VillageLinks implements IndexLinks {
   ): Promise<IndexReply> {
     const bytes = encodeIndexMessage(message)
     this.#cluster.requests.push(message)
-    this.#cluster.asked.push(peer)
+    this.#cluster.recipients.push(peer)
     options.onSent?.(bytes.length)
     const { storing } = this.#cluster
     if (message.type === 'store') storing.most = Math.max(storing.most, ++storing.now)
@@ -177,7 +177,7 @@ export class VillageLinks implements IndexLinks {
     if (message.type === 'store') storing.now--
     const other = this.#cluster.links.find(({ number }) => peerId(number) === peer)
     if (other === undefined || other.isDead || other.server === undefined) throw new Error('nobody there')
-    const response = other.server.answer(peerId(this.number), decodeIndexMessage(bytes))
+    const response = other.server.respond(peerId(this.number), decodeIndexMessage(bytes))
     const reply = encodeIndexMessage(response)
     return { message: decodeIndexMessage(reply), bytes: reply.length }
   }

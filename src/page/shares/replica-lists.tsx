@@ -7,12 +7,12 @@ import { isAdmin } from '../api/client.ts'
 import { shownName } from '../api/live.ts'
 import { useAttempt } from '../ui/attempt.ts'
 import { labelOf } from '../ui/kinds.ts'
-import { Pages, partOf } from '../ui/pages.tsx'
+import { Pages, paginate } from '../ui/pages.tsx'
 import { Badge, Dots } from '../ui/parts.tsx'
 import { words } from '../words/words.ts'
-import { dropCopies, followReplicas, leftOut, replicas } from './replicas.ts'
+import { dropReplicas, followReplicas, leftOut, replicas } from './replicas.ts'
 
-export function Copies() {
+export function ReplicaLists() {
   const { f, copies: w } = words.value
   const { replicas: all, pledge } = replicas.value
   useEffect(followReplicas, [])
@@ -34,7 +34,7 @@ export function Copies() {
 
 function ReplicaList({ title, help, files }: { title: string; help: string; files: readonly Replica[] }) {
   const [page, setPage] = useState(0)
-  const { from, visible } = partOf(files, page)
+  const { from, visible } = paginate(files, page)
   return (
     <section class="copies" aria-label={title}>
       <header>
@@ -51,7 +51,7 @@ function ReplicaList({ title, help, files }: { title: string; help: string; file
           <ReplicaRow key={`${file.cid} ${file.author}`} file={file} />
         ))}
       </ul>
-      <Pages label={title} from={from} count={files.length} onTurn={setPage} />
+      <Pages label={title} from={from} count={files.length} onPageChange={setPage} />
     </section>
   )
 }
@@ -115,7 +115,7 @@ function DropButton({ target, label, name }: { target: string; label: string; na
         type="button"
         class="link"
         aria-label={action}
-        onClick={() => confirm(words.value.sure(action)) && attempt(dropCopies(target))}
+        onClick={() => confirm(words.value.sure(action)) && attempt(dropReplicas(target))}
       >
         {label}
       </button>

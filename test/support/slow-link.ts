@@ -8,7 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 /** The minimum sleep, in ms. Shorter delays accumulate, because timers are too coarse for them. */
 const MIN_SLEEP_MS = 4
 
-export class SlowLine implements AsyncDisposable {
+export class SlowLink implements AsyncDisposable {
   readonly #server: Server
   readonly #sockets = new Set<Socket>()
   readonly #frozen = new WeakSet<Socket>()
@@ -25,8 +25,8 @@ export class SlowLine implements AsyncDisposable {
   }
 
   /** @param to - multiaddr of a node on loopback */
-  static async open(to: string, bytesPerSecond: number): Promise<SlowLine> {
-    const link = new SlowLine(Number(/\/tcp\/(\d+)/.exec(to)?.[1]), bytesPerSecond)
+  static async open(to: string, bytesPerSecond: number): Promise<SlowLink> {
+    const link = new SlowLink(Number(/\/tcp\/(\d+)/.exec(to)?.[1]), bytesPerSecond)
     await once(link.#server.listen(0, '127.0.0.1'), 'listening')
     return link
   }

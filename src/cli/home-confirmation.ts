@@ -25,7 +25,7 @@ export { holdsHome }
  * @param body - the share request
  * @throws CliError `bad-input` if the session is not interactive, `interrupted` if the user declines
  */
-export async function askAboutHome(
+export async function confirmHomeShare(
   context: Context,
   node: ApiClient,
   body: { path: string; secrets?: boolean }
@@ -33,7 +33,7 @@ export async function askAboutHome(
   const path = safe(body.path)
   const size = await sizeOf(node, body)
   const warning = t`${path} contains your entire home folder (${size})`
-  const list = `p2pnode share --dry-run ${quoted(path, context.world)}`
+  const list = `p2pnode share --dry-run ${quoted(path, context.proc)}`
   const refusal = t`${warning}. To share it, add --yes. To list the files, run: ${list}`
   await confirm(
     context,
@@ -53,17 +53,17 @@ export async function confirmHome(
   verb: 'send' | 'put',
   paths: readonly string[]
 ): Promise<boolean> {
-  const path = await firstHoldingHome(paths, context.world.home)
+  const path = await firstHoldingHome(paths, context.proc.home)
   if (path === undefined) return false
   const warning = `${safe(path)} contains your entire home folder`
   await confirm(context, `${warning}\n${verb} all of it?`, `${warning}. To ${verb} it, add --yes`)
   return true
 }
 
-async function confirm({ world, out }: Context, question: string, refusal: string): Promise<void> {
-  if (world.stdin.isTTY !== true || out.json) throw new CliError('bad-input', refusal, { field: 'path' })
-  world.stderr.write(`${question} [y/N] `)
-  if (!/^y(es)?$/i.test((await nextLine(world)).trim()))
+async function confirm({ proc, out }: Context, question: string, refusal: string): Promise<void> {
+  if (proc.stdin.isTTY !== true || out.json) throw new CliError('bad-input', refusal, { field: 'path' })
+  proc.stderr.write(`${question} [y/N] `)
+  if (!/^y(es)?$/i.test((await nextLine(proc)).trim()))
     throw new CliError('interrupted', 'nothing was shared')
 }
 

@@ -4,7 +4,7 @@ import type { StoreVerdict } from '../../../../src/wire/index-message.ts'
 
 export const MINUTE = 60_000
 export const REFRESH = 30 * MINUTE
-export const FACTS = { isIndexed: true, refreshMs: REFRESH }
+export const PUBLISH_CONDITIONS = { isIndexed: true, refreshMs: REFRESH }
 
 export interface Item {
   id: string
@@ -17,7 +17,7 @@ export type Command = PublishCommand<number, string, Item>
 export const item = (...words: string[]): Item => ({ id: words.join(' '), words })
 
 /** Drives an `IndexPublisher` against simulated holders, by default peers 1 to 5. */
-export class Press {
+export class PublisherHarness {
   now = 0
   holders = [1, 2, 3, 4, 5]
   verdict: (words: readonly string[], to: number) => StoreVerdict | 'failed' | 'declined' = () => 'stored'
@@ -47,7 +47,7 @@ export class Press {
   }
 
   /** Advances time by `ms`, ticking once a second. */
-  run(ms: number, conditions = FACTS): void {
+  run(ms: number, conditions = PUBLISH_CONDITIONS): void {
     for (const end = this.now + ms; this.now < end; this.now += 1_000) {
       this.#perform(this.publisher.tick(this.now, conditions))
     }

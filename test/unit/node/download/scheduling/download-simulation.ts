@@ -47,7 +47,7 @@ export interface Download
   blocks: Block[]
   diskId: number
   /** Whether disk space is reserved for the download. Undefined until the download is planned. */
-  isPromised: boolean | undefined
+  isReserved: boolean | undefined
   requester: Requester
 }
 
@@ -62,7 +62,7 @@ export interface Request {
   isBehindReader: boolean
 }
 
-export class Evening {
+export class DownloadSimulation {
   now = 0
   downloads: Download[] = []
   finished = 0
@@ -138,13 +138,13 @@ export class Evening {
         this.#servedAt.set(download.account, ++this.#count)
       // Listing, planning and reserving disk space each take one step.
       if (download.isListed && decision.action === 'run')
-        download.isPromised = download.isPromised !== undefined
+        download.isReserved = download.isReserved !== undefined
       download.isListed = true
     }
   }
 
   #request(download: Download, awaited: ReadonlyMap<Download, string[]>): Request[] {
-    if (download.status !== 'running' || !download.isPromised) return []
+    if (download.status !== 'running' || !download.isReserved) return []
     const next = this.#nextToRead(download)
     const sent: Request[] = []
     for (const peer of this.#sourcesOf(download))
@@ -206,7 +206,7 @@ export class Evening {
       startedAt,
       blocks,
       diskId,
-      isPromised
+      isReserved
     } = download
     const sources = this.#sourcesOf(download)
     const isBusy = this.#open.some(request => request.download === download)
@@ -215,11 +215,11 @@ export class Evening {
       ...{ id, account, isFirst, kind, status, isListed, turns, path, startedAt },
       sources: Object.freeze(sources),
       hasSource: sources.length > 0 || isBusy,
-      needsTurn: !isBusy,
+      needsSlot: !isBusy,
       disk:
-        isPromised === undefined || !claimsDisk(download)
+        isReserved === undefined || !claimsDisk(download)
           ? undefined
-          : Object.freeze({ id: diskId, bytes, isPromised }),
+          : Object.freeze({ id: diskId, bytes, isReserved }),
       group: blocks[0]?.holders[0] as string,
       isAwaited: kind === 'urgent'
     }
@@ -272,7 +272,7 @@ export class Evening {
   #load(download: Download): Download {
     const permissions = {
       mayRun: () => download.status === 'running',
-      hasTurn: (peer: string) =>
+      hasSlot: (peer: string) =>
         download.turns.includes(peer) || this.#schedule?.isFree(peer, download.kind) === true,
       id: download.id,
       isAbandoned: () => false,
@@ -284,7 +284,7 @@ export class Evening {
     return Object.assign(download, {
       status,
       isListed: false,
-      isPromised: undefined,
+      isReserved: undefined,
       turns: [],
       startedAt: -Infinity,
       requester

@@ -6,7 +6,7 @@ import { MISSING_GRACE_MS } from '../../src/node/share/scan/share-root.ts'
 import type { ShareScanner } from '../../src/node/share/share-ports.ts'
 import { requires } from '../support/platform.ts'
 import { zeroManifest } from '../unit/content/files.ts'
-import { cidOf, only, ShareFixture } from './share-fixture.ts'
+import { cidOf, onlyShare, ShareFixture } from './share-fixture.ts'
 
 /** A scanner that runs a callback in the middle of the next scan, or reports an I/O error instead of scanning. */
 class FailingScanner extends Scanner {
@@ -106,10 +106,10 @@ describe('Shares whose disk is unmounted or fails', () => {
     await net.scan()
     await rename(net.folder.join('s'), net.folder.join('away'))
     await net.scan()
-    assert.deepEqual([only(net).state, net.paths], ['paused', ['s/a']])
+    assert.deepEqual([onlyShare(net).state, net.paths], ['paused', ['s/a']])
     await rename(net.folder.join('away'), net.folder.join('s'))
     await net.scan()
-    assert.deepEqual([only(net).state, only(net).errors], ['ready', []])
+    assert.deepEqual([onlyShare(net).state, onlyShare(net).errors], ['ready', []])
     assert.ok((await net.served.find(cidOf('x'), 'ann')) != null)
   })
 
@@ -162,7 +162,7 @@ describe('Shares whose disk is unmounted or fails', () => {
     await rename(net.folder.join('s'), net.folder.join('away'))
     await mkdir(net.folder.join('s'))
     await net.scan()
-    assert.deepEqual([only(net).state, net.paths], ['paused', ['s/a']])
+    assert.deepEqual([onlyShare(net).state, net.paths], ['paused', ['s/a']])
   })
 
   it('are paused when an empty folder replaces their drive, even if they are a single file', async () => {
@@ -172,11 +172,11 @@ describe('Shares whose disk is unmounted or fails', () => {
     await rename(net.folder.join('d'), net.folder.join('away'))
     await mkdir(net.folder.join('d'))
     await net.scan()
-    assert.deepEqual([only(net).state, net.paths], ['paused', ['a']])
+    assert.deepEqual([onlyShare(net).state, net.paths], ['paused', ['a']])
     await rmdir(net.folder.join('d'))
     await rename(net.folder.join('away'), net.folder.join('d'))
     await net.scan()
-    assert.deepEqual([only(net).state, only(net).errors], ['ready', []])
+    assert.deepEqual([onlyShare(net).state, onlyShare(net).errors], ['ready', []])
     await unlink(net.folder.join('d/a'))
     await net.scan()
     assert.deepEqual(net.paths, [])
@@ -189,7 +189,7 @@ describe('Shares whose disk is unmounted or fails', () => {
       inspect: path => scanner.inspect(path),
       ignoredIn: root => scanner.ignoredIn(root),
       ignoreDigests: (...all) => scanner.ignoreDigests(...all),
-      facts: path => scanner.facts(path),
+      metadata: path => scanner.metadata(path),
       mountPoints: (root, folders) => scanner.mountPoints(root, folders),
       preview: (root, options) => scanner.preview(root, options),
       async *scan(root, options) {
@@ -205,7 +205,7 @@ describe('Shares whose disk is unmounted or fails', () => {
     isBroken = true
     await net.scan()
     assert.deepEqual(net.paths, ['s/sub/a'])
-    assert.deepEqual(only(net).errors, [{ path: 'sub', message: 'EMFILE' }])
+    assert.deepEqual(onlyShare(net).errors, [{ path: 'sub', message: 'EMFILE' }])
   })
 
   it('withdraw all files after their folder has been missing for an hour', async () => {
@@ -218,6 +218,6 @@ describe('Shares whose disk is unmounted or fails', () => {
     assert.deepEqual(net.paths, ['s/a'])
     net.aheadMs = MISSING_GRACE_MS
     await net.scan()
-    assert.deepEqual([net.paths, only(net).files], [[], 0])
+    assert.deepEqual([net.paths, onlyShare(net).files], [[], 0])
   })
 })

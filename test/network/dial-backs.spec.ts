@@ -68,14 +68,14 @@ it('refuses to dial back private addresses', async () => {
   const { signal } = new AbortController()
   for (const [label, addresses] of Object.entries(REFUSED)) {
     const own = addresses.map(text => multiaddr(text))
-    assert.equal(await dialBacks.ask(connection, own, signal), 'unwilling', label)
+    assert.equal(await dialBacks.requestDialBack(connection, own, signal), 'unwilling', label)
   }
   assert.deepEqual(dialled, [])
 
   const publicAddresses = [multiaddr('/ip4/5.6.7.8/tcp/4801')]
-  assert.equal(await dialBacks.ask(connection, publicAddresses, signal), 'unreachable')
+  assert.equal(await dialBacks.requestDialBack(connection, publicAddresses, signal), 'unreachable')
   assert.deepEqual(dialled.map(String), [`/ip4/5.6.7.8/tcp/4801/p2p/${ann.peerId}`])
-  assert.equal(await dialBacks.ask(connection, publicAddresses, signal), 'over-rate')
+  assert.equal(await dialBacks.requestDialBack(connection, publicAddresses, signal), 'over-rate')
 
   const stream = await connection.newStream(DIAL_BACK_PROTOCOL)
   stream.send(Uint8Array.of(2, 255, 255))

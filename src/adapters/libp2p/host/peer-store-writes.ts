@@ -10,7 +10,7 @@ import { withoutPeer } from './reported-addresses.ts'
 /** A metadata key that libp2p writes but never reads. */
 const DIAL_FAILURE_KEY = 'last-dial-failure'
 
-export function skipIdleWrites(store: PeerStore): void {
+export function skipRedundantWrites(store: PeerStore): void {
   const merge = store.merge.bind(store)
   store.merge = async (id, data, options) => {
     // A failed dial must not add an unknown peer to the store. For such a peer `get` throws, and libp2p logs the error.

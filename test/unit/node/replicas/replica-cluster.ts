@@ -15,7 +15,7 @@ import type { ReplicaMessage } from '../../../../src/wire/replica-message.ts'
 
 const TIMES = { pollMs: 10, repairAfterMs: 100, checkMs: 50, reserveMs: 2_000 }
 
-export interface Villager {
+export interface ClusterNode {
   peer: string
   replicas: ReplicaService
   /** The cids of the files that the node has completely. */
@@ -32,19 +32,19 @@ export interface Villager {
   stop(): Promise<void>
 }
 
-export class Village implements AsyncDisposable {
-  readonly #nodes = new Map<string, Villager>()
+export class ReplicaCluster implements AsyncDisposable {
+  readonly #nodes = new Map<string, ClusterNode>()
   /** The request handlers of the nodes that store replicas, by peer. */
   readonly #servers = new Map<string, ReplicaServer>()
   /** The peers that are outside the LAN shared by all other nodes. */
-  readonly strangers = new Set<string>()
+  readonly outsideLan = new Set<string>()
   readonly #random = seededRandom(1)
 
   async add(
     given: Partial<ReplicaServicePorts> = {},
     saved: ReplicatedFile[] = [],
     peer = this.#newPeer()
-  ): Promise<Villager> {
+  ): Promise<ClusterNode> {
     const ended = new AbortController()
     const has = new Set(saved.filter(({ copy }) => copy?.hasAll).map(({ order }) => order.cid))
     const store: ReplicatedFileStore = {
@@ -74,7 +74,7 @@ export class Village implements AsyncDisposable {
       store,
       disk: this.#disk(peer),
       proofs: {
-        ask: async (holder, cid) => {
+        request: async (holder, cid) => {
           const other = this.#nodes.get(holder)
           if (other?.isOnline !== true) return { verdict: 'unsure' }
           return other.has.has(cid) ? { verdict: 'passed' } : { verdict: 'failed', at: { cid, block: 0 } }
@@ -98,7 +98,7 @@ export class Village implements AsyncDisposable {
       ended.abort()
       await replicas.stop()
     }
-    const node: Villager = {
+    const node: ClusterNode = {
       peer,
       replicas,
       has,
@@ -116,13 +116,13 @@ export class Village implements AsyncDisposable {
   }
 
   /** Creates a file at `author` and issues an order for `copies` replicas of it. */
-  async order(author: Villager, copies: number, size = 10): Promise<ReplicatedFile> {
+  async order(author: ClusterNode, copies: number, size = 10): Promise<ReplicatedFile> {
     const cid = cidFromBytes(Uint8Array.from([1, 0x55, 0x12, 32, ...this.#random.bytes(32)]))
     author.has.add(cid)
     return await author.replicas.orders.issue({ path: '/a.txt', cid, name: 'a.txt', size, copies })
   }
 
-  holdersOf({ order }: ReplicatedFile): Villager[] {
+  holdersOf({ order }: ReplicatedFile): ClusterNode[] {
     return [...this.#nodes.values()].filter(
       ({ peer, has, isOnline }) => peer !== order.author && isOnline && has.has(order.cid)
     )
@@ -139,13 +139,13 @@ export class Village implements AsyncDisposable {
   #links(self: string): ReplicaServicePorts['links'] {
     const servers = this.#servers
     const groupOf = (peer: string): string | undefined =>
-      this.strangers.has(peer) || this.strangers.has(self) ? peer : undefined
+      this.outsideLan.has(peer) || this.outsideLan.has(self) ? peer : undefined
     return {
       serve: async server => void (server === undefined ? servers.delete(self) : servers.set(self, server)),
       request: async (peer, message) => {
         const node = this.#nodes.get(peer)
         if (node?.isOnline !== true || this.#nodes.get(self)?.isOnline !== true) throw new Error('away')
-        const response = node.lie?.(message) ?? (await servers.get(peer)?.answer(self, message))
+        const response = node.lie?.(message) ?? (await servers.get(peer)?.respond(self, message))
         if (response === undefined) throw new Error('no answer')
         return response
       },
@@ -155,14 +155,14 @@ export class Village implements AsyncDisposable {
         ),
       onCandidate: () => new DisposableStack(),
       isConnected: peer => this.#nodes.get(peer)?.isOnline === true,
-      standing: peer => ({ isNear: groupOf(peer) === undefined, group: groupOf(peer) }),
+      classify: peer => ({ isNear: groupOf(peer) === undefined, group: groupOf(peer) }),
       contactOf: async peer => ({ peer, addresses: [] }),
-      learn: async () => undefined
+      recordContact: async () => undefined
     }
   }
 
   #disk(self: string): ReplicaFiles {
-    const own = (): Villager => this.#nodes.get(self) as Villager
+    const own = (): ClusterNode => this.#nodes.get(self) as ClusterNode
     return {
       start: async () => [],
       verify: async ({ cid }) => own().has.has(cid),
