@@ -86,10 +86,12 @@ describe('Shares as folders', () => {
     await net.folder.write('s/c', '3')
     await net.folder.write('secret/sub/d', '4')
     await net.folder.write('e', '5')
+    net.shares.pauseHashing()
     await net.shares.share(net.folder.join('s'))
     await net.shares.share(net.folder.join('secret'), { to: ['ann'] })
     await net.shares.share(net.folder.join('e'))
     assert.deepEqual(net.shares.content.openRoots(), [])
+    net.shares.resumeHashing()
     await net.scan()
     const cidOf = async (path: string): Promise<string> =>
       (await net.shares.locate(net.folder.join(path))).cid

@@ -6,8 +6,8 @@ import { readPasted } from '../../src/content/index.ts'
 import type { Download, GetRequest, OnExists } from '../../src/node/api/api.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { BLOCK_BYTES } from '../../src/wire/limits.ts'
-import { BlockGate, content, served, startGetter, startSeed } from './transfer-hosts.ts'
-import { fault, get, MIB, received } from './transfer-outcomes.ts'
+import { BlockGate, content, served, startGetter, startSeed } from '../network/transfer-hosts.ts'
+import { fault, get, MIB, received } from '../network/transfer-outcomes.ts'
 
 describe('transfer', () => {
   for (const size of [0, 1, 4_096, MIB - 1, MIB, MIB + 1, 5 * MIB + 5]) {

@@ -9,8 +9,8 @@ import { eventually } from '../../src/testnet/eventually.ts'
 import { encodeAnnouncement } from '../../src/wire/announcement.ts'
 import { encodeHead, type Head } from '../../src/wire/head.ts'
 import { pagesRoot } from '../../src/wire/page.ts'
+import { areMutuallySubscribed, connect, startBareHost, startCatalogNode } from '../network/catalog-hosts.ts'
 import { entries, entry } from '../unit/catalog/fixtures.ts'
-import { areMutuallySubscribed, connect, startBareHost, startCatalogNode } from './catalog-hosts.ts'
 
 describe('catalogs of real nodes', () => {
   it("learn of a shared file and of its removal, and drop all of a provider's entries when it leaves", async () => {

@@ -8,7 +8,7 @@ import { type RunningNode, startNode } from '../../src/daemon.ts'
 import { METHODS, methodOf } from '../../src/node/api/methods.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { testApi } from '../../src/testnet/test-node.ts'
-import { SendNodes } from './send-nodes.ts'
+import { SendNodes } from '../network/send-nodes.ts'
 
 const SOON = { within: 30_000 }
 const { signal } = new AbortController()

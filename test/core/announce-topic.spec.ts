@@ -8,7 +8,7 @@ import type { Multiaddr } from '@multiformats/multiaddr'
 import { GossipAnnounceTopic } from '../../src/adapters/libp2p/announce/announce-topic.ts'
 import type { TopicVerdict } from '../../src/catalog/index.ts'
 import { eventually } from '../../src/testnet/index.ts'
-import { startBareHost } from './catalog-hosts.ts'
+import { startBareHost } from '../network/catalog-hosts.ts'
 
 /** The score below which gossipsub ignores a peer (gossipsub 1.1, graylistThreshold). */
 const GRAYLIST = -80
