@@ -79,7 +79,7 @@ describe('Follows that form a loop', function () {
     it(`pause when files return to ${into} and peers do not support loop traces, as in version 0.3.0`, async () => {
       using undo = new DisposableStack()
       const { respond } = Loops.prototype
-      undo.defer(() => void Object.assign(Loops.prototype, { answer: respond }))
+      undo.defer(() => void Object.assign(Loops.prototype, { respond }))
       Loops.prototype.respond = async () => ({ type: 'no-newer', reason: 'current' })
       if (into === 'Docs')
         for (const name of all.keys()) await writeTree(at(`${name}/Docs`), { notes: `by ${name}` })

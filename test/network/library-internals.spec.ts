@@ -158,7 +158,7 @@ describe('private members of the libp2p packages', () => {
     assert.ok(events.some(([event]) => member<string>(event, 'type') === 'message'))
   })
 
-  it('fewer-writes, recent-peers: what libp2p merges into the peer store', async () => {
+  it('peer-store-writes, recent-peers: what libp2p merges into the peer store', async () => {
     const host = await startStockHost(resources)
     const merges = spy(host.peerStore, 'merge')
     const merged = (): string[] =>

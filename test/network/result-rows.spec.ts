@@ -47,10 +47,10 @@ describe('Results from overlapping libraries', function () {
 
   /** Returns the lines that a search prints in a terminal of 80 columns. */
   async function terminal(...words: string[]): Promise<string[]> {
-    const world = aProcessContext()
-    Object.assign(world.stdout, { isTTY: true, columns: 80 })
-    assert.equal(await run(['--data', ben.data, 'search', ...words], world), 0, world.printed.err)
-    const lines = world.printed.out.split('\n').filter(Boolean)
+    const proc = aProcessContext()
+    Object.assign(proc.stdout, { isTTY: true, columns: 80 })
+    assert.equal(await run(['--data', ben.data, 'search', ...words], proc), 0, proc.printed.err)
+    const lines = proc.printed.out.split('\n').filter(Boolean)
     return lines.map(line =>
       line
         .replace(/~\w+|(\d+ files, )?\d+ B/g, '')

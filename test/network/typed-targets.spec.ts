@@ -67,9 +67,9 @@ describe('typed and pasted targets', () => {
 
   /** Runs a command with `--json`, and returns the last object that it prints. */
   async function command(words: string[], input = ''): Promise<Record<string, string>> {
-    const world = aProcessContext({ stdin: Readable.from([input]) })
-    await run(['--data', ben.data, '--json', ...words], world)
-    return JSON.parse((world.printed.out || world.printed.err).trim().split('\n').at(-1) as string)
+    const proc = aProcessContext({ stdin: Readable.from([input]) })
+    await run(['--data', ben.data, '--json', ...words], proc)
+    return JSON.parse((proc.printed.out || proc.printed.err).trim().split('\n').at(-1) as string)
   }
 
   /** Returns a short timeout for codes: no sender uses them, so only they wait for the timeout. */

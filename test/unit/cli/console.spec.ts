@@ -24,21 +24,21 @@ describe('p2pnode console', () => {
 
   const runPiped = async (lines: string[], args: string[] = [], given: Partial<ProcessContext> = {}) => {
     const stdin = Readable.from(lines.map(line => `${line}\n`))
-    const world = aProcessContext({ stdin, home: data, ...given })
-    const code = await run(['console', '--data', data, ...args], world)
-    return { code, ...world.printed }
+    const proc = aProcessContext({ stdin, home: data, ...given })
+    const code = await run(['console', '--data', data, ...args], proc)
+    return { code, ...proc.printed }
   }
 
   /** Starts the console on a simulated dumb terminal. */
   const startInteractive = (given: Partial<ProcessContext> = {}) => {
     const keys = new PassThrough()
     const stdin = Object.assign(keys, { isTTY: true })
-    const world = aProcessContext({ stdin, env: { TERM: 'dumb' }, home: data, ...given })
-    const ended = run(['console', '--data', data], world)
+    const proc = aProcessContext({ stdin, env: { TERM: 'dumb' }, home: data, ...given })
+    const ended = run(['console', '--data', data], proc)
     const says = (pattern: RegExp) =>
-      eventually(() => assert.match(world.printed.out + world.printed.err, pattern))
+      eventually(() => assert.match(proc.printed.out + proc.printed.err, pattern))
     return {
-      world,
+      proc,
       ended,
       says,
       type: (text: string) => keys.write(text),
@@ -208,7 +208,7 @@ describe('p2pnode console', () => {
     terminal.type('status\n')
     terminal.type('quit\n')
     assert.equal(await terminal.ended, 0)
-    const { out, err } = terminal.world.printed
+    const { out, err } = terminal.proc.printed
     assert.match(err, /^Connected to ana~\w{4}, which has 1 peer\.\n {3}1 {2}add /)
     // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what is looked for
     assert.doesNotMatch(out + err, /[\x00-\x09\x0b-\x1f\x7f]/)
@@ -265,7 +265,7 @@ describe('p2pnode console', () => {
     await eventually(() => assert.equal(terminal.unread(), 0))
     arrives.resolve()
     assert.equal(await terminal.ended, 0)
-    assert.equal(terminal.world.printed.out, '/tmp/a.txt\n8.5\n')
+    assert.equal(terminal.proc.printed.out, '/tmp/a.txt\n8.5\n')
   })
 
   it('exits with 130 when interrupted at the prompt or during a command @slow', async () => {
@@ -298,7 +298,7 @@ describe('p2pnode console', () => {
     await terminal.says(/p2pnode> $/)
     terminal.close()
     assert.equal(await terminal.ended, 0)
-    assert.match(terminal.world.printed.err, /p2pnode> \n$/)
+    assert.match(terminal.proc.printed.err, /p2pnode> \n$/)
   })
 
   it('exits with 2 for an unsupported language, and for --json', async () => {

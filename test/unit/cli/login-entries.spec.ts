@@ -43,14 +43,14 @@ describe('the LaunchAgent', function () {
     env = {},
     platform: NodeJS.Platform = 'darwin'
   ) => {
-    const world = aProcessContext({
+    const proc = aProcessContext({
       platform,
       home,
       env: { ...env, HOME: home, PATH: `${home}:/usr/bin:/bin` }
     })
-    const { signal } = world
+    const { signal } = proc
     return {
-      world,
+      proc,
       dataFolder,
       signal,
       out: { warn: assert.fail },

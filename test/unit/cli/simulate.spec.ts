@@ -6,9 +6,9 @@ import { run } from '../../../src/cli/main.ts'
 import { aProcessContext } from '../../support/cli-context.ts'
 
 async function command(line: string) {
-  const world = aProcessContext()
-  const code = await run(line.split(' '), world)
-  return { code, ...world.printed }
+  const proc = aProcessContext()
+  const code = await run(line.split(' '), proc)
+  return { code, ...proc.printed }
 }
 
 describe('p2pnode simulate', () => {
@@ -61,8 +61,8 @@ describe('p2pnode simulate', () => {
     try {
       let out = ''
       const stdout = { isTTY: true, columns: 80, write: (text: string | Uint8Array) => (out += text) }
-      const world = aProcessContext({ home, stdout })
-      await run('simulate --nodes 60 --queries 2 --out ~/results'.split(' '), world)
+      const proc = aProcessContext({ home, stdout })
+      await run('simulate --nodes 60 --queries 2 --out ~/results'.split(' '), proc)
       for (const line of out.split('\n')) assert.ok(line.length <= 80, line)
       assert.match(out, /^STRATEGY {2}QUERIES +SUCCESS {2}MESSAGES +BYTES {2}FIRST HIT +P99 {2}FAKES\n/)
       assert.match(await readFile(join(home, 'results', 'simulation.svg'), 'utf8'), /^<svg /)

@@ -21,7 +21,7 @@ const ready = {
 describe('start', () => {
   let node: FakeNode
   let interrupt: AbortController
-  let world: CapturingContext
+  let proc: CapturingContext
   let stopped: number
   let closeDaemon: () => void
 
@@ -29,7 +29,7 @@ describe('start', () => {
     node = new FakeNode()
     node.endless = true
     interrupt = new AbortController()
-    world = aProcessContext({ signal: interrupt.signal })
+    proc = aProcessContext({ signal: interrupt.signal })
     stopped = 0
   })
 
@@ -41,9 +41,9 @@ describe('start', () => {
     return { ready, node, closed, stop, failure: () => undefined } as unknown as RunningDaemon
   }
   const start = (json: boolean, run: typeof runDaemon = daemon) =>
-    runNode(contextOf(world, { json }), daemonOptions({}, '/data', world), run)
+    runNode(contextOf(proc, { json }), daemonOptions({}, '/data', proc), run)
   const objects = () =>
-    world.printed.out
+    proc.printed.out
       .trimEnd()
       .split('\n')
       .map(line => JSON.parse(line))
@@ -59,7 +59,7 @@ describe('start', () => {
     try {
       await eventually(() => {
         mock.timers.tick(2_000)
-        return /from other networks: .* --bootstrap 11\.2\.0\.1:4801\n/.test(world.printed.out)
+        return /from other networks: .* --bootstrap 11\.2\.0\.1:4801\n/.test(proc.printed.out)
       })
     } finally {
       interrupt.abort()
@@ -69,8 +69,8 @@ describe('start', () => {
 
   it('prints ready, then events, and done at the end', async () => {
     node.eventLog = [{ type: 'neighbour:left', peerId: PEER, nickname: 'bob' }]
-    world.stdout.write = text => {
-      world.printed.out += text
+    proc.stdout.write = text => {
+      proc.printed.out += text
       if (String(text).includes('neighbour:left')) interrupt.abort()
     }
     assert.equal(await start(true), 0)
@@ -84,48 +84,48 @@ describe('start', () => {
 
   it('prints the shared paths and the command to run on another machine', async () => {
     node.shareList = [{ path: '/home/ana/Music' } as Share]
-    world.stdout.write = text => {
-      world.printed.out += text
+    proc.stdout.write = text => {
+      proc.printed.out += text
       closeDaemon()
     }
     assert.equal(await start(false), 0)
-    assert.match(world.printed.out, /^shares +\/home\/ana\/Music$/m)
-    assert.match(world.printed.out, /p2pnode --bootstrap \/ip4\/10\.0\.0\.1\/tcp\/1\n/)
+    assert.match(proc.printed.out, /^shares +\/home\/ana\/Music$/m)
+    assert.match(proc.printed.out, /p2pnode --bootstrap \/ip4\/10\.0\.0\.1\/tcp\/1\n/)
   })
 
   it('notes that peers see the host name, unless a name is set', async () => {
-    world.stdout.write = text => {
-      world.printed.out += text
+    proc.stdout.write = text => {
+      proc.printed.out += text
       closeDaemon()
     }
     assert.equal(await start(false), 0)
-    assert.match(world.printed.out, /^node +ana~zBHj, the host name, visible to peers \(--name\)$/m)
-    Object.assign(world.env, { P2PNODE_NAME: 'ana' })
+    assert.match(proc.printed.out, /^node +ana~zBHj, the host name, visible to peers \(--name\)$/m)
+    Object.assign(proc.env, { P2PNODE_NAME: 'ana' })
     assert.equal(await start(false), 0)
-    assert.match(world.printed.out, /^node +ana~zBHj$/m)
+    assert.match(proc.printed.out, /^node +ana~zBHj$/m)
   })
 
   it('warns about an unencrypted API only on a non-loopback address', async () => {
-    world.stdout.write = () => closeDaemon()
+    proc.stdout.write = () => closeDaemon()
     for (const api of ['127.0.0.1:4800', 'localhost:4800', '[::1]:4800']) {
-      Object.assign(world.env, { P2PNODE_API: api })
+      Object.assign(proc.env, { P2PNODE_API: api })
       assert.equal(await start(false), 0)
     }
-    assert.equal(world.printed.err, '')
-    Object.assign(world.env, { P2PNODE_API: '0.0.0.0:4800' })
+    assert.equal(proc.printed.err, '')
+    Object.assign(proc.env, { P2PNODE_API: '0.0.0.0:4800' })
     assert.equal(await start(false), 0)
-    assert.match(world.printed.err, /^warning: the API sends its token unencrypted: .+\n$/)
+    assert.match(proc.printed.err, /^warning: the API sends its token unencrypted: .+\n$/)
   })
 
   it('prints that LAN discovery and resharing are disabled', async () => {
-    Object.assign(world.env, { P2PNODE_NO_LAN: '1', P2PNODE_NO_RESHARE: '1', P2PNODE_DOWNLOADS: '/got' })
-    world.stdout.write = text => {
-      world.printed.out += text
+    Object.assign(proc.env, { P2PNODE_NO_LAN: '1', P2PNODE_NO_RESHARE: '1', P2PNODE_DOWNLOADS: '/got' })
+    proc.stdout.write = text => {
+      proc.printed.out += text
       closeDaemon()
     }
     assert.equal(await start(false), 0)
-    assert.match(world.printed.out, /^LAN +discovery off \(--no-lan\)$/m)
-    assert.match(world.printed.out, /^downloads +(\w:)?[/\\]got, not reshared$/m)
+    assert.match(proc.printed.out, /^LAN +discovery off \(--no-lan\)$/m)
+    assert.match(proc.printed.out, /^downloads +(\w:)?[/\\]got, not reshared$/m)
   })
 
   it('reports a neighbour that joined before the node was ready', async () => {
@@ -135,7 +135,7 @@ describe('start', () => {
       closeDaemon()
     }
     assert.equal(await start(false), 0)
-    assert.match(world.printed.out, /\nnew neighbour bob~zBHj\n/)
+    assert.match(proc.printed.out, /\nnew neighbour bob~zBHj\n/)
   })
 
   it('reports a downloaded file that was modified and is no longer shared', async () => {
@@ -144,7 +144,7 @@ describe('start', () => {
       closeDaemon()
     }
     assert.equal(await start(false), 0)
-    assert.match(world.printed.out, /\n.*\/got\/a\.txt.*\n$/)
+    assert.match(proc.printed.out, /\n.*\/got\/a\.txt.*\n$/)
   })
 
   it('prints log records as readable lines', async () => {
@@ -155,14 +155,14 @@ describe('start', () => {
       return running
     }
     assert.equal(await start(false, run), 0)
-    assert.match(world.printed.err, /^[\d:]{8} warning: cannot share: \/x is not there\n$/)
+    assert.match(proc.printed.err, /^[\d:]{8} warning: cannot share: \/x is not there\n$/)
   })
 
   it('stops a node that finishes starting after the interrupt', async () => {
     interrupt.abort()
     assert.equal(await start(true), 0)
     assert.equal(stopped, 1)
-    assert.equal(world.printed.out, '')
+    assert.equal(proc.printed.out, '')
   })
 
   it('propagates the error if the node fails to start', async () => {

@@ -42,10 +42,10 @@ describe('user', () => {
 describe('the password prompt', () => {
   const type = async (...lines: string[]) => {
     const stdin = Object.assign(new PassThrough(), { isTTY: true })
-    const world = aProcessContext({ stdin })
-    const password = readNewPassword(world)
+    const proc = aProcessContext({ stdin })
+    const password = readNewPassword(proc)
     for (const line of lines) stdin.write(`${line}\r`)
-    return { password: await password, shown: world.printed.err + world.printed.out }
+    return { password: await password, shown: proc.printed.err + proc.printed.out }
   }
 
   it('prompts twice and does not echo the password', async () => {

@@ -66,10 +66,10 @@ describe('the command line on Windows', () => {
       await using folder = await temporaryFolder()
       for (const name of ['d/a.md', 'd/B.MD', 'd/.c.md', 'd/[x].txt', 'e/a.md', 'e/bare'])
         await folder.write(name)
-      const world = aProcessContext({ platform: 'win32', cwd: folder.path })
+      const proc = aProcessContext({ platform: 'win32', cwd: folder.path })
       const check = async (pattern: string, names: string[]): Promise<void> =>
         assert.deepEqual(
-          await expandWildcards([pattern], world),
+          await expandWildcards([pattern], proc),
           names.map(name => folder.join(name))
         )
       await check('d/*.md', ['d/B.MD', 'd/a.md'])
@@ -77,23 +77,23 @@ describe('the command line on Windows', () => {
       await check('d/[x].*', ['d/[x].txt'])
       await check('d/.*', ['d/.c.md'])
       await check('e/*.*', ['e/a.md', 'e/bare'])
-      assert.deepEqual(await expandWildcards(['none/*', '-'], world), ['none/*', '-'])
-      assert.deepEqual(await expandWildcards(['d/*'], { ...world, platform: 'linux' }), ['d/*'])
+      assert.deepEqual(await expandWildcards(['none/*', '-'], proc), ['none/*', '-'])
+      assert.deepEqual(await expandWildcards(['d/*'], { ...proc, platform: 'linux' }), ['d/*'])
     })
 
     it('are expanded by send, share and unshare', async () => {
       await using folder = await temporaryFolder()
       await using cli = await startCliNode()
       const paths = [await folder.write('a.md'), await folder.write('b.md')]
-      const world = { platform: 'win32' as const, cwd: folder.path }
-      await cli.command('send *.md', world)
+      const proc = { platform: 'win32' as const, cwd: folder.path }
+      await cli.command('send *.md', proc)
       assert.deepEqual(cli.node.calls, [['send', { paths, keep: false }]])
-      await cli.command('share *.md', world)
+      await cli.command('share *.md', proc)
       assert.deepEqual(
         cli.node.shareList.map(({ path }) => path),
         paths
       )
-      await cli.command('unshare *.md', world)
+      await cli.command('unshare *.md', proc)
       assert.deepEqual(cli.node.shareList, [])
     })
   })

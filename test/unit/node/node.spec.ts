@@ -45,7 +45,7 @@ function nodeWith({ shares }: ShareFixture) {
     machine: { run: async () => [] },
     reporters: [{ warnings: () => problemsOf(shares.list()) }],
     group: () => null,
-    reach: { facts: () => ({ hasAddress: false, relays: [], isOnline: false }) },
+    reach: { status: () => ({ hasAddress: false, relays: [], isOnline: false }) },
     shares: () => shares.list()
   }
   return nodeOf(parts)
@@ -129,7 +129,7 @@ describe('The node API', () => {
     const parts = {
       rows: new ListedRows({ load: async () => [], save: async () => {} }, assert.ifError),
       clock: completeClock({ now: () => 0 }),
-      finder: { name: () => {} },
+      finder: { addHints: () => {} },
       host: { contacts: () => [{ peer: 'bob' }] },
       links: { nickname: () => 'bob' },
       searches: {

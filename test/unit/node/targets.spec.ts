@@ -37,7 +37,7 @@ async function savedName(cids: string[], delayMs: number, response = LISTED) {
     uniqueName: folders.uniqueName.bind(folders),
     resolveFolder: async (_peer: string, name: string) => ({ cid: 'x', name }),
     store: { byCid: () => [{ provider: 'ana', entry: NOTES }] },
-    finder: { name: () => {} },
+    finder: { addHints: () => {} },
     peerOf: () => 'ana'
   }
   const targets = new Targets(ports as unknown as TargetPorts, rows)

@@ -21,7 +21,7 @@ describe('A follow with a failing disk and an offline author', () => {
       saved as SavedFollow,
       {
         clock,
-        links: { ask: failing(requests, 'offline') },
+        links: { request: failing(requests, 'offline') },
         files: { checkMounted: failing(updates, 'disk error') },
         placed: { copies: () => [] },
         loops: { trace: async () => 'unreachable' },
