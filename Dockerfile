@@ -1,4 +1,4 @@
-# Runs a node as a user without rights; identity and bookkeeping live in /data, downloads in /downloads.
+# Runs a node as an unprivileged user; its identity and state are stored in /data, downloads in /downloads.
 #   docker build -t p2pnode .
 #   mkdir -p downloads    # on Linux, unless your user ID is 1000, also: sudo chown 1000 downloads
 #   docker run -p 4801:4801 -p 4801:4801/udp -v p2pnode:/data -v "$PWD/downloads:/downloads" -v "$HOME/Music:/share:ro" p2pnode start --share /share
@@ -8,7 +8,7 @@ WORKDIR /app
 COPY package.json package-lock.json ./
 RUN npm ci --ignore-scripts
 COPY . .
-# The image has its own Node. The other optional packages connect homes directly.
+# The image has its own Node. The other optional packages connect nodes behind NAT directly.
 RUN npm run build && npm prune --omit=dev --ignore-scripts && rm -rf node_modules/node-linux-* node_modules/.bin/node
 
 FROM node:24-bookworm-slim
@@ -18,7 +18,7 @@ COPY --from=build /app/node_modules ./node_modules
 COPY --from=build /app/dist ./dist
 COPY --from=build /app/bin ./bin
 RUN mkdir -p /data /downloads && chown node:node /data /downloads
-# P2PNODE_IMAGE: the node prints commands for people, and they go through Docker.
+# P2PNODE_IMAGE: makes the commands that the node suggests run through Docker.
 ENV NODE_ENV=production P2PNODE_DATA=/data P2PNODE_DOWNLOADS=/downloads P2PNODE_IMAGE=p2pnode
 ENV NODE_OPTIONS=--max-semi-space-size=8 MALLOC_ARENA_MAX=2
 USER node

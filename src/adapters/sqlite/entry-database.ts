@@ -4,16 +4,15 @@
 import { DatabaseFile, type DatabaseOptions } from './database-file.ts'
 
 const SCHEMA = `
--- Who offers something. peer is a PeerId as text; numbers are small and stand in the words of each entry.
+-- Providers. peer is a PeerId as text; the short number is indexed with the words of each entry.
 create table provider (
   id integer primary key,
   peer text not null unique
 ) strict;
 
--- Pages, the unit in which entries come and go. first_key is the page key of the first entry: with it the order and the tree
--- of pages are known without reading an entry. entries are numbers of entries in the order of the page, as unsigned
--- integers of 32 bits, little endian. bytes is the sum of the sizes of the files. A page that is dropped is only marked with
--- gone, which takes no time; its entries are deleted later, a few at a time.
+-- Pages, the unit in which entries are added and removed. first_key is the page key of the first entry, so the order and the
+-- tree of pages are known without reading an entry. entries holds the entry numbers in page order, as little-endian uint32.
+-- bytes is the total size of the files. Dropping a page only sets gone, which is fast; its entries are deleted later, in batches.
 create table page (
   id integer primary key,
   provider integer not null references provider,
@@ -26,11 +25,11 @@ create table page (
 ) strict;
 create unique index page_by_hash on page (provider, hash) where gone = 0;
 create index page_gone on page (id) where gone = 1;
--- For providers that are forgotten: each of them must have no page.
+-- Used to check that a provider has no page before it is deleted.
 create index page_by_provider on page (provider);
 
--- Entries. Numbers grow, so the newest have the highest. page is the page that an entry was put with last: an entry that only
--- moves to another page, as most do when a page splits, keeps its number and its words. owner is the number of its
+-- Entries. Numbers increase, so the newest entry has the highest. page is the page with which the entry was last stored: an entry
+-- that only moves to another page, as most do when a page splits, keeps its number and its words. owner is the number of its
 -- provider, negated for a folder.
 create table entry (
   id integer primary key,
@@ -44,10 +43,10 @@ create table entry (
 ) strict;
 create index entry_by_entry on entry (cid, path);
 
--- Words of each entry, under its number: those of catalog/words.ts, which are cut there and never here, so the tokenizer has only
--- spaces to find. With an @ before it: each part of the media type that a query can ask for, and with two the provider's
--- number. No positions and no text are kept; phrases are looked for in the path of what was found. Merging is left to the
--- keeper: in a commit it would block the event loop for up to half a second.
+-- The words of each entry, under its number. catalog/words.ts splits them, so the tokenizer only has to find spaces. Each
+-- searchable part of the media type has the prefix @, and the provider's number has @@. Positions and text are not stored, so
+-- phrases are matched against the paths of the results. The maintenance thread merges the index, because a merge during a commit
+-- would block the event loop for up to half a second.
 create virtual table entry_words using fts5 (
   words, content = '', contentless_delete = 1, detail = none, tokenize = "ascii tokenchars '@/.+-_'"
 );

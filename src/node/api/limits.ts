@@ -2,7 +2,7 @@
  * Size and time limits of API requests.
  */
 
-/** The default maximum size of a request body, in bytes. The largest such body contains a path. */
+/** The maximum size of a request body, in bytes, unless the operation sets `maxBodyBytes`. */
 export const MAX_BODY_BYTES = 64 * 1024
 /** The maximum size of a body with values, in bytes: enough for as many 100-digit numbers as a node can hold. */
 export const MAX_VALUES_BYTES = 1024 * 1024

@@ -39,7 +39,7 @@ import * as shapes from './shapes.ts'
 /**
  * How the gate treats a method.
  *
- * - `read`: reads only memory, so it also works while the node restarts and after it has stopped
+ * - `read`: returns current state, so it also works while the node restarts and after it has stopped
  * - `now`: needs a running node, and cannot wait for one because it is synchronous
  * - `wait`, `stream`: waits for a restart to finish
  * - `reveals`: discloses a name, a cid or content to peers, or adds to what they can see. It is refused during a network switch,

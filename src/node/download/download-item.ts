@@ -273,7 +273,7 @@ export class DownloadItem {
     return (isFolder ?? place?.isFolder) && !this.#isSmall ? 'folder' : 'file'
   }
 
-  /** Whether the download claims disk space in advance. Follows and replicas do not, because they save as many files as fit. */
+  /** Whether the download claims disk space in advance. A follow saves as many files as fit; a replica was checked when accepted. */
   get claimsDisk(): boolean {
     return !this.isReplica && !this.#isFollow
   }

@@ -19,7 +19,7 @@ export const NO_FOLDER = 0
 export const TAGS_UNREAD = ''
 
 const SCHEMA = `
-  -- id is null once it is dropped. added: the last id that it gave to a row. is_paged: the pages contain its rows.
+  -- id is null once the section is dropped. added: the last row id that the section assigned. is_paged: the pages contain its rows.
   create table section (
     number integer primary key autoincrement, id text unique, name text not null, root text not null,
     added integer not null default 0, files integer not null default 0, bytes real not null default 0,
@@ -67,7 +67,7 @@ const SCHEMA = `
     terms, content = '', contentless_delete = 1, detail = none, tokenize = "ascii tokenchars '@/.+-_'"
   );
 
-  -- Files without a row. at: when it was last needed; null for a file that the cache of a release listed as shared.
+  -- Files without a row. at: when the hash was last used; null for a file that a legacy hash cache listed as shared.
   create table hashed (
     absolute text not null, stamp text not null, status text, inode integer, cid text not null,
     was_shared integer not null, since integer, tags text, at integer, primary key (absolute, stamp)
