@@ -40,6 +40,7 @@ export function createFollows(
     forwardableVersion: request => follows.forwardableVersion(request),
     onRequested: folder => loops.onRequested(folder, folder.root),
     isDelayed: share => recoveries.delaysVersions(share),
+    isForgotten: share => recoveries.forgottenShares.has(share),
     safeName: base.files.safeName,
     onError: err => log.debug({ err }, 'cannot publish a version'),
     clock

@@ -48,6 +48,8 @@ export interface OwnVersionPorts {
   onRequested?(folder: SharedFolder): void
   /** Whether versions of the share are temporarily withheld. */
   isDelayed?(share: string): boolean
+  /** Whether the share is a lost group subfolder, whose audience is unknown until the user joins its folder again. */
+  isForgotten?(share: string): boolean
   safeName(name: string): string
   onError?(error: unknown): void
   clock: Clock
@@ -128,7 +130,8 @@ export class OwnVersions {
         'share' in folder ? folder : author === self ? shares.findFolder(requester, folder) : 'unknown'
       const own = author === self && typeof id !== 'string' ? shares.folderFor(requester, id) : undefined
       if (own !== undefined) this.#ports.onRequested?.(own)
-      if (author === self && typeof id !== 'string' && this.#ports.isDelayed?.(id.share)) return 'unavailable'
+      const isDelayed = own === undefined ? this.#ports.isForgotten : this.#ports.isDelayed
+      if (author === self && typeof id !== 'string' && isDelayed?.(id.share)) return 'unavailable'
       if (own !== undefined)
         return (
           (await this.#versionOf(own, shares.folderFor(requester, { ...own, path: '' }), request.held)) ??

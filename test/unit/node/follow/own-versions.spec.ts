@@ -16,6 +16,32 @@ const seal = new EnvelopeSeal(await generateKeyPair('Ed25519'), FOLDER_VERSION)
 const paths = (count: number, folder = ''): string[] =>
   Array.from({ length: count }, (_, i) => `${folder}${i}`)
 
+describe('a restricted share whose versions are delayed by a recovery', () => {
+  const folder = { share: 's', path: '' }
+  const versions = new OwnVersions({
+    self: 'ana',
+    shares: {
+      findFolder: () => 'unknown',
+      folderFor: peer =>
+        peer === 'ben' ? { ...folder, root: CID, restricted: true, unreadable: [] } : undefined
+    },
+    seal,
+    seqStore: { load: async () => 0, save: async () => {} },
+    history: {} as never,
+    forwardableVersion: () => undefined,
+    isDelayed: () => true,
+    safeName: name => name,
+    clock: completeClock({ now: () => 1 })
+  })
+
+  it('is unavailable to its audience, and unknown to other peers', async () => {
+    const request = { author: 'ana', folder, after: 0, wait: false }
+    const responseTo = (peer: string) => versions.respond(request, peer, new AbortController().signal)
+    assert.deepEqual(await responseTo('ben'), { type: 'no-newer', reason: 'unavailable' })
+    assert.deepEqual(await responseTo('eve'), { type: 'no-newer', reason: 'unknown' })
+  })
+})
+
 describe('the unreadable-path marks of a version', () => {
   const folder = { share: 's', path: 'p'.repeat(MAX_FOLLOWED_PATH_BYTES) }
   let unreadable: string[] = []
