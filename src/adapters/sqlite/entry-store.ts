@@ -29,6 +29,7 @@ import {
 import { RESERVE_BYTES } from '../../node/download/disk-full.ts'
 import type { Entry } from '../../wire/entry.ts'
 import { cidFromBytes } from '../../wire/ids.ts'
+import { freeBytes } from '../os/free-space.ts'
 import { candidates, rowsOf } from './candidates.ts'
 import { deleteDatabase, isBusy, isTransientDiskError } from './database.ts'
 import type { DatabaseFile } from './database-file.ts'
@@ -126,8 +127,7 @@ export class SqliteEntryStore implements KeptStore {
 
   freeBytes(): number {
     if (this.problem !== undefined) return 0
-    const { bavail, bsize } = statfsSync(dirname(this.#file.path))
-    return bavail * bsize - RESERVE_BYTES
+    return freeBytes(statfsSync(dirname(this.#file.path))) - RESERVE_BYTES
   }
 
   providers(): PeerKey[] {
