@@ -53,19 +53,10 @@ jobs:
       - if: failure()
         run: docker compose logs
 
-  nightly:
-    name: ${{ matrix.command }}
-    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
-    strategy:
-      fail-fast: false
-      matrix:
-        include:
-          - command: .ci/run
-            minutes: 60
-          - command: .ci/run long
-            minutes: 300
+  # `npm test` and `npm run test:system` on every push, and `npm run test:long` every night.
+  suites:
     runs-on: ubuntu-latest
-    timeout-minutes: ${{ matrix.minutes }}
+    timeout-minutes: 300
     steps:
       - uses: actions/checkout@v5
         with:
@@ -84,4 +75,7 @@ jobs:
           echo "$RUNNER_TEMP/browser" >> "$GITHUB_PATH"
       # Root is needed to install tools and to create network namespaces. sudo would reset the PATH.
       - name: Run the tests as root
-        run: sudo env "PATH=$PATH" ${{ matrix.command }}
+        run: sudo env "PATH=$PATH" .ci/run
+      - name: Run the long tests as root
+        if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+        run: sudo env "PATH=$PATH" .ci/run long
