@@ -28,7 +28,7 @@ export class TreeBackup {
     this.#key = `follow.${saved.id}`
   }
 
-  /** Saves the directory nodes. The cost grows with the size of the folder, so do not call it for each version. */
+  /** Saves the directory nodes. The cost grows with the size of the folder, so do not call this method for every version. */
   async save({ id, cid }: LocalCopy): Promise<void> {
     const { folders, placed, onError } = this.#ports
     if (cid === this.#cid) return
@@ -62,7 +62,7 @@ export class TreeBackup {
         placing: cid
       }
     })
-    // Skip names that collide on some disks: one of the files was numbered, and it is not known which.
+    // Skip names that collide on some file systems: one of the files got a numbered name, and the backup does not record which.
     const distinct = Map.groupBy(all, ({ path }) => pathKey(path))
       .values()
       .flatMap(same => (same.length === 1 ? same : []))

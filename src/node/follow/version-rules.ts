@@ -1,5 +1,5 @@
 /**
- * Which versions of a folder a follower accepts. Pure.
+ * The rules that decide which versions of a folder a follower accepts. Pure.
  */
 import type { PeerKey } from '../../base/ports.ts'
 import type { FolderId, FolderVersion } from '../../wire/follow-message.ts'
@@ -32,7 +32,7 @@ export function validateVersion(
     if (signer !== author && from !== author) return 'foreign'
     const isRequested =
       folder === undefined ? from === author || root === cid : isSameFolder(folder, { share, path })
-    // A mismatch is not a forgery, because a follower of version 0.2.0 forwards by name.
+    // A mismatch is not a forgery, because a follower that runs p2pnode 0.2.0 selects the version to forward by folder name.
     return isRequested ? 'newer' : 'unrelated'
   }
   if (signer !== author || !isSameFolder(latest, { share, path })) return 'foreign'

@@ -23,7 +23,7 @@ const REQUEST_TIMEOUT_MS = 20_000
 const MIN_INTERVAL_MS = 200
 const MAX_BACKOFF_MS = 30_000
 const MAX_UNAVAILABLE_BACKOFF_MS = 4_000
-const MAX_OTHERS = 32
+const MAX_OTHER_PEERS = 32
 const CONCURRENT_REQUESTS = 8
 const OBSTACLES = {
   current: null,
@@ -55,7 +55,7 @@ export class VersionWatch {
   obstacle: Follow['obstacle'] = null
   readonly #saved: SavedFollow
   readonly #ports: WatchPorts
-  /** Whether the author has reported another root as current, so it may have lost its sequence counter. */
+  /** Whether the author has reported a current root that differs from `latest.root`, so it may have lost its sequence counter. */
   #isAuthorBehind = false
   #kept = 0
   /** Aborts a long poll whose `kept` count is out of date. */
@@ -119,7 +119,7 @@ export class VersionWatch {
     const { author, peers, restricted } = this.#saved
     if (restricted || signal.aborted) return
     const others = [...new Set([...neighbours(), ...peers])].filter(peer => peer !== author)
-    await forEachLimit(others.slice(-MAX_OTHERS), CONCURRENT_REQUESTS, peer =>
+    await forEachLimit(others.slice(-MAX_OTHER_PEERS), CONCURRENT_REQUESTS, peer =>
       this.#requestVersion(peer, false, signal).then(onChange, onError)
     )
   }

@@ -91,9 +91,9 @@ export class FolderDirectories {
   }
 
   /**
-   * Finds the directory in `parent` that has the folder's marker. If several do, it must have the folder's own name.
+   * Finds the directory in `parent` that has the folder's marker. If several do, chooses the directory called `name`.
    *
-   * @throws NodeError `conflict`
+   * @throws NodeError `conflict` if several have the marker and none is called `name`
    */
   async #markedIn(parent: string, id: string, name: string): Promise<string | undefined> {
     const marked: string[] = []
@@ -112,11 +112,12 @@ export class FolderDirectories {
     for (const peer of (await this.#foldersIn(markerOf(folder))).filter(name => PEER_ID.test(name)))
       for (const name of await this.#foldersIn(join(markerOf(folder), peer))) found.push({ peer, name })
     if (subfolders.length === 0) found.push(...(await this.#namedAfterDevices(folder)))
-    // A member's inbox directory has a single subfolder, which counts as its own whichever invitation the new device has.
+    // On a member's device, an inbox directory has a single subfolder. It counts as this member's, even if the new device has a
+    // different invitation.
     const { self } = this.#ports
-    const isHandIn = folder.creator !== self && found.filter(({ peer }) => peer !== self).length === 1
+    const isSubmission = folder.creator !== self && found.filter(({ peer }) => peer !== self).length === 1
     for (const { peer, name } of found) {
-      const isOwn = isHandIn || this.#isSameMember(peer)
+      const isOwn = isSubmission || this.#isSameMember(peer)
       const isKnown = subfolders.some(each => each.peer === peer || nameKey(each.name) === nameKey(name))
       // Only the creator follows an inbox, so the new device submits the member's earlier files again.
       if (!isKnown && !(isInbox && isOwn && peer !== self)) subfolders.push({ peer, name })
@@ -197,8 +198,8 @@ export class FolderDirectories {
   }
 
   /**
-   * Returns an unused subfolder name. Another device never gets an existing directory, because its files would be mistaken for
-   * that device's.
+   * Returns an unused subfolder name. Another device never gets an existing directory, because the files in that directory would
+   * be mistaken for the device's.
    */
   async newSubfolder(folder: SavedGroupFolder, device: { peer: PeerKey; nickname: string }): Promise<string> {
     const { files, self } = this.#ports

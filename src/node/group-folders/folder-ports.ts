@@ -46,7 +46,7 @@ export interface GroupFolderPorts {
   seals: Pick<GroupSeals, 'open'>
   /** Signs a `folder` statement with this node's key. */
   seal(payload: Uint8Array): Promise<Uint8Array>
-  /** `save` is durable. */
+  /** The storage of the group folders. `save` is durable. */
   store: { load(): Promise<SavedGroupFolder[]>; save(folders: readonly SavedGroupFolder[]): Promise<void> }
   shares: Pick<Shares, 'share' | 'unshare' | 'setPath' | 'hasId' | 'list' | 'content'>
   recoveries: Pick<Recoveries, 'requestRecovery' | 'forgottenShares'>

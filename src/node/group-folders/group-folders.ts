@@ -57,8 +57,8 @@ export class GroupFolders implements GroupFoldersApi {
   }
 
   /**
-   * Loads the stored folders. Must run before this device's record is signed, because a record without pointers means that it has
-   * left them.
+   * Loads the stored folders. Must run before this device's record is signed, because a record without folder pointers means that
+   * the device has left its folders.
    */
   async load(): Promise<void> {
     this.#setSaved(await this.#ports.store.load())
@@ -78,7 +78,7 @@ export class GroupFolders implements GroupFoldersApi {
     await this.#queue.idle()
   }
 
-  /** Schedules a sync, because a record, a removal or a share may have changed. */
+  /** Schedules a sync, because a device record, a member's removal or a share may have changed. */
   scheduleSync(): void {
     if (this.#isRunning && this.#ports.membership !== undefined) this.#syncing.within(BATCH_MS)
   }
@@ -95,7 +95,7 @@ export class GroupFolders implements GroupFoldersApi {
       }))
   }
 
-  /** Stores the pointers from before a restore, so that other devices do not conclude that this device has left the folders. */
+  /** Stores the folder pointers that this device lost in a restore, so that other devices do not conclude that it has left the folders. */
   onForgotten(pointers: readonly FolderPointer[]): Promise<void> {
     const { membership, downloadsFolder, files, onChange } = this.#ports
     const group = membership?.view().id as string
@@ -305,7 +305,7 @@ export class GroupFolders implements GroupFoldersApi {
     output: string | undefined
   ): Promise<SavedGroupFolder> {
     const { membership, follows, files } = this.#ports
-    // The follows still have the path if the stored folder list was damaged.
+    // If the stored folder list was damaged, the follows still record the directory.
     const followed = follows.memberFollows().filter(({ groupFolder }) => groupFolder === id)
     const earlier = before?.path ?? (followed[0] && dirname(followed[0].path))
     const reusesPath =
@@ -381,8 +381,8 @@ export class GroupFolders implements GroupFoldersApi {
   }
 
   /**
-   * Reconciles the marker with the stored subfolders. Earlier versions wrote no marker, and a copied directory may list more
-   * devices than a restored backup.
+   * Reconciles the marker directory with the stored subfolders. Earlier versions wrote no marker, and the marker of a copied
+   * directory may list more devices than the restored backup does.
    */
   async #reconcileMarker(id: string): Promise<void> {
     await this.#directories.mark(await this.#withInherited(id))

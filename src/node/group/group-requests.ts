@@ -346,7 +346,7 @@ export class GroupRequests implements GroupApi {
     })
   }
 
-  /** Returns this node's puts that the member may hold and that no other holder has confirmed. */
+  /** Returns this node's puts of which the member may hold a replica, and no other holder has confirmed one. */
   async #lastReplicasAt({ devices }: GroupMember): Promise<Replica[]> {
     const isTheirs = ({ peerId }: { peerId: PeerKey }): boolean =>
       devices.some(each => each.peerId === peerId)
@@ -511,8 +511,8 @@ export class GroupRequests implements GroupApi {
 }
 
 /**
- * Returns the holders that may have the put. A put also counts as lost while its holders are offline, and they may return with an
- * intact replica.
+ * Returns the holders that may have a replica of the put. A put also counts as lost while its holders are offline, and they may
+ * return with an intact replica.
  */
 function possibleHolders({ state, holders }: Replica): Replica['holders'] {
   return state === 'lost' ? holders.filter(holder => holder.state === 'away' && !holder.isDamaged) : holders

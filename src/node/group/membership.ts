@@ -35,10 +35,10 @@ export class Membership {
   readonly #removed = new Set<PeerKey>()
   readonly #listeners: Array<(change: MembershipChange) => void> = []
   /**
-   * The number of removals covered by each digest that this node has had. Each digest covers a prefix of `#removed`, which only
-   * grows.
+   * The number of removals covered by each past or current value of `digest`. Each digest covers a prefix of `#removed`, which
+   * only grows.
    */
-  readonly #sizes = new Map<string, number>()
+  readonly #removalCounts = new Map<string, number>()
   /** How many of the removals each device has confirmed in this run. */
   readonly #confirmed = new Map<PeerKey, number>()
   /** Notified when a device confirms more removals. */
@@ -125,7 +125,7 @@ export class Membership {
 
   /** Records the removal digest that a device has reported. */
   recordDigest(peer: PeerKey, digest: string): void {
-    const size = this.#sizes.get(digest) ?? 0
+    const size = this.#removalCounts.get(digest) ?? 0
     if (!this.#devices.has(peer) || size <= (this.#confirmed.get(peer) ?? 0)) return
     this.#confirmed.set(peer, size)
     this.confirmations.notify()
@@ -259,7 +259,7 @@ export class Membership {
     this.#lists = [{ envelope, ids }, ...others].slice(0, MAX_REMOVAL_LISTS)
     for (const id of ids) this.#removed.add(id)
     this.#digest = digestOf([...this.#removed])
-    this.#sizes.set(this.#digest, this.#removed.size)
+    this.#removalCounts.set(this.#digest, this.#removed.size)
     return true
   }
 

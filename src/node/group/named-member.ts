@@ -19,7 +19,7 @@ const SHORT_PEER = 4
  */
 export function namedMember(members: readonly GroupMember[], input: string, self?: string): GroupMember {
   const exact = members.filter(({ label, id, isRemoved }) => (label === input && !isRemoved) || id === input)
-  const named = members.filter(member => isSame(member.label, input) || isNamed(member, input))
+  const named = members.filter(member => isSameName(member.label, input) || isNamed(member, input))
   // A later invitation with the same label takes precedence over a revoked one.
   const isReplaced = (member: GroupMember, index: number): boolean =>
     member.isRemoved &&
@@ -47,7 +47,7 @@ export function namedMember(members: readonly GroupMember[], input: string, self
 export function offlineDevice(members: readonly GroupMember[], input: string): GroupDevice {
   const named = members
     .flatMap(({ devices }) => devices)
-    .filter(device => isIdentified(device, input) || isSame(device.nickname, input))
+    .filter(device => isIdentified(device, input) || isSameName(device.nickname, input))
   if (named.length === 0)
     throw notFound(`no device is named ${input}; see: p2pnode group members`, 'unknown-name')
   const offline = named.filter(({ isOnline }) => !isOnline)
@@ -65,13 +65,13 @@ export function shortId(id: string): string {
 }
 
 /**
- * Returns this node's member if no other device has the nickname.
+ * Returns this node's member if it is the only device with the nickname `input`.
  *
  * @throws NodeError `not-found` otherwise, listing the devices with that nickname
  */
 function ownMember(members: readonly GroupMember[], input: string, self: string | undefined): GroupMember {
   const withNickname = members.flatMap(member =>
-    member.devices.filter(({ nickname }) => isSame(nickname, input)).map(device => ({ member, device }))
+    member.devices.filter(({ nickname }) => isSameName(nickname, input)).map(device => ({ member, device }))
   )
   const [only, another] = withNickname
   if (only !== undefined && another === undefined && only.device.peerId === self) return only.member
@@ -83,7 +83,7 @@ function ownMember(members: readonly GroupMember[], input: string, self: string 
   throw notFound(`no invitation has the label ${input}, ${rest}; see: p2pnode group members`)
 }
 
-function isSame(name: string | null, input: string): boolean {
+function isSameName(name: string | null, input: string): boolean {
   return name?.normalize().toLowerCase() === input.normalize().toLowerCase()
 }
 
@@ -91,14 +91,14 @@ function isNamed({ id, label, devices }: GroupMember, input: string): boolean {
   const [name, end] = splitName(input)
   if (name === '' && end.length >= SHORT_ID && id.endsWith(end)) return true
   return devices.some(
-    device => isIdentified(device, input) || (label === null && isSame(device.nickname, input))
+    device => isIdentified(device, input) || (label === null && isSameName(device.nickname, input))
   )
 }
 
 function isIdentified({ peerId, nickname }: GroupDevice, input: string): boolean {
   const [name, end] = splitName(input)
   // The nickname of a device is not known while it is offline.
-  const nameMatches = name === '' || nickname === null || isSame(nickname, name)
+  const nameMatches = name === '' || nickname === null || isSameName(nickname, name)
   return (
     peerId === input ||
     (input.includes('~') && end.length >= SHORT_PEER && peerId.endsWith(end) && nameMatches)

@@ -59,7 +59,7 @@ export class RosterSync {
   /** The content of the record that was signed in this run. */
   #signed: string | undefined
   #hasSupersededOwnRecord = false
-  /** Whether a neighbour has confirmed that it has no newer record of this device. */
+  /** Whether a neighbour has confirmed that it has no record of this device that is newer than the local one. */
   #isLatest = false
   #hasChanges = false
 

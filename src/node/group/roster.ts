@@ -15,7 +15,7 @@ import {
 
 /** The maximum route length. It also bounds the count to infinity after a device has left a mesh. */
 export const MAX_HOPS = 8
-/** Four devices for each of the invitations that a group can issue. */
+/** The maximum number of devices: four for each invitation that a group can issue. */
 export const MAX_ROSTER = 4_000
 /** A reported last-seen time replaces the known one only if it is later by this many ms, because each hop adds latency. */
 const SEEN_SLACK_MS = 10_000

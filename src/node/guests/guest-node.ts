@@ -310,10 +310,7 @@ export class GuestNode implements GuestApi {
     return { target, resolved: { ...resolved, name } }
   }
 
-  /**
-   * Returns a separate output folder if needed. A download may be or contain a `.p2pignore`, so it must not be written among the
-   * owner's shared files.
-   */
+  /** Returns a separate output folder if the download could add a `.p2pignore` to the owner's shared files, and otherwise undefined. */
   async #outputFor(name: string | undefined, parents: readonly string[]): Promise<string | undefined> {
     const { downloadsFolder, files, shares } = this.#ports
     const top = parents[0] ?? name

@@ -72,8 +72,8 @@ export class Holdings implements BlockSource {
   }
 
   /**
-   * Opens content that `requester` may read. Prefers the newest restricted holding, so that a send delivers its own dates and
-   * modes.
+   * Opens content that `requester` may read. Prefers the newest restricted holding, so that the `send` command delivers the dates
+   * and modes of its own files.
    */
   async find(cid: string, requester: PeerKey): Promise<ServedFile | undefined> {
     const all = [...this.#visible(requester === this.#self ? 'owner' : { peer: requester }, cid)]
@@ -108,7 +108,7 @@ export class Holdings implements BlockSource {
     return this.#visible('public', cid).some(() => true)
   }
 
-  /** Whether a cid is public or in a restricted share. False for content that only a send holds. */
+  /** Whether a cid is public or in a restricted share. False for content that only the `send` command serves. */
   isShared(cid: string): boolean {
     return this.#visible('account', cid).some(() => true)
   }

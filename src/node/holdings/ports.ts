@@ -23,11 +23,11 @@ export interface FileMetadata {
   /** The creation time, which survives renames. 0 if the file system does not report it. */
   birthtimeNs: bigint
   /**
-   * The ctime, a space, and the attributes whose change also sets it. A new ctime with the same attributes suggests a write
-   * that has preserved the size and `mtimeNs`.
+   * The ctime and, after a space, the attributes whose change also updates the ctime (mode, link count, uid and gid). A new ctime
+   * with the same attributes suggests a write that has preserved the size and `mtimeNs`.
    */
   status?: string
-  /** The index record of a downloaded file. If present, its stamp alone determines whether the file is unchanged. */
+  /** The placed index's record of a downloaded file. If present, its file stamp alone determines whether the file is unchanged. */
   written?: { cid: string; stamp: string; digests: Uint8Array | null }
 }
 

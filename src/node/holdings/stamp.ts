@@ -1,5 +1,5 @@
 /**
- * Stamps: strings that change when a file's content does. They are stored, so their formats are fixed.
+ * File stamps: strings that change when a file's content does. They are stored, so their formats are fixed.
  */
 import type { FileMetadata } from './ports.ts'
 

@@ -25,8 +25,8 @@ import { type MusicMetadata, tagTexts, withTags } from '../../wire/tags.ts'
 const PAGE_BYTES = MAX_LIBRARY_FRAME_BYTES / 2
 /** The approximate encoded size of an item, excluding its text. */
 const ITEM_BYTES = 80
-/** The number of folders read per new folder listed, because the disc folders of an album count as one. */
-const DISCS = 4
+/** The number of folders read for each new folder that is listed, because an album's disc subfolders are listed as one folder. */
+const DISCS_PER_ALBUM = 4
 
 /** The media type of an entry that is a folder. */
 export const FOLDER_MIME = 'inode/directory'
@@ -143,7 +143,7 @@ function* newestItems(
   const folders = shares
     .filter(({ isCopy, isUnlisted }) => !isCopy && !isUnlisted)
     .flatMap(share => {
-      const albums = Map.groupBy(share.newestFolders?.(DISCS * MAX_NEW_FOLDERS) ?? [], ([inside]) =>
+      const albums = Map.groupBy(share.newestFolders?.(DISCS_PER_ALBUM * MAX_NEW_FOLDERS) ?? [], ([inside]) =>
         albumOf(inside)
       )
       return [...albums].map(([inside, [newest]]) => ({ share, inside, since: newest?.[1] ?? 0 }))

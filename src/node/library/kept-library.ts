@@ -100,24 +100,24 @@ export class KeptLibrary {
   /** Returns the next batch of files below a folder. Files with equal paths are returned in the same batch. */
   #filesAfter(peer: PeerKey, folder: string, after: string | undefined): Entry[] {
     const { store } = this.#ports
-    const [from, to] = below(folder)
-    const files = store.filesBetween(peer, after === undefined ? from : next(after), to, BATCH_FILES)
+    const [from, to] = rangeBelow(folder)
+    const files = store.filesBetween(peer, after === undefined ? from : pathAfter(after), to, BATCH_FILES)
     const last = files[BATCH_FILES - 1]?.path
     if (last === undefined) return files
     return [
       ...files.filter(({ path }) => path !== last),
-      ...store.filesBetween(peer, last, next(last), BATCH_FILES)
+      ...store.filesBetween(peer, last, pathAfter(last), BATCH_FILES)
     ]
   }
 
   #at(peer: PeerKey, path: string): Item[] {
-    const files = this.#ports.store.filesBetween(peer, path, next(path), BATCH_FILES)
+    const files = this.#ports.store.filesBetween(peer, path, pathAfter(path), BATCH_FILES)
     return [...files.map(fileItem), this.#folder(peer, path)].filter(({ files }) => files > 0)
   }
 
   /** Lists a folder's children. Skips the content of each subfolder, and doubles the batch size while it finds only files. */
   #children(peer: PeerKey, folder: string): Item[] {
-    const [prefix, to] = below(folder)
+    const [prefix, to] = rangeBelow(folder)
     const items: Item[] = []
     for (let [from, limit] = [prefix, 1]; ; ) {
       const found = this.#ports.store.filesBetween(peer, from, to, limit)
@@ -127,15 +127,21 @@ export class KeptLibrary {
       for (const file of nested < 0 ? found : found.slice(0, nested)) items.push(fileItem(file))
       const subfolder = nested < 0 ? undefined : last.slice(0, last.indexOf('/', prefix.length))
       if (subfolder !== undefined) items.push(this.#folder(peer, subfolder))
-      from = subfolder === undefined ? next(last) : below(subfolder)[1]
+      from = subfolder === undefined ? pathAfter(last) : rangeBelow(subfolder)[1]
       limit = subfolder === undefined ? Math.min(2 * limit, BATCH_FILES) : 1
     }
   }
 
   #folder(peer: PeerKey, path: string): Item {
     const { store } = this.#ports
-    const entries = path.includes('/') ? [] : store.foldersBetween(peer, path, next(path))
-    return { path, share: SHARE, mime: FOLDER_MIME, entries, ...store.totalsBetween(peer, ...below(path)) }
+    const entries = path.includes('/') ? [] : store.foldersBetween(peer, path, pathAfter(path))
+    return {
+      path,
+      share: SHARE,
+      mime: FOLDER_MIME,
+      entries,
+      ...store.totalsBetween(peer, ...rangeBelow(path))
+    }
   }
 }
 
@@ -144,11 +150,11 @@ function fileItem({ name: _, ...entry }: Entry): Item {
 }
 
 /** Returns the range of the paths inside a folder. */
-function below(folder: string): [from: string, to: string] {
+function rangeBelow(folder: string): [from: string, to: string] {
   return folder === '' ? ['', END] : [`${folder}/`, `${folder}0`]
 }
 
 /** Returns the first path that sorts after `path`. */
-function next(path: string): string {
+function pathAfter(path: string): string {
   return `${path}\u0001`
 }

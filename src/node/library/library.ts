@@ -84,7 +84,7 @@ export class Library {
   add(collection: Collection): Disposable {
     this.#collections.set(collection.id, collection)
     const hasRows = [collection.id, entriesSection(collection.id)].some(id => this.#ports.index.section(id))
-    // A refresh visits every collection, and each download adds an empty one.
+    // Skip the refresh for an empty collection, because a refresh visits every collection, and each download adds an empty one.
     if (hasRows) this.refresh()
     return {
       [Symbol.dispose]: () => {
@@ -111,7 +111,7 @@ export class Library {
   }
 
   /**
-   * Returns the collections that the viewer may see, including those that are not shown yet.
+   * Returns the collections that the viewer may see, including those whose `isShown` is false.
    *
    * @param isUnannounced - return only the restricted ones
    */
@@ -122,7 +122,7 @@ export class Library {
     )
   }
 
-  /** Returns whether the viewer's collections have a row for each of their files. */
+  /** Returns the combined listing state of the viewer's collections: `whole` if each of their files has an index row. */
   listing(viewer: Viewer, isUnannounced = false): ListingState {
     const states = new Set(this.collections(viewer, isUnannounced).map(({ listing }) => listing))
     return states.has('scanning') ? 'scanning' : states.has('partial') ? 'partial' : 'whole'
@@ -133,7 +133,7 @@ export class Library {
     return this.#visibilityOf(filterFor('public', 'name'), section) !== undefined
   }
 
-  /** Returns the matches among a bounded number of rows. */
+  /** Runs one step of a search: visits a bounded number of index rows, and returns the matches among them. */
   search(
     viewer: Viewer,
     query: ParsedQuery,
@@ -141,7 +141,7 @@ export class Library {
   ): FoundEntries {
     const { self, index, isBlocked, onError } = this.#ports
     const filter = filterFor(viewer, 'name')
-    const offers: ProviderEntry[] = []
+    const found: ProviderEntry[] = []
     try {
       const next = index.search({
         query,
@@ -153,12 +153,12 @@ export class Library {
           const entry: ListedEntry =
             usesTags && visible?.shelf.hasTags ? withTags(row.entry, row.tags) : row.entry
           if (visible === undefined || isBlocked(entry.cid) || !matches(query, entry)) return true
-          if (offers.length === limit) return false
+          if (found.length === limit) return false
           if (visible.exposure === 'restricted') entry.restricted = true
-          return offers.push({ provider: self, entry }) > 0
+          return found.push({ provider: self, entry }) > 0
         }
       })
-      return next === undefined ? { matches: offers } : { matches: offers, cursor: next }
+      return next === undefined ? { matches: found } : { matches: found, cursor: next }
     } catch (error) {
       onError(error)
       return { matches: [], isFailed: true }

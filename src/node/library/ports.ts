@@ -97,16 +97,19 @@ export interface HashedFile {
 export interface CachedHash extends Pick<NewRow, 'cid' | 'tags'> {
   /** The time when the file was first shared. Undefined if it was never shared. */
   since: number | null | undefined
-  /** False if both the file's path and its ctime have changed. A program may then have edited it and restored its date. */
+  /**
+   * Whether the hash is known to be valid. False if both the file's path and its ctime have changed, because a program may then
+   * have edited the file and restored its date.
+   */
   isCertain: boolean
 }
 
-/** The hashes of the rows, of files whose rows were removed, and of files that are in no share. */
+/** The cached hashes of indexed files, of files whose rows were removed, and of files that are in no share. */
 export interface HashCache {
   lookup(file: FileMetadata): CachedHash | undefined
-  /** The cid of a file, if it is certain. */
+  /** Returns the cid of a file, if its cached hash has `isCertain` set. */
   find(file: FileMetadata): string | undefined
-  /** Returns the block digests of a file, if its cached hash is certain. */
+  /** Returns the block digests of a file, if its cached hash has `isCertain` set. */
   digests(file: FileMetadata): Uint8Array | undefined
   digestsOf(cid: string): Uint8Array | undefined
   /** Returns some locations of a block, by its sha2-256. The locations may be out of date. */
@@ -199,7 +202,7 @@ export interface FileIndex extends HashCache {
   buildFolders(section: SectionKey): Promise<void>
   /** Drops a section. Its rows are deleted in the background, and their hashes are cached for a day. */
   drop(section: string): Promise<void>
-  /** Deletes the cached hashes that no row has used for a day. */
+  /** Deletes the cached hashes that no row has used for a day, except at the paths that `isKept` selects. */
   prune(isKept: (absolute: string) => boolean): Promise<void>
   updatePages(order: PageOrder): Promise<PageSet>
   page(hash: string): Uint8Array | undefined

@@ -93,7 +93,7 @@ export class PublicLibrary implements OwnPages {
     const { index, blockedCids } = this.#ports
     for (;;) {
       this.#refresh()
-      // The stored pages stay as they are, in case the shares return.
+      // Leave the stored pages unchanged, in case the shares become available again.
       if (this.#count === 0) return []
       const withdrawals = this.#withdrawals
       const pages = await index.updatePages({

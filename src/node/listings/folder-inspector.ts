@@ -18,13 +18,13 @@ import type { PeerFolders } from './peer-folders.ts'
 const WAIT_MS = 2_000
 const CONCURRENT_REQUESTS = 16
 /**
- * The file limit for comparing folders by content. Larger folders count as duplicates only if their totals are equal, or most of
- * their files are hits.
+ * The maximum number of files in a folder that is compared by content. Larger folders count as duplicates only if their file
+ * counts and sizes are equal, or most of their files are search hits.
  */
 const MAX_COMPARED_FILES = 500
 /**
- * A folder that shows no sign of being a duplicate is compared with this node's files only if it is small, and either cached or
- * among the first results.
+ * A folder that shows no sign of being a duplicate is compared with this node's files only if it has at most this many files, and
+ * is either cached or among the first `MAX_CHECKED_FOLDERS` folders.
  */
 const MAX_CHECKED_FILES = 100
 const MAX_CHECKED_FOLDERS = 16
@@ -165,7 +165,7 @@ export class FolderInspector {
   }
 }
 
-/** Returns the folders that have files other than their hits, and that are worth listing. */
+/** Selects the folders whose cids are read. They must have files other than their hits, and be within the limits for comparison. */
 function foldersToList(
   remoteFolders: readonly RemoteFolder[],
   isOwn: (cid: string) => boolean,

@@ -120,7 +120,7 @@ export class TreeFolder {
     return words.length === 0 ? sorted : sorted.filter(({ name }) => isMatch(fold(name)))
   }
 
-  /** @param isDeep - counts the files of all subfolders instead of the subfolders */
+  /** @param isDeep - count the files at any depth, and no folders */
   counts(isDeep = false): Listing['counts'] {
     const [image = 0, audio = 0, video = 0] = KINDS.map(kind => this.#filesOf(kind, isDeep).length)
     if (isDeep) return { folders: 0, files: this.#filesOf(undefined, true).length, image, audio, video }

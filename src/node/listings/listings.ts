@@ -185,7 +185,7 @@ export class Listings {
           },
           ...(folder && { folder })
         }
-      // The first list may have been a cached one.
+      // Not on the first attempt, whose listing may have come from the cache.
       if (attempts > 0) refuseMergedShares(reading.root, item)
       if (!mayWait) throw stillScanning(path)
     }
@@ -232,7 +232,7 @@ export class Listings {
     const read = (signal: AbortSignal): Promise<FolderReading> =>
       readFolder(folders.pages(peer, path, depth, { signal, publicOnly, offline }), path, depth)
     try {
-      // A single item is cheap, and a download needs its current cid.
+      // A single item is not cached, because it is cheap to request, and a download needs its current cid.
       if (depth !== 'item') return await this.#cached(`${sourceKey} ${depth} ${path}`, options, read)
       return await read(AbortSignal.any([options.signal, this.#stopped.signal]))
     } catch (error) {

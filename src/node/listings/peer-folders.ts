@@ -43,7 +43,7 @@ const MAX_ITEMS = 3_000_000
 const OPTIONAL_NAME_TIMEOUT_MS = 2_000
 /** The timeout for a required unique-name request. `get` with several rows shows no progress meanwhile. */
 const REQUIRED_NAME_TIMEOUT_MS = 8_000
-/** A peer that ignores `newest` has nothing to list after this position. */
+/** The `after` position of a `newest` request. It sorts last, so a peer that ignores `newest` returns an empty page. */
 const END = { path: '\uffff', share: 'z' }
 
 export interface PeerFoldersPorts {
@@ -63,7 +63,7 @@ export interface PeerFoldersPorts {
   onError(error: unknown): void
 }
 
-/** Thrown for versions up to 0.3.0, which can send only their complete file list. */
+/** Thrown for a peer that runs version 0.3.0 or earlier, which can send only its complete file list. */
 export class ListUnsupported extends Error {}
 
 export class PeerFolders {
@@ -299,7 +299,7 @@ export class PeerFolders {
     throw new NodeError({ code: 'bad-content', message: `${nameOf(peer)} sent an invalid file list` })
   }
 
-  /** Removes blocked items, and records restricted cids before the caller sees them, so that they are never flooded. */
+  /** Removes blocked items, and records restricted cids before the caller sees them, so that they are never sent in a flooded query. */
   async #admit(peer: PeerKey, page: FolderPage): Promise<FolderPage> {
     const { restrictedCids, isBlocked } = this.#ports
     const items = page.items.filter(({ cid }) => cid === undefined || !isBlocked(cid))

@@ -5,7 +5,7 @@
 /** The time without received data before a ping is sent, for an idle connection and for one that has just carried data, in ms. */
 const IDLE_PING_MS = 15_000
 const BUSY_PING_MS = 2_000
-/** Bytes, in either direction, that count as a transfer. */
+/** The number of bytes since the last ping, in both directions, from which a connection counts as busy. */
 const BUSY_BYTES = 16 * 1024
 /**
  * The time without received data after a ping before a transfer counts as stalled, and before any connection counts as dead, in

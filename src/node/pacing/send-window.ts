@@ -5,7 +5,7 @@
  * Pure. A probe is a ping sent after the data; its response acknowledges everything sent before it.
  */
 
-/** One second at 128 kbit/s. */
+/** One second of data at 128 kbit/s. */
 const MIN_WINDOW_BYTES = 16 * 1024
 /** Larger than the combined stream windows of a transfer, so that a fast link is never limited. */
 const MAX_WINDOW_BYTES = 8 * 1024 * 1024
@@ -17,7 +17,7 @@ const URGENT_BYTES = 4 * 1024
 const MAX_PROBES = 16
 /** The time constant of the measured rate's exponential decay, in ms. */
 const RATE_MEMORY_MS = 500
-/** A smaller sample may pass through a traffic shaper in one burst, so it cannot raise the measured rate. */
+/** A sample of fewer bytes may pass through a traffic shaper in one burst, so it is not allowed to raise the measured rate. */
 const BURST_BYTES = 128 * 1024
 
 interface Probe {

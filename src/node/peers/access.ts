@@ -96,7 +96,10 @@ export class Access {
     return this.#ports.group?.isMember(peer) ?? true
   }
 
-  /** Whether a peer may use `--pledge` storage without being named: a member of the group, or a peer on a trusted LAN. */
+  /**
+   * Whether a peer may use `--pledge` storage without being listed in `--pledge-for`: a member of the group or, in the open
+   * network, a peer on a trusted LAN.
+   */
   mayStore(peer: PeerKey): boolean {
     return this.allows(this.#ports.group === undefined ? 'lan' : 'all', peer)
   }
@@ -111,7 +114,7 @@ export class Access {
     return this.mayConnect(peer) && this.isAdmitted(peer) && this.#ports.runsP2pnode(peer)
   }
 
-  /** Registers a listener for changes to blocks, LAN trust or group removals, so that running work can be rechecked. */
+  /** Registers a listener for changes to the blocklist, LAN trust or group removals, so that running work can be rechecked. */
   onChange(listener: (block?: Block) => void): void {
     this.blocks.onChange(listener)
     this.lan.onChange(listener)

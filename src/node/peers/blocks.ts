@@ -15,8 +15,8 @@ export class Blocks {
   readonly #store: StoredList<Block>
   readonly #changes = new TaskLanes<'list'>(1)
   readonly #listeners: Array<(block: Block) => void> = []
-  /** LAN peers that are known to have a blocked address, with that block. */
-  readonly #located = new Map<PeerKey, Block>()
+  /** LAN peers that are known to have a blocked address, each with the blocklist entry that covers it. */
+  readonly #blockedByAddress = new Map<PeerKey, Block>()
   #list: Block[] = []
   #ids = new Set<string>()
   #hasIp = inSubnets([])
@@ -35,7 +35,7 @@ export class Blocks {
 
   /** @param id - a PeerId or a cid */
   has(id: string): boolean {
-    return this.#ids.has(id) || this.#located.has(id)
+    return this.#ids.has(id) || this.#blockedByAddress.has(id)
   }
 
   hasIp(ip: string): boolean {
@@ -46,16 +46,16 @@ export class Blocks {
   recordAddress(peer: PeerKey, ip: string): void {
     if (this.has(peer) || !this.hasIp(ip)) return
     const block = this.#list.find(({ kind, target }) => kind === 'subnet' && inSubnets([target])(ip)) as Block
-    setMostRecent(this.#located, peer, block, MAX_BLOCKS)
+    setMostRecent(this.#blockedByAddress, peer, block, MAX_BLOCKS)
     for (const listener of this.#listeners) listener(block)
   }
 
-  /** Called after a block was added, removed or extended to a peer. */
+  /** Registers a listener that is called after a blocklist entry was added, removed or extended to a peer. */
   onChange(listener: (block: Block) => void): void {
     this.#listeners.push(listener)
   }
 
-  /** @returns the earlier block of the same target, if there is one */
+  /** @returns the existing blocklist entry for the same target if there is one, and otherwise `block` */
   add(block: Block): Promise<Block> {
     return this.#changes.run('list', async () => {
       const earlier = this.#list.find(({ target }) => target === block.target)
@@ -78,7 +78,8 @@ export class Blocks {
   async #commit(list: Block[], changed: Block): Promise<Block> {
     await this.#store.save(list)
     this.#setList(list)
-    for (const [peer, block] of this.#located) if (block === changed) this.#located.delete(peer)
+    for (const [peer, block] of this.#blockedByAddress)
+      if (block === changed) this.#blockedByAddress.delete(peer)
     for (const listener of this.#listeners) listener(changed)
     return changed
   }

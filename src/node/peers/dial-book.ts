@@ -1,7 +1,7 @@
 /**
  * The dial schedule: every discovered peer or address, each with its own backoff.
  *
- * Pure. Former neighbours and peers that the user named are retried indefinitely; other candidates are dropped after repeated
+ * Pure. Former neighbours and peers that the user specified are retried indefinitely; other candidates are dropped after repeated
  * failures.
  */
 
@@ -38,7 +38,7 @@ const MAX_RETRY_MS: Record<CandidateSource, number> = {
 }
 /** A connection that closes within this time counts as a failed dial, because the peer has rejected it. In ms. */
 const MIN_CONNECTION_MS = 5_000
-/** The number of failed dials after which a candidate is dropped, unless the user named it or it was a neighbour. */
+/** The number of failed dials after which a candidate is dropped, unless the user specified it or it was a neighbour. */
 const MAX_FAILURES = 8
 const RANK: readonly CandidateSource[] = ['user', 'neighbour', 'lan', 'memory', 'referral']
 
@@ -138,7 +138,7 @@ export class DialBook {
     }
   }
 
-  /** Evicts the candidate with the most failures among those of the lowest priority. Never evicts a candidate that the user named. */
+  /** Evicts the candidate with the most failures among those of the lowest priority. Never evicts a candidate that the user specified. */
   #evict(): void {
     let worst: DialCandidate | undefined
     for (const candidate of this.#candidates.values()) {

@@ -29,7 +29,7 @@ export interface LocalNetwork {
 }
 
 export interface SavedTrust {
-  /** Whether the one-time implicit grant has been made, or the owner has chosen the trusted networks. */
+  /** Whether the trusted networks have been chosen, either by the owner or automatically on the first use of the LAN. */
   isDecided: boolean
   networks: Array<{
     subnet: string
@@ -94,7 +94,7 @@ export class LanTrust {
   }
 
   /**
-   * Completes the upgrade. Call it when all features have loaded their state.
+   * Ends the upgrade from a version that trusted every LAN. Call it when all features have loaded their state.
    *
    * @returns false if the trusted networks could not be saved
    */
@@ -115,7 +115,7 @@ export class LanTrust {
     return (
       this.#configured.some(
         subnet => containsSubnet(subnet, network.subnet) || containsSubnet(subnet, inner)
-      ) || this.#saved.networks.some(saved => isSame(saved, network))
+      ) || this.#saved.networks.some(saved => matchesNetwork(saved, network))
     )
   }
 
@@ -135,7 +135,7 @@ export class LanTrust {
       if (this.#configured.length > 0) return []
       const granted = preferRouted(present).filter(({ scope }) => scope !== 'public' || this.#isUpgrading)
       for (const { subnet } of granted) this.#ports.onGranted(subnet)
-      return granted.map(network => ({ ...this.#record(network), isInherited: network.scope === 'public' }))
+      return granted.map(network => ({ ...this.#newGrant(network), isInherited: network.scope === 'public' }))
     }).catch(this.#ports.onError)
   }
 
@@ -145,7 +145,7 @@ export class LanTrust {
     this.#refreshing ??= this.#change(present => {
       const before = this.#saved.networks
       const after = before.flatMap((saved): Grant | Grant[] => {
-        const network = present.find(each => isSame(saved, each))
+        const network = present.find(each => matchesNetwork(saved, each))
         const { attachment, ...lasting } = saved
         if (network === undefined) return attachment === undefined ? saved : []
         return saved.gateway === null && network.gateway ? { ...lasting, gateway: network.gateway } : saved
@@ -169,8 +169,10 @@ export class LanTrust {
         const which = text === undefined ? 'a private network' : checked(text)
         throw badInput('subnet', `this machine is not on ${which}; choose a subnet from: p2pnode lan ls`)
       }
-      const others = this.#saved.networks.filter(saved => !chosen.some(network => isSame(saved, network)))
-      return [...others, ...chosen.map(network => this.#record(network))]
+      const others = this.#saved.networks.filter(
+        saved => !chosen.some(network => matchesNetwork(saved, network))
+      )
+      return [...others, ...chosen.map(network => this.#newGrant(network))]
     })
   }
 
@@ -186,7 +188,8 @@ export class LanTrust {
         text === undefined
           ? !present.some(
               network =>
-                isSame(saved, network) || (network.isGatewayUnknown && network.subnet === saved.subnet)
+                matchesNetwork(saved, network) ||
+                (network.isGatewayUnknown && network.subnet === saved.subnet)
             )
           : !containsSubnet(checked(text), saved.subnet)
       )
@@ -200,14 +203,14 @@ export class LanTrust {
     await this.#ports.networks.refresh()
     const present = this.#ports.networks.list()
     const absent = this.#saved.networks.filter(
-      saved => saved.attachment === undefined && !present.some(network => isSame(saved, network))
+      saved => saved.attachment === undefined && !present.some(network => matchesNetwork(saved, network))
     )
     return {
       networks: [
         ...present.map(network => ({
           subnet: network.subnet,
           gateway: network.gateway,
-          since: this.#saved.networks.find(saved => isSame(saved, network))?.since,
+          since: this.#saved.networks.find(saved => matchesNetwork(saved, network))?.since,
           isPresent: true,
           isTrusted: this.isTrusted(network)
         })),
@@ -247,7 +250,7 @@ export class LanTrust {
         networks.hasPeers(network)
     )
     const temporary = present.filter(network =>
-      this.#saved.networks.some(saved => saved.attachment !== undefined && isSame(saved, network))
+      this.#saved.networks.some(saved => saved.attachment !== undefined && matchesNetwork(saved, network))
     )
     return [
       ...unmatched,
@@ -277,7 +280,7 @@ export class LanTrust {
     ]
   }
 
-  #record({ subnet, gateway, attachment, isGatewayUnknown }: LocalNetwork): Grant {
+  #newGrant({ subnet, gateway, attachment, isGatewayUnknown }: LocalNetwork): Grant {
     const isTemporary = isGatewayUnknown || attachment === null
     return { subnet, gateway, since: this.#ports.clock.now(), ...(isTemporary && { attachment }) }
   }
@@ -307,7 +310,7 @@ export class LanTrust {
   }
 }
 
-function isSame({ subnet, gateway, attachment }: Grant, network: LocalNetwork): boolean {
+function matchesNetwork({ subnet, gateway, attachment }: Grant, network: LocalNetwork): boolean {
   if (subnet !== network.subnet || network.attachment === null) return false
   if (attachment !== undefined) return attachment === network.attachment
   return gateway === null ? !network.isGatewayUnknown : network.neighbours.includes(gateway)

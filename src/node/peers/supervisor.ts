@@ -11,7 +11,7 @@ import type { ConnectedPeer, Contacts, SupervisedLinks } from './ports.ts'
 
 /** Below this number of neighbours the supervisor looks for more. */
 export const MIN_NEIGHBOURS = 6
-/** The maximum number of neighbours up to which this node opens links. Inbound links may exceed it. */
+/** This node opens links only while it has fewer neighbours than this. Inbound links may exceed the limit. */
 export const MAX_CHOSEN_NEIGHBOURS = 12
 /** The maximum number of concurrent dials. */
 const MAX_DIALS = 8
@@ -28,7 +28,10 @@ const MAX_REFUSED_RETRY_MS = 10 * 60_000
 const IDENTIFY_TIMEOUT_MS = 6_000
 /** How long to wait for an inbound peer to open the link before this node opens one, in ms. Normally the dialler opens it. */
 const INBOUND_LINK_WAIT_MS = 3_000
-/** How long after startup a first neighbour is expected: from two rounds of mDNS, and from a bootstrap peer that starts late. */
+/**
+ * How long after startup a first neighbour is expected, in ms: on the LAN (two rounds of mDNS), and with a bootstrap peer, which
+ * may start late.
+ */
 const LAN_JOIN_MS = 3_000
 const BOOTSTRAP_JOIN_MS = 30_000
 
@@ -42,9 +45,9 @@ export interface SupervisorOptions {
   dial: boolean
   /** Whether LAN discovery is running. */
   discovers?: boolean
-  /** The maximum number of neighbours up to which this node opens links. Default: MAX_CHOSEN_NEIGHBOURS. */
+  /** This node opens links only while it has fewer neighbours than this. Default: MAX_CHOSEN_NEIGHBOURS. */
   maxChosen?: number | undefined
-  /** Records the peers that the owner has named or disconnected. */
+  /** Records the peers that the owner has specified by address, or has disconnected. */
   access?: Pick<Access, 'named' | 'disconnected'>
   contacts: Contacts
   links: SupervisedLinks

@@ -1,5 +1,5 @@
 /**
- * Marks identify the paths that an author has published, but cannot currently serve. Pure.
+ * Unavailable-path marks, which identify the paths that an author has published but cannot currently serve. Pure.
  */
 
 import { sha256 } from '../../content/index.ts'

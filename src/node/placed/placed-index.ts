@@ -42,14 +42,14 @@ export interface ShareLink {
 }
 
 /**
- * The share id of a local copy whose record was lost. The user may have unshared it, so it is served only by a reshare that is
- * still listed.
+ * The share id of a local copy whose record was lost. The user may have unshared the local copy, so it is served only by a
+ * reshare that is still in the share list.
  */
 export const UNKNOWN_SHARE = 'unknown'
 
 /** A series of updates that remove files from a followed folder. One deletion by its author may arrive as many versions. */
 export interface DeletionSeries {
-  /** The largest number of files during the series. */
+  /** The largest number of files that the folder has had during the series. */
   from: number
   /**
    * The time at which the series ends unless more files are removed, in ms since the epoch. Null while the series awaits
@@ -113,7 +113,7 @@ export interface WrittenContent {
   /** Empty for a file written by p2pnode 0.1.0, until the file is hashed. */
   cid: string
   size: number
-  /** See `TargetStats.stamp`. Null while a write could still go unnoticed. */
+  /** The file stamp; see `TargetStats.stamp`. Null while a write could still leave the stamp unchanged. */
   stamp: string | null
   /** The concatenated block digests. Null for a single-block file. */
   digests: Uint8Array | null

@@ -32,7 +32,7 @@ export function networkChecks(
   const listening =
     addresses.join(', ') ||
     'the node is not listening on any address: check the --listen option and whether the port is in use'
-  // Loopback is a valid choice for a node that has neighbours there.
+  // Listening only on loopback is valid for a node that has neighbours on the same machine.
   const isIsolated = reachStatus.isLoopbackOnly === true && !reachStatus.hasAddress && neighbours === 0
   // The neighbours or bootstrap check already reports an unreached address.
   const advice = reach.advice === unreached ? null : reach.advice

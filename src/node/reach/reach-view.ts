@@ -67,10 +67,10 @@ export interface ReachStatus extends HostStatus {
   port?: number | undefined
 }
 
-const INSTALL =
+const INSTALL_ADVICE =
   'install the package node-datachannel with its binary for this system: it is needed for direct connections to peers that run p2pnode 0.2.0'
-const RELAY_ON = 'start without --relay off'
-const MAP_UDP =
+const RELAY_ON_ADVICE = 'start without --relay off'
+const MAP_UDP_ADVICE =
   'allow UDP port mappings in your router: it mapped only TCP, so some peers that use this node as a relay cannot switch to a direct connection'
 export const LISTEN =
   'connect to a network, and start the node without --listen or with --listen /ip4/0.0.0.0/tcp/4801: this node listens only on loopback'
@@ -179,8 +179,8 @@ function adviceFor(status: ReachStatus, by: ReachView['by']): string | null {
   if (by === 'rendezvous') return bootstrapAdvice(status) ?? null
   if (by === 'address') {
     if (unreached !== undefined) return unreached
-    if (isReachableWithRelayOff(status)) return RELAY_ON
-    if (router?.kind === 'tcp-only') return MAP_UDP
+    if (isReachableWithRelayOff(status)) return RELAY_ON_ADVICE
+    if (router?.kind === 'tcp-only') return MAP_UDP_ADVICE
     return mayBeFirewalled(status) ? firewallAdvice(status) : null
   }
   if (hasAddress && (router === undefined || router.kind === 'tcp-only')) return firewallAdvice(status)
@@ -188,10 +188,10 @@ function adviceFor(status: ReachStatus, by: ReachView['by']): string | null {
   if (isLoopbackOnly) return LISTEN
   if (by === 'lan' && !isOnline) {
     if (unreached !== undefined) return unreached
-    const join = status.internet === undefined ? JOIN : GROUP_ADVICE[status.internet.state]
+    const join = status.internet === undefined ? JOIN_ADVICE : GROUP_ADVICE[status.internet.state]
     if (bootstrap.length === 0) return router === undefined ? join : `${join}; or ${routerAdvice(status)}`
   }
-  return findsPaths ? routerAdvice(status) : `${routerAdvice(status)}; also ${INSTALL}`
+  return findsPaths ? routerAdvice(status) : `${routerAdvice(status)}; also ${INSTALL_ADVICE}`
 }
 
 function randomPortsNote(found: RandomPorts | undefined, nameOf: (peer: PeerKey) => string): string {
@@ -213,13 +213,13 @@ function routerAdvice({ router, isMappingOff, port = 4801 }: ReachStatus): strin
     : `put one of your two routers in bridge mode (double NAT: the inner one has the private address ${router.ip}); or, on both routers, ${forward}`
 }
 
-const JOIN = 'start the node with --bootstrap and the address of a publicly reachable node'
+const JOIN_ADVICE = 'start the node with --bootstrap and the address of a publicly reachable node'
 const GROUP_ADVICE: Record<InternetStatus['state'], string> = {
   off: 'the founder must enable the Internet option; to enable it, or to reconnect as a member once it is enabled, run: p2pnode group internet on',
   removed: 'join the group again with a new invitation: this node was removed from the group',
   unanswered: "allow this node to use the group's DHT: p2pnode group internet on",
   failing: 'restore access to the DHT (see the warning for details)',
-  on: JOIN
+  on: JOIN_ADVICE
 }
 
 function ago(ms: number): string {

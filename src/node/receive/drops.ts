@@ -1,5 +1,6 @@
 /**
- * Files uploaded from a browser. They are staged in a private folder until they are sent from it, or shared item by item.
+ * Drops: sets of files uploaded from a browser by drag and drop. They are staged in a private folder until they are sent from it,
+ * or shared item by item.
  */
 
 import { join } from 'node:path'
@@ -76,7 +77,7 @@ export class Drops implements DropsApi {
     await this.#remove(this.#ports.staging)
   }
 
-  /** Opens a drop. It outlives its stream until its uploads have ended, so the caller can `resume` it while an upload is paused. */
+  /** Opens a drop. It outlives its event stream until its uploads have ended, so the caller can `resume` it while an upload is paused. */
   async *open({ signal }: { signal: AbortSignal }, resume?: string): AsyncGenerator<DropEvent> {
     const { random, folders, staging } = this.#ports
     const id = resume ?? Buffer.from(random.bytes(ID_BYTES)).toString('hex')
@@ -192,7 +193,7 @@ export class Drops implements DropsApi {
     return found
   }
 
-  /** Applies the rules of a shared folder to the whole drop, because a share of a single file excludes nothing. */
+  /** Applies the exclusion rules of a shared folder to the whole drop, because a share of a single file excludes nothing. */
   async #scan(
     folder: string,
     signal: AbortSignal

@@ -27,7 +27,7 @@ import {
 } from './receive-ports.ts'
 import { ResumableUploads, type UploadBytes } from './resumable-uploads.ts'
 
-/** Limited because each inbox has its own listener. */
+/** The maximum number of open upload pages, each of which has its own HTTP listener. */
 const MAX_INBOXES = 8
 /** The limit per inbox. The upload page sends one file at a time, so this is the number of devices that can upload concurrently. */
 export const MAX_CONCURRENT_UPLOADS = 8
@@ -183,7 +183,7 @@ class Inbox {
     }
   }
 
-  /** Uses the wall clock, which unlike a timer advances while the computer sleeps. */
+  /** Returns the time until expiry. Uses the wall clock, which unlike a timer advances while the computer sleeps. */
   #remainingMs(): number {
     const remaining = this.#expiresAt - this.#ports.clock.now()
     if (remaining <= 0) this.#expired.abort()
