@@ -44,8 +44,8 @@ export interface AnnouncementReceiverInit {
   clock: Clock
   isBlocked?: ((provider: PeerKey) => boolean) | undefined
   /**
-   * Called first for every verified head.
-   * @param source - a peer that has the head's kept pages
+   * Called for every verified head, before the catalog receives it.
+   * @param source - a peer that has the head's pages: its provider, or a peer that stores them in a kept list
    * @returns false if the cache must ignore the head
    */
   onVerified?: ((signed: SignedHead, from: PeerKey, source: PeerKey | undefined) => boolean) | undefined

@@ -35,11 +35,11 @@ const PAGES_PER_REQUEST = 24
  */
 const PULL_DELAY_MS = 50
 /**
- * The delay between the end of a pull and the next selection, as a multiple of the last selection's duration. Limits selection to
- * a tenth of a core; it takes 3 ms with 15,000 providers.
+ * The delay between the end of a pull and the next selection of providers to pull, as a multiple of the last selection's
+ * duration. Limits selection to a tenth of a core; it takes 3 ms with 15,000 providers.
  */
 const SELECTION_DELAY_FACTOR = 10
-/** The upper bound of that delay, in ms, because the measured duration may include unrelated work. */
+/** The upper bound of the delay before a selection, in ms, because the measured duration may include unrelated work. */
 const MAX_SELECTION_DELAY_MS = 50
 /** The initial backoff after no source could complete a pull; it doubles after each failure. */
 const INITIAL_BACKOFF_MS = 500

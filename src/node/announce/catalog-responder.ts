@@ -27,7 +27,7 @@ export interface CatalogResponderInit {
   clock: Clock
 }
 
-type Others = Pick<KnownCatalog, 'pageList' | 'pageBytes'> | undefined
+type OtherCatalogs = Pick<KnownCatalog, 'pageList' | 'pageBytes'> | undefined
 
 export class CatalogResponder {
   readonly #init: CatalogResponderInit
@@ -68,7 +68,7 @@ export class CatalogResponder {
 
   *#requested(
     { provider, hashes, single }: Extract<CatalogMessage, { type: 'get-pages' }>,
-    others: Others
+    others: OtherCatalogs
   ): Generator<[PeerKey, string]> {
     for (const hash of new Set(hashes)) yield [provider, hash]
     for (const other of new Set(single)) {
@@ -77,7 +77,7 @@ export class CatalogResponder {
     }
   }
 
-  #listOf(provider: PeerKey, others: Others): PageList | undefined {
+  #listOf(provider: PeerKey, others: OtherCatalogs): PageList | undefined {
     const { self, own } = this.#init
     return provider === self ? own.pageList() : others?.pageList(provider)
   }
@@ -92,7 +92,7 @@ export class CatalogResponder {
     return { type: 'page-list', ...list }
   }
 
-  #pageBytes(provider: PeerKey, hash: string, others: Others): Uint8Array | undefined {
+  #pageBytes(provider: PeerKey, hash: string, others: OtherCatalogs): Uint8Array | undefined {
     const { self, own } = this.#init
     return provider === self ? own.pageBytes(hash) : others?.pageBytes(provider, hash)
   }

@@ -168,7 +168,7 @@ export class KeptLists {
       await this.#receipts.after(this.#receipts.count, signal)
   }
 
-  /** Re-evaluates which lists to keep. Call it when the members or the blocks have changed. */
+  /** Re-evaluates which lists to keep. Call it when the group's members or the blocklist have changed. */
   sweep(): void {
     const { store, clock, isMember, onChange, onError } = this.#init
     if (this.#signal.aborted) return
@@ -226,7 +226,7 @@ export class KeptLists {
   #onChanged(provider: PeerKey): void {
     this.#init.onChange(provider)
     if (this.#signal.aborted) return
-    // A provider that is stopping waits for its receipt.
+    // // A provider that is stopping waits for this push as confirmation that its list is stored.
     if (this.catalog.hasAllOf(provider)) void this.#pushTo(provider)
     this.#pushing.within(PUSH_MS)
   }

@@ -1,5 +1,5 @@
 /**
- * Blocks and trusted networks in the API.
+ * JSON schemas of the blocklist and of trusted networks.
  */
 import * as z from 'zod'
 
@@ -29,7 +29,7 @@ export const lanSchema = z
         since: z.number().optional()
       })
     ),
-    /** Messages that describe what is withheld and how to allow it. */
+    /** Warnings about LAN trust, e.g. that a network is untrusted and how to trust it. */
     warnings: z.array(z.string())
   })
   .meta({ id: 'Lan' })

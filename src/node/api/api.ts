@@ -178,7 +178,7 @@ export interface ContentRequest {
   preview?: boolean | undefined
   /** With `preview`: fetches only the blocks that are read, if a known provider serves them immediately. */
   sparse?: boolean | undefined
-  /** With `preview`: the blocks that are read get no priority over other downloads. */
+  /** With `preview`: marks a read-ahead, so the blocks that are read get no priority over other downloads. */
   ahead?: boolean | undefined
 }
 
@@ -401,7 +401,7 @@ export interface NodeApi {
    * yet.
    */
   link(target: string): Promise<LinkView>
-  /** Every public entry in the catalog that has this cid. A search reports only one of their names. */
+  /** Returns every public entry in the catalog that has this cid. A search reports only one of their names. */
   entriesOf(cid: string): Entry[]
   /** Returns this node's own entries. */
   entries(): Entry[]

@@ -8,7 +8,7 @@ export const MAX_BODY_BYTES = 64 * 1024
 export const MAX_VALUES_BYTES = 1024 * 1024
 /** The maximum length of a path, name or link, in characters. The longest is the path of a share (PATH_MAX on Linux). */
 export const MAX_PARAM_LENGTH = 4_096
-/** The maximum number of distinct results that one search may request, which is as many as a page can show. */
+/** The maximum number of distinct results that one page of a search may request. */
 export const MAX_SEARCH_LIMIT = 1_000
 /** The maximum number of rows in a list that can be referred to by number. They take about a megabyte when saved. */
 export const MAX_LISTED_ROWS = 10_000

@@ -29,7 +29,7 @@ const WITHOUT_ROUTE = [
   { name: 'group.current', rule: 'read' }
 ] as const
 
-/** All methods except `asGuest` and `leave`, which the gate implements itself. */
+/** All methods except `asGuest` and `leave`, which the gate (the entry point to a node) implements itself. */
 export const METHODS: readonly Method[] = [
   ...Object.entries<Operation>(OPERATIONS).flatMap(([route, { handled, call = handled }]) =>
     call === undefined ? [] : { name: call[1], rule: call[0], route: route as OperationName }

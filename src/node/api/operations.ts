@@ -1,6 +1,6 @@
 /**
- * Every operation of the node. Routes, default handlers, permissions, the gate, OpenAPI and all clients are derived from this
- * table.
+ * Every operation of the node. Routes, default handlers, permissions, the gate's rules, OpenAPI and all clients are derived from
+ * this table.
  */
 
 import * as z from 'zod'
@@ -37,7 +37,7 @@ import { loginStateSchema, settingBodySchema, settingParamsSchema, settingSchema
 import * as shapes from './shapes.ts'
 
 /**
- * How the gate treats a method.
+ * How the gate, the single entry point to a node, treats calls to a method.
  *
  * - `read`: returns current state, so it also works while the node restarts and after it has stopped
  * - `now`: needs a running node, and cannot wait for one because it is synchronous

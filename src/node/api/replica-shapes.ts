@@ -20,9 +20,9 @@ export const replicaSchema = z
     size: z.number(),
     author: peerId,
     nickname: z.string().nullable(),
-    /** True if this node ordered the replicas; false if it stores one of them. */
+    /** True if this node requested the replicas; false if it stores one of them. */
     isOwn: z.boolean(),
-    /** The number of replicas ordered, not counting the author's original. */
+    /** The number of replicas requested, not counting the author's original. */
     wanted: z.number(),
     /** The number of verified replicas at responsive holders, including this node's replica. */
     copies: z.number(),
@@ -136,7 +136,7 @@ export const restoreEventSchema = z.discriminatedUnion('type', [
     renamed: downloadSchema.shape.renamed
   }),
   versionSchema.extend({ type: z.literal('failed'), reason: z.string() }),
-  /** `unlisted` names the holders that did not send their list of orders. */
+  /** `unlisted` names the holders that did not send their list of replica orders. */
   z.object({ type: z.literal('done'), restored: z.number(), failed: z.number(), unlisted: z.array(peerId) })
 ])
 export type RestoreEvent = z.infer<typeof restoreEventSchema>

@@ -491,7 +491,7 @@ const valueName = z
     description: 'the name under which the values are stored; `value` by default',
     examples: ['temperature']
   })
-/** Strings, because JSON numbers would lose precision. */
+/** Values are sent as strings, because JSON numbers would lose precision. */
 const decimals = z
   .array(z.string().max(MAX_BODY_BYTES))
   .min(1)

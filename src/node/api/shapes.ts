@@ -223,7 +223,10 @@ export const linkSchema = z
      * it.
      */
     plainLink: z.string(),
-    /** The number of unavailable paths in a shared folder. `cid` omits them, so `get --update` would remove them. */
+    /**
+     * The number of a shared folder's paths that this node cannot currently serve. `cid` omits them, so `get --update` would
+     * remove them.
+     */
     unavailable: z.number().optional()
   })
   .meta({ id: 'Link' })
@@ -258,7 +261,7 @@ export type UpdateReport = z.infer<typeof updateReportSchema>
 export const downloadSchema = z
   .object({
     id: z.string(),
-    /** Empty until the owner of a `PEER/PATH` has been reached. */
+    /** For a `PEER/PATH` target, empty until that peer has been reached. */
     cid: z.string(),
     name: z.string(),
     /** Null until the manifest is known. */
@@ -291,7 +294,8 @@ export const downloadSchema = z
     /**
      * Why the download is waiting. `source-busy`: its sources are serving earlier downloads. `no-source`: no connected peer has
      * the content. `limit`: the limit on concurrent downloads is reached. `same-path`: another download writes to its
-     * destination. `disk`: see `error`. `playback`: the download is running, but its source serves a reader first.
+     * destination. `disk`: see `error`. `playback`: the download is running, but its source first serves a file that is being
+     * streamed.
      */
     waitReason: z.enum(['source-busy', 'no-source', 'limit', 'same-path', 'disk', 'playback']).optional(),
     /** The download is done, and all its files were already at their destination before this request. */
@@ -490,7 +494,7 @@ const wantMatchSchema = z
   .meta({ id: 'WantMatch' })
 export type WantMatch = z.infer<typeof wantMatchSchema>
 
-/** A saved query. */
+/** A saved search. */
 export const wantSchema = z
   .object({
     id: z.string(),

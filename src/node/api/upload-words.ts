@@ -1,5 +1,5 @@
 /**
- * The texts of the upload page and its script.
+ * The UI strings of the upload page and its script.
  */
 
 const ENGLISH = {

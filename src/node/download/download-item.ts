@@ -103,7 +103,7 @@ export class DownloadItem {
   readonly changes = new ChangeSignal()
   readonly #record: RecordFields
   readonly #ports: Ports
-  readonly #secret = new AbortController()
+  readonly #restriction = new AbortController()
   /** The block that each reader is reading. */
   readonly #readers = new Map<ReaderId, number>()
   #state: RunState
@@ -113,8 +113,8 @@ export class DownloadItem {
   #listing: ListingCache | undefined
   #flags: Uint8Array | undefined
   /**
-   * The total bytes to fetch according to the listing, including any that have since arrived. Undefined until the download is
-   * listed.
+   * The total bytes to fetch according to the listing, including any that have since arrived. Undefined until the listing, or a
+   * single file's size, is known.
    */
   #listedBytes: number | undefined
   /** Whether at most one block was missing when the run began. */
@@ -140,7 +140,7 @@ export class DownloadItem {
     this.#flags = flags
     this.#state = { status: record.state === 'unfinished' ? 'dormant' : record.state }
     this.#candidates.update(record, [])
-    if (record.finish === 'keep-private') this.#secret.abort()
+    if (record.finish === 'keep-private') this.#restriction.abort()
     if (record.state === 'done') this.#ended.resolve()
     // After an interrupted run, the saved bitmap is newer than the record.
     else if (flags !== undefined && record.size !== null && !record.isFolder)
@@ -176,7 +176,7 @@ export class DownloadItem {
 
   /** Aborts once the content is known to be restricted. */
   get secret(): AbortSignal {
-    return this.#secret.signal
+    return this.#restriction.signal
   }
 
   get candidates(): Pick<SourceCandidates, 'peers' | 'files' | 'holders' | 'mayHave' | 'promising'> {
@@ -273,7 +273,10 @@ export class DownloadItem {
     return (isFolder ?? place?.isFolder) && !this.#isSmall ? 'folder' : 'file'
   }
 
-  /** Whether the download claims disk space in advance. A follow saves as many files as fit; a replica was checked when accepted. */
+  /**
+   * Whether the download claims disk space in advance. A follow instead saves as many files as fit, and the space for a replica
+   * was checked when it was accepted.
+   */
   get claimsDisk(): boolean {
     return !this.isReplica && !this.#isFollow
   }
@@ -397,8 +400,8 @@ export class DownloadItem {
   }
 
   /**
-   * Sets the destination of an unresolved download once its owner has responded. A resolved download keeps its directory, and
-   * only adopts the names of newly separated subfolders.
+   * Sets the destination of an unresolved download once the path's owner has responded. A resolved download keeps its directory,
+   * and adopts only new entries of `apart` (subfolders renamed to avoid a clash).
    */
   adoptDestination(destination: Destination): void {
     const record = this.#record
@@ -413,9 +416,9 @@ export class DownloadItem {
 
   /** Marks the content as restricted. Returns false if it already was. */
   restrict(): boolean {
-    if (this.#secret.signal.aborted) return false
+    if (this.#restriction.signal.aborted) return false
     if (this.#record.finish === 'hold') this.#record.finish = 'keep-private'
-    this.#secret.abort()
+    this.#restriction.abort()
     this.#candidates.setFiles([])
     this.#candidates.lookUpFiles(() => [])
     return true
@@ -657,7 +660,7 @@ export class DownloadItem {
       this.#setState({ status: 'running', turns: decision.turns, isBehindReader })
     } else {
       const { action, reason } = decision
-      // These peers have nothing more for this download, so a free slot at one of them must not restart it.
+      // // The sources that the run no longer uses have nothing more for it, so a free slot at one of them must not restart it.
       if (reason === 'source-busy' && status === 'running' && action === 'wait') {
         const used = [...(earlier?.slots ?? []), this.#ports.self]
         this.#candidates.onMissed(

@@ -33,7 +33,7 @@ export class DownloadList {
   async load(): Promise<void> {
     const stored = await this.#options.store.load()
     for (const { record: saved, have } of stored.sort((a, b) => a.record.createdAt - b.record.createdAt)) {
-      // Readers and replicas request their downloads again.
+      // // A download for a reader or a replica resumes only when it is requested again.
       const isOrphan = saved.owner !== 'user' && saved.state === 'unfinished'
       const record = await this.#migrated(isOrphan ? { ...saved, state: 'paused' } : saved)
       const item = new DownloadItem(record, have, this.#options)
@@ -116,7 +116,7 @@ export class DownloadList {
     return this.#records
   }
 
-  /** Returns the listed downloads whose destination is `target`. */
+  /** Returns the downloads in the user's list whose destination is `target`. */
   at(target: string): DownloadItem[] {
     return [...this.items()].filter(item => item.record.target === target && item.isListed)
   }

@@ -32,7 +32,7 @@ export type BlockResponse =
       kind: 'block'
       /** The block's bytes, in an ArrayBuffer that is not shared with other data. */
       bytes: Uint8Array<ArrayBuffer>
-      /** The traits of the file that the block belongs to. */
+      /** The metadata of the file that the block belongs to. */
       traits?: FileTraits | undefined
     }
   | Refused
@@ -151,7 +151,7 @@ export interface FindProviders {
 export interface PlaceResult {
   path: string
   placed: boolean
-  /** For an update, the file's stamp at the time it was placed. */
+  /** For an update, the file stamp (see `TargetStats.stamp`) at the time the file was placed. */
   stamp?: string | undefined
 }
 
@@ -167,8 +167,8 @@ export interface OldFile extends ExpectedFile {
 }
 
 /**
- * How to handle an existing file. An update replaces only the file in `replaces`; beside any other file, it is saved under
- * another name.
+ * How to handle an existing file. An update replaces only the file in `replaces`; if any other file has the name, the new file is
+ * saved under another name.
  */
 export type PlacePolicy = OnExists | { replaces: OldFile | undefined }
 
@@ -430,7 +430,7 @@ export interface SourcePorts extends TransferPorts {
   onChange(): void
 }
 
-/** A listed download whose placed files may be reshared. */
+/** A download in the user's list whose placed files may be reshared. */
 export interface Reshared {
   path: string
   /** The name that the author gave the file or folder. */

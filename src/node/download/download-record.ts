@@ -43,10 +43,10 @@ export interface DownloadTarget {
 /**
  * The party that a download runs for.
  *
- * - `user`: listed, and runs until it is done
- * - `reader`: listed, and pauses when its last reader leaves
- * - `preview`: not listed, served or saved between runs
- * - `replica`: not listed, and yields to other downloads
+ * - `user`: shown in the download list, and runs until it is done
+ * - `reader`: shown in the list, and pauses when its last reader leaves
+ * - `preview`: not shown, served or saved between runs
+ * - `replica`: not shown, and yields to other downloads
  */
 export type DownloadOwner = 'user' | 'reader' | 'preview' | 'replica'
 
@@ -201,7 +201,7 @@ export function newRecord(
     ...(request.offer && { offer: request.offer }),
     ...(request.code !== undefined && request.rendezvous && { rendezvous: request.rendezvous }),
     path: null,
-    // Otherwise the run would start by requesting all nodes of the root, to learn whether it is a file.
+    // // A follow always downloads a folder. Without this flag, the run would request all nodes of the root to learn that.
     ...(request.copy !== undefined && { isFolder: true }),
     onExists,
     sequential: sequential ?? (owner === 'reader' || owner === 'preview'),

@@ -134,7 +134,7 @@ export class Downloads implements BlockSource, FollowedDownloads {
     return status === 'waiting' || status === 'disk-fault' || this.stalledMs(id) >= ms
   }
 
-  /** Whether a download is paused, or only waits for large files and can afford to be interrupted. */
+  /** Whether a download is paused, or has been fetching a large file for longer than a new run would need to resume it. */
   isHeldUp(id: string): boolean {
     const { job, record } = this.#list.find(id) ?? {}
     return job instanceof FolderJob ? job.isHeldUp : record?.state === 'paused'
@@ -146,7 +146,7 @@ export class Downloads implements BlockSource, FollowedDownloads {
     return job === undefined || job.isEnding ? 0 : this.#options.clock.steadyNow() - job.lastProgressAt
   }
 
-  /** Returns the records of the listed downloads whose destination is `target`. */
+  /** Returns the records of the downloads in the user's list whose destination is `target`. */
   recordsAt(target: string): Array<Readonly<DownloadRecord>> {
     return this.#list.at(target).map(({ record }) => record)
   }
@@ -335,7 +335,7 @@ export class Downloads implements BlockSource, FollowedDownloads {
     try {
       if (partial?.isFolder && item.record.bytesDone > 0) recordOrigin(partial, this.#options)
     } catch (error) {
-      // The cancellation succeeds even if a full disk prevents recording the origin.
+      // // The cancellation succeeds even if a full disk prevents recording where the partial folder came from.
       this.#options.onError?.(error)
     }
     return this.#render(item)
@@ -373,7 +373,7 @@ export class Downloads implements BlockSource, FollowedDownloads {
       .flatMap(({ peer, bytes }) => (bytes > 0 ? [peer] : []))
   }
 
-  /** Returns the listed downloads whose verified blocks other peers can fetch. */
+  /** Returns the downloads in the user's list whose verified blocks other peers can fetch. */
   served(): Download[] {
     return [...this.#servable()]
       .flatMap(item => (item.isListed ? this.#render(item) : []))

@@ -37,7 +37,7 @@ export type DiscoveredFields = Partial<
  */
 export interface DownloadAdmission {
   /**
-   * Reports the size of the listing. Must be called before anything is written.
+   * Reports the total size of the listed files, in bytes. Must be called before anything is written.
    *
    * @param files - the cids of a folder's files
    */

@@ -69,7 +69,7 @@ export async function separateFolder(
     plain: named.target,
     occupants: byPlainName(dirname(named.target), near).get(named.name.toLowerCase()) ?? new Map(),
     isTaken: () => false,
-    // With `parents`, both folders have the same parent, so its name would not distinguish them.
+    // // With `parents`, the clashing folders have the same parent, so its name would not distinguish them.
     label: named.tree === undefined ? place?.path.split('/').at(-2) : undefined
   })
   const apart = request.names === undefined ? await separation.renameInside(wanted, chosen) : []
@@ -93,7 +93,9 @@ class Separation {
     const { plain, occupants } = context
     const { place } = wanted
     const earlier = [...occupants]
-      .flatMap(([target, all]) => all.filter(other => other.target === target && isOwn(wanted, other)))
+      .flatMap(([target, all]) =>
+        all.filter(other => other.target === target && hasSameOrigin(wanted, other))
+      )
       .sort((a, b) => a.order - b.order)
       .at(-1)
     const reused = earlier && (await this.#ifUsable(earlier.target, wanted, context))
@@ -127,7 +129,8 @@ class Separation {
   ): Promise<Array<[string, string]>> {
     if (below.length === 0 && here.every(other => this.#isSame(wanted, other) && !other.hasRenamed)) return []
     // A link cannot be listed, but an earlier download of it shows its subfolders.
-    const tree = (await wanted.contents()) ?? (await here.findLast(other => isOwn(wanted, other))?.contents())
+    const tree =
+      (await wanted.contents()) ?? (await here.findLast(other => hasSameOrigin(wanted, other))?.contents())
     if (tree === undefined || tree.folders.size === 0) return []
     const parts: DownloadedDirectory[][] = []
     for (const other of here) parts.push(await subdirectoriesOf(other))
@@ -210,7 +213,7 @@ class Separation {
    */
   #isSame(wanted: SourceFolder, other: DownloadedDirectory): boolean {
     const { cid, place } = wanted
-    if (isOwn(wanted, other) || (cid !== undefined && other.cid === cid)) return true
+    if (hasSameOrigin(wanted, other) || (cid !== undefined && other.cid === cid)) return true
     return this.#isUpdate && isSameRemotePath(other.place, place && { ...place, pinned: undefined })
   }
 
@@ -221,7 +224,7 @@ class Separation {
   }
 }
 
-function isOwn({ identity, place }: SourceFolder, other: DownloadedDirectory): boolean {
+function hasSameOrigin({ identity, place }: SourceFolder, other: DownloadedDirectory): boolean {
   return (identity !== undefined && identity === other.identity) || isSameRemotePath(other.place, place)
 }
 
@@ -246,7 +249,7 @@ async function areRelated(wanted: SourceFolder, other: DownloadedDirectory): Pro
   const ours = theirs && (await wanted.contents())
   if (theirs === undefined || ours === undefined) return false
   if (areCopies(ours, theirs) || isPartOf(ours, theirs) || isPartOf(theirs, ours)) return true
-  // Two rips of an album may have the same folder of scans.
+  // // A common subfolder counts only if a folder consists mostly of subfolders: two rips of an album may have the same scans.
   if ([ours, theirs].some(tree => isMostly(tree, () => true)) && shareSubfolder(ours, theirs)) return true
   const path = pathInShare(wanted)
   const isNoDisc = (name: string): boolean => albumOf(name) === name
