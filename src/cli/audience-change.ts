@@ -59,7 +59,7 @@ export async function changeAudience(
   return (await apply(true)) ?? changed
 }
 
-/** Describes the peers that `audience` includes and `other` may not. */
+/** Describes the peers that are in `audience` and might not be in `other`. Returns an empty string if there are none. */
 function onlyIn(audience: Audience, other: Audience, known: AudienceChange['known']): string {
   if (other === 'all' || audience === other) return ''
   if (audience === 'all') return t('everyone else')

@@ -66,7 +66,7 @@ export function contextOf(proc: ProcessContext, flags: CommonFlags): Context {
 }
 
 /**
- * @param onOutput - receives the output as soon as the flags are parsed
+ * @param onOutput - receives the command's `Output` as soon as the flags are parsed
  * @param onExitCode - receives the exit code
  */
 export function runnerFor(

@@ -1,5 +1,6 @@
 /**
- * Decides whether a command uses the kept lists of a group's offline members, and formats those members for output.
+ * Decides whether a command uses kept lists (the stored file lists of a group's offline members), and formats those members for
+ * output.
  */
 import type { OfflineMember } from '../node/api/search-shapes.ts'
 import { peerName } from '../typed/peer-name.ts'

@@ -1,5 +1,5 @@
 /**
- * Reports how many files the shares created by `share` leave out.
+ * Reports how many files the `share` command has left out of its shares.
  */
 import type { ApiClient } from '../client/client.ts'
 import { errorReport } from '../client/errors.ts'
@@ -45,7 +45,7 @@ async function countLeftOut(
   let seen = 0
   for await (const { type } of node.events('POST /shares/preview', { body: { path } })) {
     if (type === 'ignored' || type === 'refused') leftOut++
-    // A small share is always counted in full.
+    // The deadline is checked every 100 events, so a smaller share is always counted in full.
     if (++seen % 100 === 0 && performance.now() > deadline) return { leftOut, isWhole: false }
   }
   return { leftOut, isWhole: true }

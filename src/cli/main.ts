@@ -13,7 +13,10 @@ import { Output } from './output.ts'
 import { currentProcessContext, type ProcessContext } from './process-context.ts'
 import { buildProgram } from './program.ts'
 
-/** A second signal exits immediately, but only this many ms after the first, which both the terminal and a parent may deliver. */
+/**
+ * The delay after the first signal from which another signal forces an exit, in ms. The terminal and a parent process may both
+ * deliver the first one.
+ */
 const SECOND_SIGNAL_AFTER_MS = 1_000
 
 /** @param argv - arguments without node and script */
@@ -28,8 +31,8 @@ export async function main(argv: readonly string[]): Promise<number> {
     interrupt.abort()
   }
   process.on('SIGINT', onSignal).on('SIGTERM', onSignal)
-  // SIGHUP means that the terminal closed. Node resets the ignore that `nohup` sets, so detect nohup by the output not being a
-  // terminal.
+  // SIGHUP means that the terminal closed. `nohup` makes a process ignore the signal, but Node undoes that, so `nohup` is assumed
+  // if neither output is a terminal.
   process.on('SIGHUP', () => {
     if (process.stdout.isTTY || process.stderr.isTTY) onSignal()
   })

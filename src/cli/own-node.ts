@@ -26,7 +26,7 @@ const RETRY_MS = 100
 
 export type OwnNodeFlags = Pick<StartFlags, 'bootstrap' | 'lan' | 'listen' | 'relay' | 'rendezvous'> & {
   outside?: boolean | undefined
-  /** Whether the code is an Internet code, which also works in a group. */
+  /** Whether the transfer code is an Internet code, which also works for a node in a group. */
   isInternet?: boolean
 }
 
@@ -99,7 +99,7 @@ export async function withNode<T>(
 }
 
 /**
- * Returns a node that runs for as long as this command needs it, because a code cannot move to another node.
+ * Returns a node that runs for as long as the `send` command needs it, because a transfer code cannot move to another node.
  *
  * @throws the same errors as `withNode`
  */
@@ -185,7 +185,10 @@ function secondNodeOptions(listen: string[] | undefined, taken: readonly string[
   }
 }
 
-/** Returns the running node, or else starts a regular node, with all its shares and values, that stops with the command. */
+/**
+ * Returns the running node, or else starts a regular node that stops with the command. Unlike a temporary node, it serves its
+ * shares and responds to aggregate queries.
+ */
 export async function fullNode(context: Context, flags: StartFlags): Promise<CommandNode> {
   const node = await nodeOfDataFolder(context, flags, {})
   if (node.owner === 'user') await applyFlags(context, flags, node.client)

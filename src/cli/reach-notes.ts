@@ -8,7 +8,7 @@ import { t } from './language/language.ts'
 import type { Output } from './output.ts'
 import { safe } from './render/safe-text.ts'
 
-/** The download size from which a relay is worth a note. By default a relay forwards only 64 MiB a day for one network. */
+/** The minimum size of a relayed download that gets a note. By default a relay forwards only 64 MiB a day per IPv4 address or IPv6 /48. */
 const LARGE_BYTES = 16 * 1024 * 1024
 
 /** Warns a user who is about to hand out a link if it does not work from other networks. */

@@ -23,7 +23,7 @@ export async function ifAvailable<T>(response: Promise<T>): Promise<T | undefine
   }
 }
 
-/** Warns about the unencrypted puts that overlap these shares. Returns whether there are any. */
+/** Warns about unencrypted replicas, created with `put`, whose content overlaps these shares. Returns whether there are any. */
 export async function warnOfReplicas(
   { out }: Context,
   node: ApiClient,

@@ -18,7 +18,7 @@ import { pad } from '../render/table.ts'
 
 /** Above this many files, a terminal shows one folder at a time. */
 const MAX_SHOWN_FILES = 1_000
-/** Entries buffered per write. A shorter JSON list is printed completely or not at all. */
+/** The number of entries buffered per write. A JSON list with fewer entries is printed completely or not at all. */
 const JSON_CHUNK = 10_000
 /** The width of a CIDv1 with sha2-256. */
 const CID_COLUMNS = 59

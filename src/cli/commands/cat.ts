@@ -26,7 +26,7 @@ export async function cat(
     flags.timeout === undefined ? undefined : parseDurationMs('--timeout', flags.timeout, MAX_GET_MS)
   if (!isSent) {
     for await (const bytes of bytesOf(await client(), target, { timeoutMs }, 0))
-      await printed(proc.stdout, bytes)
+      await write(proc.stdout, bytes)
     return EXIT.done
   }
   // After a broken pipe, the node still has to delete its buffer.
@@ -40,7 +40,7 @@ export async function cat(
     try {
       for await (const bytes of bytesOf(node, target, { timeoutMs, confirm: false, ...dht }, at)) {
         clearTimeout(silence)
-        await printed(proc.stdout, bytes).catch((cause: Error) => {
+        await write(proc.stdout, bytes).catch((cause: Error) => {
           throw new CliError('disk', `cannot write to standard output: ${cause.message}`, { cause })
         })
         at += bytes.length
@@ -82,7 +82,7 @@ async function* bytesOf(
 }
 
 /** Resolves when the write completes, so that a slow reader applies backpressure to the download. */
-function printed(screen: Screen, bytes: Uint8Array): Promise<void> {
+function write(screen: Screen, bytes: Uint8Array): Promise<void> {
   const { promise, resolve, reject } = Promise.withResolvers<void>()
   screen.write(bytes, error => (error == null ? resolve() : reject(error)))
   return promise

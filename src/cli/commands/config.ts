@@ -57,7 +57,7 @@ async function set(context: Context, name: string, words: string[] | null): Prom
   const text = words?.join(' ') ?? null
   const value = isPath && text !== null ? typedPath(name, text, proc) : text
   const node = await runningNode(context)
-  // The API description does not list the names of settings.
+  // A node that is too old for a setting is detected here, because the API description does not list the names of settings.
   const known = (await node?.request('GET /settings'))?.settings
   const isSaved = SETTING_ROWS.some(row => row.name === name && row.savedAs !== undefined)
   if (isSaved && known?.every(each => each.name !== name)) throw tooOld(`the setting ${name}`)
@@ -96,7 +96,7 @@ async function show(
     { name: 'data', value: dataFolder, origin: originOfData({ proc, dataFolder }) },
     ...SETTING_ROWS.map(row => ({
       name: row.name,
-      value: shown(row, options) ?? null,
+      value: displayValue(row, options) ?? null,
       origin: givenSetting(row, flags, proc)?.field ?? (saved.isInEffect(row) ? 'config set' : 'default')
     }))
   ]
@@ -114,7 +114,7 @@ async function show(
   )
 }
 
-function shown({ key, isSecret }: NamedSetting, options: DaemonOptions): unknown {
+function displayValue({ key, isSecret }: NamedSetting, options: DaemonOptions): unknown {
   if (isSecret) return settingsOf(options)[key] && '[hidden]'
   const effect = EFFECTS[key]
   return effect === undefined ? settingsOf(options)[key] : effect(options)

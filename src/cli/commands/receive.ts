@@ -17,7 +17,7 @@ import { safe } from '../render/safe-text.ts'
 import { percent } from '../render/units.ts'
 import { showAddress } from './send.ts'
 
-/** Flags that apply only to codes. They are accepted so that `send` and `receive` can be given the same flags. */
+/** Flags that apply only to transfer codes. They are accepted so that `send` and `receive` can be given the same flags. */
 const CODE_FLAGS = ['outside', 'rendezvous']
 
 interface UploadProgress {

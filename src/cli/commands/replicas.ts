@@ -135,7 +135,7 @@ function nameOf({ name, path, isEncrypted }: Replica): string {
   return isEncrypted === true ? `${basename(path ?? name)} (encrypted)` : name
 }
 
-/** Formats the time of the put in local time, with its status, e.g. `2026-03-01 14:05:09 old`. */
+/** Formats the local time at which `put` stored this version, and the version's status, e.g. `2026-03-01 14:05:09 old`. */
 function versionOf({ putAt, isOld, hasChanged }: Replica): string {
   if (putAt === undefined) return ''
   // The Swedish locale formats dates in ISO order.

@@ -1,5 +1,5 @@
 /**
- * replicas --restore: fetches everything that this node has put.
+ * replicas --restore: downloads everything that this node has stored on other nodes with `put`.
  */
 import { formatBytes } from '../../base/format-bytes.ts'
 import { CliError } from '../../client/errors.ts'

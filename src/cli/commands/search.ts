@@ -207,7 +207,7 @@ function foldersFor({ isTTY }: Screen): Pick<SearchQuery, 'group' | 'folders' | 
   return isTTY === true ? { group: true, rows: true } : { folders: true }
 }
 
-/** Passes the events through and prints their hits once, at the end, or earlier if there are too many to buffer. */
+/** Yields every event and prints the hits once, at the end, or earlier if there are too many to buffer. */
 async function* printHits(
   events: AsyncIterable<SearchEvent> | SearchEvent[],
   screen: Screen,

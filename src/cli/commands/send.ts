@@ -151,7 +151,7 @@ async function send(context: Context, typed: string[], flags: SendFlags) {
       progress.show(describeProgress(event, flags))
     }
   } catch (error) {
-    // Ctrl-C is the normal end of --keep, and of the wait for a browser's second request.
+    // Ctrl-C is the normal way to end --keep, or the wait after a complete transfer in case a browser repeats the download.
     if (!(keep || hasSentAll) || !signal.aborted) throw error
     out.event({ type: 'done' })
     return EXIT.done
@@ -210,7 +210,7 @@ function describeProgress(
   const shown = { name, size, bytesDone: receiver?.bytes ?? 0, state }
   if (receiver !== undefined && size !== null && offer?.state !== 'offline') {
     const done = `${percent(receiver.bytes, size)}, ${t`${formatBytes(receiver.bytes)} of ${formatBytes(size)}`}`
-    return { ...shown, text: t`${done}, ${formatRate(receiver.rate)}, to ${nameOf(receiver)}` }
+    return { ...shown, text: t`${done}, ${formatRate(receiver.rate)}, to ${receiverName(receiver)}` }
   }
   if (!keep && receivers.some(({ hasAll }) => hasAll))
     return { ...shown, state: 'sent', text: t`waiting 30 s in case the browser repeats the download` }
@@ -239,11 +239,11 @@ function offerText(offer: NonNullable<SendProgress['offer']>): string {
   }
 }
 
-function nameOf(receiver: SendProgress['receivers'][number]): string {
+function receiverName(receiver: SendProgress['receivers'][number]): string {
   return receiver.isBrowser ? t`a browser at ${receiver.peerId}` : peerName(receiver)
 }
 
-/** The number of concurrent receivers from which a share is suggested instead. */
+/** The minimum number of concurrent receivers at which a note suggests `share` instead of `send`. */
 const MANY_RECEIVERS = 3
 
 /** Prints notes about a send's progress, each only once. */
@@ -270,7 +270,7 @@ class SendNotes {
     const except = errors.length > 0 ? t` (except the items listed above)` : ''
     for (const receiver of receivers) {
       const { hasAll, isBrowser, isThere, problem, warning } = receiver
-      const peerLabel = safe(nameOf(receiver))
+      const peerLabel = safe(receiverName(receiver))
       if (warning !== undefined) this.#printOnce(`${peerLabel}: ${safe(warning)}`)
       if (hasAll && isBrowser) this.#printOnce(t`${safe(name)} was sent to ${peerLabel}` + except)
       else if (hasAll) this.#printOnce(t`${safe(name)} was received by ${peerLabel}` + except)

@@ -194,7 +194,7 @@ async function share(context: Context, paths: string[], flags: ShareFlags) {
   const requested: string[] = []
   const startedAt = Date.now()
   try {
-    const code = await forEachOf(context, paths, async typed => {
+    const code = await forEachArgument(context, paths, async typed => {
       const path = typedPath('path', typed, proc)
       const isHome = await holdsHome(path, proc.home)
       if (isHome && flags.yes !== true) await confirmHomeShare(context, node, { path, ...included })
@@ -311,7 +311,7 @@ async function waitUntilHashed({ signal }: Context, node: ApiClient, share: Shar
 async function preview(context: Context, node: ApiClient, paths: string[], included: object) {
   const { out, proc } = context
   out.streaming = true
-  return await forEachOf(context, paths, async typed => {
+  return await forEachArgument(context, paths, async typed => {
     const path = typedPath('path', typed, proc)
     for await (const event of node.events('POST /shares/preview', {
       body: { path, ...included }
@@ -324,7 +324,7 @@ async function preview(context: Context, node: ApiClient, paths: string[], inclu
 }
 
 /** Runs `work` for each argument, continuing after a failure, and returns the exit code. */
-async function forEachOf(
+async function forEachArgument(
   { out, proc }: Context,
   given: string[],
   work: (arg: string) => Promise<void>
@@ -364,7 +364,7 @@ function previewLine(event: Exclude<SharePreview, { type: 'remark' }>): string {
 async function unshare(context: Context, targets: string[]) {
   const { client, out, proc } = context
   const node = await client()
-  return await forEachOf(context, targets, async target => {
+  return await forEachArgument(context, targets, async target => {
     const path = await pathOf(node, target, proc)
     const remove = (id: string): Promise<Share> => node.request('DELETE /shares/:id', { params: { id } })
     const share = await remove(path).catch(async error => {
@@ -469,7 +469,10 @@ function confirmedText({ published, deleted }: Confirmed): string {
   return `${lines.join('\n') || t`no files were published or deleted`}\n`
 }
 
-/** Returns the non-empty lists of other served content. Empty for an older node, or an account without permission. */
+/**
+ * Returns the non-empty lists of content that is served outside shares: sends, replicas and running downloads. Empty for an older
+ * node, or an account without permission.
+ */
 async function alsoServed(node: ApiClient): Promise<Partial<Served>> {
   const served = (await ifAvailable(node.request('GET /served'))) ?? {}
   return Object.fromEntries(Object.entries<unknown[]>(served).filter(([, list]) => list.length > 0))

@@ -69,7 +69,7 @@ async function start(context: Context, flags: RunFlags) {
     if (flags.background === true) return await startInBackground(context, options)
     // Imported lazily, because commands that only query a running node do not need the daemon.
     const { runDaemon } = await import('../../daemon.ts')
-    return await runNode(context, options, given => withLogin(context, given, runDaemon), flags)
+    return await runNode(context, options, given => startWithLoginService(context, given, runDaemon), flags)
   } catch (error) {
     if (errorReport(error).code !== 'conflict' || flags.logFile !== undefined) throw error
     await warnOfOlderNode(context)
@@ -83,7 +83,7 @@ async function start(context: Context, flags: RunFlags) {
 }
 
 /** Starts the daemon with an API for toggling start at login, and repairs the login entry after an upgrade. */
-async function withLogin(
+async function startWithLoginService(
   context: Context,
   options: DaemonOptions,
   runDaemon: (options: DaemonOptions) => Promise<RunningDaemon>
@@ -142,7 +142,7 @@ export async function runNode(
   return EXIT.done
 }
 
-/** A router maps the port only after the ready text is printed. Polls until there is an address to print. */
+/** Polls until the node has a public address, then prints it. A router maps the port only after the ready text is printed. */
 function printPublicAddress({ proc }: Context, { node, ready }: RunningDaemon): Disposable {
   const timer = setInterval(() => {
     const { addresses, reach } = node.status()

@@ -61,7 +61,7 @@ async function testnet(context: Context, given: string, flags: { topology?: stri
       signal
     })
     const running = net.nodes as ProcessNode[]
-    const nodes = running.map(listed)
+    const nodes = running.map(toListedNode)
     const text = await readyText(context, nodes)
     out.result({ type: 'ready', nodes }, () => text)
     const reports = running.map(node => reportExit(context, node))
@@ -70,7 +70,7 @@ async function testnet(context: Context, given: string, flags: { topology?: stri
   out.event({ type: 'done' })
 }
 
-function listed({ index, peerId, address, api, data }: ProcessNode): ListedNode {
+function toListedNode({ index, peerId, address, api, data }: ProcessNode): ListedNode {
   return { name: `node${index}`, peerId, address, api, data }
 }
 
@@ -78,7 +78,7 @@ function listed({ index, peerId, address, api, data }: ProcessNode): ListedNode 
 async function reportExit({ out, signal }: Context, node: ProcessNode): Promise<void> {
   const ending = await node.run.ended
   if (signal.aborted) return
-  const event = { type: 'exited', name: listed(node).name, ...ending }
+  const event = { type: 'exited', name: toListedNode(node).name, ...ending }
   out.event(event)
   out.note(`${event.name} exited (${ending.signal ?? `code ${ending.code}`})`)
 }

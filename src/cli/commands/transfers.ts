@@ -38,7 +38,7 @@ import { cat, SENDER_SILENCE_MS } from './cat.ts'
 
 /** The number of most recent finished uploads shown in the table. */
 const MAX_SHOWN_FINISHED = 20
-/** The default `--timeout` for several rows. The node applies its own default only to a single target. */
+/** The default `--timeout` when `get` is given several search result rows. The node applies its own default only to a single target. */
 const ROW_TIMEOUT_MS = 30_000
 const RESTRICTED_LINK = /[+?&]restricted=1/
 
@@ -190,7 +190,7 @@ async function get(context: Context, words: string[], flags: GetFlags): Promise<
   }
 }
 
-/** Queues all rows in one batch, then follows each download by its id. A failed download does not stop the rest. */
+/** Queues the selected search result rows in one batch, then watches each download by its id. A failed download does not stop the rest. */
 async function getRows(context: Context, rows: SelectedRow[], flags: GetFlags): Promise<number> {
   const { out, signal, proc } = context
   // Two rows may have the same name, and the second would replace the first.
@@ -206,13 +206,13 @@ async function getRows(context: Context, rows: SelectedRow[], flags: GetFlags): 
     ...(isInRange && { ifShown: true })
   }))
   try {
-    return await followRows(context, client, items, timeoutMs)
+    return await downloadRows(context, client, items, timeoutMs)
   } finally {
     if (signal.aborted) out.note(t`the other downloads also continue in the background`)
   }
 }
 
-async function followRows(
+async function downloadRows(
   context: Context,
   client: ApiClient,
   items: BatchItem[],
@@ -415,7 +415,7 @@ async function resolveDownloadId(
   if (named.length === 0 && text.length >= SHORT_ID_LENGTH) return idBeginningWith(text, downloads)
   if (actsOn !== undefined && named.length > 1) {
     const changeable = named.filter(({ state }) => actsOn.includes(state))
-    // Repeating a pause or a resume succeeds, as it does by id.
+    // Repeating a pause or a resume by name succeeds, as it does by id.
     named = changeable.length > 0 ? changeable : named.filter(({ state }) => state !== 'done')
     if (named.length === 0)
       throw new CliError('conflict', `all downloads called ${text} have already finished`)

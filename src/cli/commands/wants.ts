@@ -1,5 +1,5 @@
 /**
- * The want list: want add, want ls, want rm.
+ * The commands for wants (saved searches): `want add`, `want ls` and `want rm`.
  */
 
 import type { Command } from 'commander'
@@ -59,7 +59,7 @@ async function remove({ client, out }: Context, id: string) {
 }
 
 function noteGaps(out: Context['out'], wants: readonly Want[]): void {
-  // A node of an earlier version reports no gaps.
+  // A node of an earlier version reports no coverage gaps.
   for (const { id, gaps = [] } of wants) for (const gap of gaps) out.note(`${id}: ${wantGapLine(gap)}`)
 }
 

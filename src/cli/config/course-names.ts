@@ -1,5 +1,6 @@
 /**
- * Translates the setting names that course projects use: `ip` and `port`, `directory`, and a superpeer or seed.
+ * Translates the setting names that are common in students' course projects: `ip` and `port`, `directory`, and a superpeer or
+ * seed.
  */
 import { isIP } from 'node:net'
 import { DEFAULT_PORT } from '../../node/api/typed-values.ts'

@@ -17,7 +17,7 @@ export interface CompletionSources {
   pathContext: PathContext
   /** The row numbers of the last search. */
   rows: readonly number[]
-  /** Returns the value names. Called only when a name is being completed. */
+  /** Returns the names of the values that can be aggregated. Called only when a name is being completed. */
   names(): Promise<readonly string[]>
 }
 

@@ -9,8 +9,8 @@ import { pad } from '../render/table.ts'
 /** The kind of argument that a command requires. The console prompts for it if it is omitted. */
 export type ArgumentKind = 'numbers' | 'path' | 'words' | 'row'
 
-/** A command in one language. */
-interface Words {
+/** The UI strings of a command in one language. */
+interface CommandStrings {
   /** The words that invoke the command. The menu shows the first. */
   words: readonly [string, ...string[]]
   /** The argument placeholder shown in the menu. */
@@ -18,8 +18,8 @@ interface Words {
   about: string
 }
 
-interface Item extends Readonly<Record<Language, Words>> {
-  /** The kind of argument; `names` is optional. Undefined if the command takes no argument. */
+interface MenuItem extends Readonly<Record<Language, CommandStrings>> {
+  /** The kind of argument. A `names` argument is optional. Undefined if the command takes no argument. */
   takes?: ArgumentKind | 'names'
   /** The equivalent CLI command. Defaults to the item's key. */
   shell?: readonly string[]
@@ -107,11 +107,11 @@ export const MENU = {
     en: { words: ['quit', 'exit', 'bye', 'q'], about: 'exit the console' },
     es: { words: ['salir', 'adiós', 'fin'], about: 'salir de la consola' }
   }
-} satisfies Record<string, Item>
+} satisfies Record<string, MenuItem>
 
 export type CommandId = keyof typeof MENU
 export const COMMANDS = Object.keys(MENU) as CommandId[]
-const ITEMS: Readonly<Record<CommandId, Item>> = MENU
+const ITEMS: Readonly<Record<CommandId, MenuItem>> = MENU
 
 export type Choice =
   | { kind: 'nothing' }
@@ -167,7 +167,7 @@ export function shellArgs(command: CommandId, rest: string): string[] {
   return [...shell, '--', takes === 'row' && another === undefined ? (only ?? rest) : rest]
 }
 
-export function argumentKindOf(command: CommandId): Item['takes'] {
+export function argumentKindOf(command: CommandId): MenuItem['takes'] {
   return ITEMS[command].takes
 }
 

@@ -44,7 +44,8 @@ export function normaliseArgv(argv: readonly string[]): string[] {
 
 /**
  * Restores quoted paths that end with a backslash. Windows reads the `\"` of `"C:\My Music\" --to lan` as a literal quote, and
- * passes the single argument `C:\My Music" --to lan`. From there on, quoted and unquoted text are swapped.
+ * passes the single argument `C:\My Music" --to lan`. In the rest of the command line, it reads quoted text as unquoted and vice
+ * versa.
  */
 export function restoreTrailingBackslashes(argv: readonly string[]): string[] {
   const words: string[] = []

@@ -1,5 +1,5 @@
 /**
- * Parses a target that selects several rows: `1-12`, `1,3,7-9`.
+ * Parses a target that selects several search result rows: `1-12`, `1,3,7-9`.
  */
 import { badValue } from '../../node/api/errors.ts'
 

@@ -48,7 +48,7 @@ function argumentOf(argument: Argument): string {
   return argument.required ? `<${name}>` : `[${name}]`
 }
 
-/** Commander keeps the text of `addHelpText` only in a listener, which writes it when the help is printed. */
+/** Returns the text that was added with `addHelpText`. Commander keeps it only in a listener, which writes it when the help is printed. */
 function notesOf(command: Command): string {
   let notes = ''
   const write = (text: string): void => {

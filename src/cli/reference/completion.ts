@@ -11,7 +11,7 @@ export function completionScript(shell: Shell, program: CommandInfo): string {
   return { bash, zsh, fish, powershell }[shell](withGlobalCompletions(program, program))
 }
 
-/** The program's flags are valid after every command, and its commands after `help`. */
+/** Adds the program's flags to every command, and the program's commands as subcommands of `help`. */
 function withGlobalCompletions(info: CommandInfo, program: CommandInfo): CommandInfo {
   const flags = new Map([...program.flags, ...info.flags].map(flag => [flag.names[0], flag]))
   const subcommands =

@@ -19,7 +19,7 @@ export function coverageLine(done: SearchDone, request: SearchQuery): string {
     )
   )
   const members = done.offlineMembers?.filter(({ peerId, list }) => list || !unreached.has(peerId)) ?? []
-  // Only a few members are named, so those with an incomplete kept list come first and those without a list last.
+  // Only a few offline members are named. Those whose kept file list is incomplete come first, and those without one last.
   const priority = ({ list }: (typeof members)[number]): number =>
     list === undefined ? 0 : list === 'whole' ? 1 : 2
   const peers = members.toSorted((a, b) => priority(b) - priority(a))
@@ -40,7 +40,7 @@ function searchedText(done: SearchDone, request: SearchQuery): string {
       : t`${safe(request.from)} shares no public files`
   }
   const clauses = gaps.map(gap => `${causeOf(gap)}: ${remedyOf(gap.reason, done, request)}`)
-  // A provider with more matches counts as not searched, so the file counts would be misleading here.
+  // A provider that has further matches counts as not searched, so the file counts would be misleading here.
   if (gaps.some(({ reason }) => reason === 'more')) return clauses.join('; ')
   const searched =
     covered === providers

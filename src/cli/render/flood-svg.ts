@@ -1,5 +1,5 @@
 /**
- * Draws a flood as an SVG image: rings are hops, lines are forwarded queries, and dashed lines are duplicates.
+ * Renders a flood as an SVG image: rings are hops, lines are forwarded queries, and dashed lines are duplicates.
  */
 import { type FloodPlan, floodPlan, type NodePosition } from '../../base/flood-plan.ts'
 import type { Visit } from '../../node/api/api.ts'

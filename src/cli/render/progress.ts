@@ -31,7 +31,7 @@ const MIN_BAR_COLUMNS = 4
 const LINE_INTERVAL_MS = 5_000
 /** Every download starts as queued, so that state is reported only after this delay, in ms. */
 const QUEUED_AFTER_MS = 1_000
-/** The rate, in bytes/s, below which the value is only the decaying average of earlier data and gives no useful estimate. */
+/** The rate, in bytes/s, below which a download may count as stalled. Such a rate is only the decaying average of earlier data. */
 const STALLED_RATE = 1_000
 
 /** The maximum width of a nickname in a wait reason, in columns. */
@@ -60,7 +60,7 @@ export async function openProgress<Item extends ProgressItem>(
   screen: Screen,
   textOf: (item: Item) => string
 ): Promise<Progress<Item>> {
-  return screen.isTTY === true ? await bar(screen, textOf) : lines(screen, textOf)
+  return screen.isTTY === true ? await barProgress(screen, textOf) : lineProgress(screen, textOf)
 }
 
 /** Returns this node's best position in the sources' queues. Undefined if it is not queued, or a source is serving it. */
@@ -71,7 +71,7 @@ export function queuePosition({ sources }: Pick<Download, 'sources'>): number | 
     : Math.min(...positions)
 }
 
-/** Counts the current sources of a running download, or all sources that any other download has used. */
+/** Counts a download's sources. For a running download, sources that have left are excluded. */
 export function sourceCount({ state, sources }: Pick<Download, 'state' | 'sources'>): number {
   const isRunning = state === 'downloading' || state === 'finding'
   return sources.filter(source => !(isRunning && source.state.startsWith('left'))).length
@@ -147,7 +147,7 @@ export function hashProgressText({ bytesDone, filesPerS, bytesPerS, etaS }: Hash
   return `${formatBytes(bytesDone)}, ${filesPerS} files/s, ${formatRate(bytesPerS)}${remaining}`
 }
 
-async function bar<Item extends ProgressItem>(
+async function barProgress<Item extends ProgressItem>(
   screen: Screen,
   textOf: (item: Item) => string
 ): Promise<Progress<Item>> {
@@ -192,7 +192,10 @@ function barLine(name: string, done: number, text: string, columns: number): str
   return `${shown} [${'■'.repeat(Math.round(done * size)).padEnd(size)}] ${text}`
 }
 
-function lines<Item extends ProgressItem>(screen: Screen, textOf: (item: Item) => string): Progress<Item> {
+function lineProgress<Item extends ProgressItem>(
+  screen: Screen,
+  textOf: (item: Item) => string
+): Progress<Item> {
   let lastState = ''
   let lastPrintedAt = 0
   let queued: NodeJS.Timeout | undefined

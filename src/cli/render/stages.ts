@@ -1,5 +1,5 @@
 /**
- * Renders the statistics of each search stage: cost, hops reached and drops.
+ * Renders the statistics of each search stage: cost, hops reached, and dropped hits and queries.
  */
 import { formatBytes } from '../../base/format-bytes.ts'
 import type { StageReport } from '../../node/api/api.ts'
