@@ -1,5 +1,5 @@
 /**
- * Describes the items that a scan has excluded, for the results of sends and drops.
+ * Describes the items that a scan has excluded, when a folder is sent or browser uploads are shared.
  */
 import { withReason } from '../../base/reasons.ts'
 import type { ShareError } from '../api/api.ts'

@@ -7,7 +7,7 @@ import type { WaitingFile } from '../api/api.ts'
 import type { FileRow } from '../library/ports.ts'
 import type { PublishedStore } from './share-ports.ts'
 
-/** The number of changes that are batched into one transaction, unless a version is due first. */
+/** The number of changes that are batched into one transaction, unless a new folder version is published first. */
 const MAX_UNSAVED = 5_000
 const COMPARE_BATCH_SIZE = 1_000
 
@@ -42,7 +42,7 @@ export class PublishedPaths {
     this.#onError = onError
   }
 
-  /** False until the first complete version. */
+  /** Whether the share has published a complete folder version, in this run or an earlier one. */
   get hasPublished(): boolean {
     return this.#hasPublished
   }
@@ -144,8 +144,8 @@ export class PublishedPaths {
   }
 
   /**
-   * Classifies each absent path as unavailable or deleted. Call it before each version, and only when the share is fully scanned.
-   * Its cost is proportional to the number of changes and marks.
+   * Classifies each absent path as unavailable or deleted. Call it before each folder version, and only when the share is fully
+   * scanned. Its cost is proportional to the number of changes and unavailable-path marks.
    *
    * @param reasonAt - returns the reason why this exact path is unavailable, if it is
    */

@@ -13,9 +13,9 @@ export class ShareCollection implements Collection {
   readonly holdOptions: HoldOptions
   readonly #share: ActiveShare
 
-  constructor(share: ActiveShare, terms: HoldOptions) {
+  constructor(share: ActiveShare, holdOptions: HoldOptions) {
     this.id = share.saved.id
-    this.holdOptions = terms
+    this.holdOptions = holdOptions
     this.#share = share
   }
 

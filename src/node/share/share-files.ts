@@ -68,7 +68,7 @@ export class ShareFiles {
   readonly #staleRows = new Map<string, number>()
   /** The errors by path, without duplicates. */
   readonly #errors = new Map<string, KnownError[]>()
-  /** Includes every folder that has errors below it. */
+  /** The folders that have, or have had, errors below them. */
   readonly #errorFolders = new Set<string>()
   /** Paths with an error that withholds them, such as a possible secret. */
   readonly #protected = new Set<string>()
@@ -148,7 +148,7 @@ export class ShareFiles {
     this.addError({ path: folder ?? path, message, isUnreadable: true })
   }
 
-  /** Marks a pending file as one that the next version does not wait for. @returns whether its state has changed */
+  /** Marks a pending file as late, so that the next folder version does not wait for it. @returns whether its state has changed */
   setLate(known: KnownFile, reason: Lateness): boolean {
     if (!this.isCurrent(known) || stageOf(known) !== 'unhashed' || this.#late.get(known.path) === reason)
       return false

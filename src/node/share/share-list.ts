@@ -45,7 +45,7 @@ export class ShareList {
   readonly #removed = new WeakSet<SavedShare>()
   /** A share's second audience while its audience is being replaced. Only peers in both audiences have access. */
   readonly #otherAudiences = new WeakMap<SavedShare, Audience>()
-  readonly #terms = new WeakMap<SavedShare, HoldOptions>()
+  readonly #holdOptions = new WeakMap<SavedShare, HoldOptions>()
   #prunedAt = Infinity
   #cancelTimer: (() => void) | undefined
 
@@ -71,7 +71,10 @@ export class ShareList {
     if (JSON.stringify(all) !== before) this.save(all).catch(this.#onError)
   }
 
-  /** Activates the dormant shares of a kind, except shares of another network and revoked shares that an old list has restored. */
+  /**
+   * Activates the dormant shares of a kind, except shares of another network, and revoked shares that came back with an old copy
+   * of the list.
+   */
   activate(kind: Kind, open: Open): void {
     for (const saved of this.dormant(kind))
       if (saved.network === this.network && !this.#ports.store.isRevoked(saved)) this.#track(saved, open)
@@ -149,7 +152,7 @@ export class ShareList {
       isShare: true,
       onStale: (path, cause) => this.recheck(path, cause)
     }
-    this.#terms.set(saved, holdOptions)
+    this.#holdOptions.set(saved, holdOptions)
     return {
       ...this.#ports,
       updates: this.updates,
@@ -165,21 +168,21 @@ export class ShareList {
   /** Adds a share, which is listed immediately, before it is saved. @throws NodeError `disk`, leaving the list unchanged */
   async add<Opened extends ActiveShare>(
     { real, kind }: RootMetadata,
-    terms: Omit<SavedShare, 'id' | 'path' | 'name'> & { id?: string },
+    settings: Omit<SavedShare, 'id' | 'path' | 'name'> & { id?: string },
     open: Open<Opened>,
     replaced: readonly SavedShare[] = []
   ): Promise<Opened> {
-    const named = (terms.isTree && terms.called) || real
+    const named = (settings.isTree && settings.called) || real
     const name = shareName(named, kind, this.#namesLike(named, replaced))
     const id = this.#randomId()
-    const share = this.#track({ id, path: real, name, network: this.network, ...terms }, open)
+    const share = this.#track({ id, path: real, name, network: this.network, ...settings }, open)
     this.#ports.emit({ type: 'share:added', share: share.view() })
     await this.save([share.saved], replaced).catch(async error => {
       await this.#drop(share.saved)
       throw error
     })
     for (const saved of replaced) await this.#drop(saved)
-    if (terms.id !== undefined) await this.#ports.store.setRevoked(share.saved, false).catch(this.#onError)
+    if (settings.id !== undefined) await this.#ports.store.setRevoked(share.saved, false).catch(this.#onError)
     return share
   }
 
@@ -293,7 +296,7 @@ export class ShareList {
     const share = open(saved)
     this.#saved.set(saved.id, saved)
     const collection = this.#ports.library.add(
-      new ShareCollection(share, this.#terms.get(saved) as HoldOptions)
+      new ShareCollection(share, this.#holdOptions.get(saved) as HoldOptions)
     )
     this.#active.set(saved.id, { share, open, collection })
     return share
@@ -307,14 +310,14 @@ export class ShareList {
     await withdrawn
     share?.entries.fetched.forgetAll()
     share?.onRemoved()
-    // The drop is queued ahead of any later write, so there is no need to wait for it.
+    // Dropping the rows is queued ahead of any later write, so there is no need to wait for it.
     for (const section of [id, entriesSection(id)]) this.#ports.index.drop(section).catch(this.#onError)
     if (share !== undefined) this.#ports.emit({ type: 'share:removed', id, path })
   }
 
   /** Closes a share. None of its content is served from the moment of the call. */
   async #withdraw(share: ActiveShare): Promise<void> {
-    Object.assign(this.#terms.get(share.saved) ?? {}, { isOver: true })
+    Object.assign(this.#holdOptions.get(share.saved) ?? {}, { isOver: true })
     this.#active.get(share.saved.id)?.collection[Symbol.dispose]()
     await share.close()
     share.entries.fetched.release()

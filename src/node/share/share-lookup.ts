@@ -98,8 +98,8 @@ export function withheldFrom(path: string, { saved }: ActiveShare): string {
 }
 
 /**
- * Returns the shares that contain a path, each with the relative path inside it. A tree of downloads matches only paths that it
- * serves.
+ * Returns the shares that contain a path, each with the relative path inside it. A reshare with `isTree` matches only the paths
+ * that it serves.
  */
 export async function sharesContaining(
   path: string,

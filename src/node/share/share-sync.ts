@@ -79,10 +79,10 @@ export class ShareSync implements ActiveShare {
       signal: this.#abort.signal,
       onProgress: () => this.#onProgress(),
       onChange: () => this.#onChange(),
-      // Followers wait for this report.
+      // Followers wait for the `share:updated` event, so it is sent immediately.
       onAnnounced: () => ports.updates.flush(),
       classify: (path: string, file: FileMetadata, cid: string) => this.classify(path, file, cid),
-      terms: () => this.#terms()
+      terms: () => this.#privacyTerms()
     }
     this.entries = new ShareEntries(share, ports)
     this.tags = new ShareTags(share, ports)
@@ -178,7 +178,7 @@ export class ShareSync implements ActiveShare {
     this.entries.add(known, file, cid, { digests, withheld: isWithheld(verdict) ? verdict : undefined })
   }
 
-  #terms(): string | undefined {
+  #privacyTerms(): string | undefined {
     const { ledger } = this.#ports
     const { secrets, privateUntil } = this.saved
     return ledger.gapFor(this.saved) === undefined
@@ -204,7 +204,7 @@ export class ShareSync implements ActiveShare {
 
   /** Releases the withheld files at and below a path inside the share for publication. @throws NodeError `disk` */
   async release(inside: string): Promise<void> {
-    // A row lacks the inode number of a file on a disk that renumbers them.
+    // On a disk that renumbers its inodes, a row lacks the inode number, so the file's metadata is read again.
     const rows = [...this.#files.withheldAt(inside)]
     const files: FileWithCid[] = []
     for (const { cid, file: stored } of rows) {
@@ -247,15 +247,15 @@ export class ShareSync implements ActiveShare {
   }
 
   /**
-   * Returns a folder of the share as its followers receive it. `root` is undefined while it could lack files that exist and are
-   * not marked as unavailable.
+   * Returns a folder of the share as its followers receive it. `root` is undefined while the folder's cid could omit files that
+   * exist and are not marked as unavailable.
    */
   folderAt(path: string): { root: string | undefined; unreadable: string[] } {
     const { folder } = this.entries
     const isBlocked = ['', ...foldersAbove(path), path].some(
       each => this.#unavailableReason(each) !== undefined
     )
-    // Followers may have files that are newer than the backup, and must not treat them as deleted.
+    // After a restore, followers may have files that are newer than the backup, and must not treat them as deleted.
     const { ledger } = this.#ports
     const isUnconfirmed = (ledger.isUnconfirmed || this.saved.doubt) && this.#files.awaitsConfirmation
     const hasVersion = this.#files.hashed > 0 || this.#isEmptied()
@@ -327,7 +327,7 @@ export class ShareSync implements ActiveShare {
     this.changed()
   }
 
-  /** Publishes the files that a replaced top folder lacks as deleted. @returns their paths */
+  /** Publishes as deleted the files that are missing because the top folder was replaced. @returns their paths */
   confirmMissingAsDeleted(): string[] {
     const paths = this.isMissing ? [] : this.#scan.missingPaths.confirm()
     if (paths.length > 0) this.#onChange()
@@ -416,8 +416,8 @@ export class ShareSync implements ActiveShare {
   }
 
   /**
-   * Whether no change is in progress: the folder is scanned, and the only unhashed files are those that a version does not wait
-   * for.
+   * Whether no change is in progress: the folder is scanned, and the only unhashed files are those that a folder version does not
+   * wait for.
    */
   #isSettled(): boolean {
     const { isRunning, root } = this.#scan

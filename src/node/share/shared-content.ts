@@ -1,5 +1,5 @@
 /**
- * Summaries of all shares and reshares. The library answers queries about their files.
+ * Summarises all shares and reshares. Queries about individual files go to the `Library` instead.
  */
 
 import type { Holdings } from '../holdings/holdings.ts'

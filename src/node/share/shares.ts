@@ -177,7 +177,7 @@ export class Shares {
     return [...unconfirmed, ...suspended]
   }
 
-  /** Returns the user's shares that were created for another network, or that were revoked and then restored by an old list. */
+  /** Returns the user's shares that were created for another network, or that were revoked and came back with an old copy of the list. */
   suspended(): SavedShare[] {
     return this.#list.dormant('share')
   }
@@ -230,13 +230,13 @@ export class Shares {
     this.#refuseOverlap(path, root.real, others)
     const shared = this.#userShares().find(({ real }) => real === root.real)
     const leaveOutSecrets = !(secrets ?? (shared !== undefined && shared.saved.secrets === undefined))
-    const terms = { id: '', ...this.#inheritedLedgerGap() }
+    const privacy = { id: '', ...this.#inheritedLedgerGap() }
     const classify = ({ path, file }: FoundFile): PrivacyVerdict => {
       if (path === '' || withPrivate === true) return 'own'
       const cid = this.#ports.index.lookup(file)?.cid ?? ''
       return (
         shared?.classify(path, file, cid) ??
-        this.#ledger.classify(terms, { file, cid, wasPublished: () => false })
+        this.#ledger.classify(privacy, { file, cid, wasPublished: () => false })
       )
     }
     await this.#ledger.refresh(root.real, signal)
@@ -280,8 +280,8 @@ export class Shares {
 
   /**
    * Publishes the files that were withheld only because the node's data was restored, copied or damaged. If no share is
-   * unconfirmed, publishes the files that replaced top folders lack as deleted. Waits for a scan, so that the result lists every
-   * such file. A share that is missing, or has an unmounted disk, stays unconfirmed.
+   * unconfirmed, publishes as deleted the files that are missing because a top folder was replaced. Waits for a scan, so that the
+   * result lists every such file. A share that is missing, or has an unmounted disk, stays unconfirmed.
    *
    * @param replaced - a share for which only the deletions are published, and no withheld files
    * @param scope - the share to confirm; all shares by default
@@ -398,7 +398,7 @@ export class Shares {
       ...this.suspended().filter(each => overlapsReal(each.path, root.real))
     ]
     const secrets = options.secrets === true ? undefined : 'left-out'
-    const terms = {
+    const settings = {
       ...this.#inheritedLedgerGap(),
       ...(options.id && !this.hasId(options.id) && { id: options.id }),
       kind: 'share',
@@ -413,11 +413,11 @@ export class Shares {
       tags: options.tags
     } as const
     // There must be no `await` between the overlap check and this call, or two calls for one path could both pass the check.
-    const sync = await this.#list.add(root, terms, this.#open, replaced)
+    const sync = await this.#list.add(root, settings, this.#open, replaced)
     if (options.includeReceived) await this.#updateIncludeReceived()
     sync.changed()
     await this.#unshareDownloads(root.real)
-    if (terms.to !== 'all') await this.#unshareUnfinished(root.real, containsReal)
+    if (settings.to !== 'all') await this.#unshareUnfinished(root.real, containsReal)
     return { ...sync.view(), ...(isPrivate && { remarks: [RECEIVED_PRIVATELY] }) }
   }
 
@@ -453,7 +453,7 @@ export class Shares {
     const { saved } = sync
     if (withPrivate === true) {
       const inside = pathInside(sync.real, real)
-      // Files that were moved there a moment ago count as present.
+      // Rescans first, so that files which were moved there a moment ago are released too.
       sync.changed(inside === '' ? undefined : [inside])
       await sync.idle()
       await sync.release(inside)
@@ -644,7 +644,7 @@ export class Shares {
 
   /**
    * Withdraws a path from the unfinished downloads, which serve their files without a reshare. If the path `covers` a whole
-   * download, that download is given the id of an unlisted reshare, as if the reshare had been unshared.
+   * download, that download is linked to a reshare id that is not in the share list, as if its reshare had been unshared.
    */
   async #unshareUnfinished(
     real: string,

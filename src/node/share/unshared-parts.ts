@@ -1,6 +1,6 @@
 /**
- * The parts of a downloaded folder that the user has unshared. Each part is recorded like a smaller unshared download, as a local
- * copy without rows, so that the choice also applies to files that updates and later downloads save there.
+ * The parts of a downloaded folder that the user has unshared. Each part is recorded like a separate unshared download, as a
+ * local copy without rows, so that the choice also applies to files that updates and later downloads save there.
  */
 import { hash } from 'node:crypto'
 import { join } from 'node:path'
@@ -16,7 +16,7 @@ import { containsReal } from './share-refusals.ts'
 export function unsharePart(id: string, inside: string, placed: PlacedIndex): boolean {
   const copy = placed.copy(id)
   if (!copy?.isFolder) return false
-  // The index ignores case.
+  // The placed index ignores case, so its rows are filtered by exact path.
   const rows = [...placed.at(id, inside), ...placed.below(id, inside)].filter(row =>
     `${savedPathOf(row)}/`.normalize().startsWith(`${inside}/`.normalize())
   )

@@ -86,7 +86,7 @@ export class ThumbnailMaker {
     try {
       const jpeg =
         (await cached()) ??
-        // An earlier step may have made the same thumbnail.
+        // An earlier step in the queue may have cached the same thumbnail meanwhile.
         (await queue.run(view.requester, async limit => (await cached()) ?? (await decode(limit)), signal))
       // The file may have been withdrawn during the wait.
       return jpeg.length > 0 && (await view.open(id))?.cid === cid ? jpeg : undefined

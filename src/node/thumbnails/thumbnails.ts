@@ -170,7 +170,7 @@ export class Thumbnails {
           const held = isCid(content.cid) ? await this.#openHeld(content.cid, undefined) : undefined
           return held ?? toPictureFile(content)
         }
-        // An account may read every share of this node, but nothing that it sends or has received privately.
+        // A user account may read every share of this node, but nothing that the node sends or has received privately.
         return publicOnly && !holdings.isShared(id) ? undefined : await this.#openHeld(id, self)
       }
     }

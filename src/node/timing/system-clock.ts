@@ -3,7 +3,10 @@
  */
 import type { Clock, PartialClock, TimerOptions, Timers } from '../../base/ports.ts'
 
-/** The smallest gain of a supplied clock over real time that counts as a jump. Smaller gains are rounding errors. */
+/**
+ * The smallest amount by which a supplied clock must advance faster than real time to count as a jump, in ms. Smaller amounts are
+ * rounding errors.
+ */
 const MIN_JUMP_MS = 20
 
 const systemTimers: Timers = {

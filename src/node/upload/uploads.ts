@@ -49,7 +49,6 @@ interface UploadRecord {
   peerId: PeerKey
   cid: string
   name: string
-  /** The file size, in bytes. */
   size: number | undefined
   bytes: number
   meter: RateMeter
@@ -138,7 +137,10 @@ export class Uploads {
     return decision
   }
 
-  /** Decides whether to admit a request that begins with `block`. @param isInCrowd - whether the peer has other sources */
+  /**
+   * Decides whether to admit a request that begins with `block`. @param isInCrowd - whether the peer can also fetch the file from
+   * other sources
+   */
   begin(peer: PeerKey, file: UploadedFile, block: number, isInCrowd: boolean): UploadPermit {
     const now = this.#clock.steadyNow()
     const usesBacklog = isInCrowd && (file.size ?? 0) > BLOCK_BYTES
@@ -181,9 +183,9 @@ export class Uploads {
 
   /** The chunk size for rate-limited sending, in bytes. Undefined if there is no rate limit. */
   get partBytes(): number | undefined {
-    const least = this.maxRate
-    if (least === Number.POSITIVE_INFINITY) return undefined
-    return Math.min(MAX_PART_BYTES, Math.max(MIN_PART_BYTES, Math.floor(least / PARTS_PER_S)))
+    const rate = this.maxRate
+    if (rate === Number.POSITIVE_INFINITY) return undefined
+    return Math.min(MAX_PART_BYTES, Math.max(MIN_PART_BYTES, Math.floor(rate / PARTS_PER_S)))
   }
 
   /** Charges `bytes` to the rate limits, and returns the delay in ms before they may be sent to the peer. */

@@ -138,7 +138,7 @@ export class Aggregates {
         'this node does not take part in aggregate queries, because it was started with --aggregate off'
       throw conflict(message)
     }
-    const earlier = this.#refusal() === undefined ? undefined : this.#cachedOutcome(checked.name)
+    const earlier = this.#limitError() === undefined ? undefined : this.#cachedOutcome(checked.name)
     const nameOutcome = earlier ?? (await abortable(this.#query(checked), signal))
     return aggregateAnswer(checked, nameOutcome, this.#now())
   }
@@ -192,13 +192,13 @@ export class Aggregates {
 
   #flush(): void {
     for (const running of this.#batched.splice(0)) {
-      const refusal = this.#refusal()
+      const refusal = this.#limitError()
       if (refusal === undefined) this.#begin(running)
       else for (const { reject } of running.names.values()) reject(refusal)
     }
   }
 
-  #refusal(): NodeError | undefined {
+  #limitError(): NodeError | undefined {
     if (this.#running.size >= MAX_RUNNING_QUESTIONS) {
       const message = `${MAX_RUNNING_QUESTIONS} aggregate queries are already running; wait for one to finish`
       return conflict(message)

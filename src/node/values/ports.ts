@@ -23,9 +23,9 @@ export interface AggregateLinks {
   onBroken(handler: (peer: PeerKey) => void): void
 }
 
-/** Signs and verifies statements. */
+/** Signs and verifies the statements in which nodes contribute their values to an aggregate query. */
 export interface StatementSeal {
   sign(bytes: Uint8Array): Uint8Array
-  /** Never rejects. */
+  /** Whether `signature` is the peer's signature of `bytes`. Never rejects. */
   verify(peer: PeerKey, bytes: Uint8Array, signature: Uint8Array): Promise<boolean>
 }

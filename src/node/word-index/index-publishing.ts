@@ -149,7 +149,7 @@ export class IndexPublishing {
     this.locate(key, nearest => this.#perform(this.#options.publisher.onLocated(key, nearest, this.#now())))
   }
 
-  /** Never rejects. */
+  /** Sends a store request, and reports its outcome to the publisher. Never rejects. */
   async #store({ to, key, words, items, lifeMs }: Command<'store'>): Promise<void> {
     const { publisher, links, nickname, signal, isUsable } = this.#options
     using limit = timeLimit(this.#options.clock, STORE_TIMEOUT_MS, signal())

@@ -139,7 +139,8 @@ export class IndexResponder implements IndexServer {
     const ownHits = own.map(({ entry }) => ({ entry, providers: [{ peer: self, nickname }] }))
     const hits = [...ownHits, ...found.hits.map(hit => this.#toIndexHit(hit))]
     const closer = this.#closerServers(key, from)
-    // A legacy node would treat an empty response as proof that nothing matches, and skip its flood.
+    // While no words are published, the response is marked `full`. Otherwise a legacy node would treat an empty response as proof
+    // that nothing matches, and skip its flood.
     const full = found.full || (query !== undefined && !this.#options.isPublished())
     return packFound({ hits, full, closer }, peer => links.contactOf(peer, from))
   }

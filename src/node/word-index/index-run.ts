@@ -73,7 +73,7 @@ export class IndexRun {
         { type: 'find', key, text },
         { signal: limit.signal, onSent }
       )
-      if (message.type === 'found') await this.#introduce(message.providers, peer)
+      if (message.type === 'found') await this.#storeAddresses(message.providers, peer)
       if (signal.aborted) return
       this.#onReply(peer, key, message, bytes)
     } catch {
@@ -86,7 +86,7 @@ export class IndexRun {
   }
 
   /** Stores the providers' addresses. Failures are ignored, so that the hits are not lost. */
-  async #introduce(providers: readonly AddressedPeer[], from: PeerKey): Promise<void> {
+  async #storeAddresses(providers: readonly AddressedPeer[], from: PeerKey): Promise<void> {
     const { self, links } = this.#options
     const others = providers.filter(({ peer }) => peer !== self).slice(0, MAX_INTRODUCED)
     await Promise.allSettled(others.map(each => links.introduce(each, from)))

@@ -12,7 +12,7 @@ export interface IndexReply {
 
 /** Sends requests to index servers, and receives peers' requests to this node. */
 export interface IndexLinks {
-  /** Starts serving requests, or stops if `server` is undefined. Peers can tell which from this node's advertised protocols. */
+  /** Starts serving requests, or stops if `server` is undefined. The advertised protocols show peers whether this node is a server. */
   serve(server: IndexServer | undefined): Promise<void>
   /**
    * Sends one request, dialling if necessary. Rejects if no response arrives, including when the peer may not be dialled.

@@ -256,7 +256,7 @@ export class WordIndex {
     const now = this.#now()
     if (this.#options.catalog().complete) this.#incompleteSince = undefined
     else this.#incompleteSince ??= now
-    // Pages arrive shortly after the head that announces them.
+    // Pages arrive shortly after the head that announces them, so a briefly incomplete catalog is ignored.
     const isIncomplete = now - (this.#incompleteSince ?? now) >= PULL_GRACE_MS
     return isIncomplete || this.isNeeded || this.peersKnown >= PROVIDER_RECORD_PEERS
   }

@@ -1,5 +1,5 @@
 /**
- * The group folders, recent arrivals and offers of the node. All are empty for roles other than admin.
+ * The node's group folders, recently arrived files and transfer offers. All are empty for roles other than admin.
  */
 import { computed, effect, type Signal, signal } from '@preact/signals'
 import type { Arrival, Follow, OfferList } from '../../node/api/api.ts'
@@ -23,7 +23,7 @@ export const hasFolders = computed(
   () => isAdmin.value && (isMember.value || follows.value.length + groupFolders.value.length > 0)
 )
 
-/** The subfolders of group folders, by path. Each is named after its group folder, and another member's also after its author. */
+/** The subfolders of group folders, by path. Each has its group folder's name; another member's subfolder adds that member's name. */
 export const groupSubfolders = computed(() => {
   const found = new Map<string | null | undefined, { place: string; name: string }>()
   for (const { id, name, own, members } of groupFolders.value) {
@@ -67,7 +67,7 @@ function readAfter(changes: Signal<number>, read: () => Promise<void>): void {
     isReading = true
     while (seen !== changes.peek()) {
       seen = changes.peek()
-      // A lost connection is shown elsewhere, and reconnecting counts as a change.
+      // Errors are only logged, because a lost connection is shown elsewhere, and reconnecting triggers another read.
       await read().catch(error => console.debug('a list could not be read', error))
       await new Promise(resolve => setTimeout(resolve, REFRESH_MS))
     }

@@ -57,7 +57,7 @@ export const hiddenDevices = computed(
     )
 )
 export const shares = signal<readonly Share[]>([])
-/** The map is changed in place, so that an event costs the same in a queue of any length. */
+/** The downloads by id. The map is mutated in place, so that the cost of an event does not grow with the number of downloads. */
 const downloadIndex = signal({ byId: new Map<string, Download>() })
 export const downloads = computed<readonly Download[]>(() => [...downloadIndex.value.byId.values()])
 /**
@@ -70,7 +70,7 @@ export const uploads = signal<readonly Upload[]>([])
 export const follows = signal<readonly Follow[]>([])
 /** Incremented whenever the list of replicas may have changed. */
 export const replicaChanges = signal(0)
-/** Incremented whenever the lists of sends and offers may have changed. */
+/** Incremented whenever the lists of sends and transfer offers may have changed. */
 export const sendChanges = signal(0)
 /** Incremented whenever the group's members may have changed. */
 export const groupChanges = signal(0)
@@ -100,7 +100,7 @@ const tabs = new BroadcastChannel(keyFor('events'))
 let lastId: number | undefined
 let queue: NodeEvent[] = []
 /** For each pending request, the events that were applied since it was sent. */
-const overtaking = new Set<NodeEvent[]>()
+const eventsSinceRequest = new Set<NodeEvent[]>()
 let uploadPollTimer: ReturnType<typeof setTimeout> | undefined
 let networkTimer: ReturnType<typeof setTimeout> | undefined
 let networkAt = 0
@@ -116,7 +116,7 @@ effect(() => {
   for (const peerId of lastNames.keys()) if (lastNames.size > MAX_NAMES) lastNames.delete(peerId)
 })
 
-// The status is replaced whenever the group or the peers have changed.
+// Reloads the members whenever the status is replaced, which happens when the group or the peers have changed.
 effect(() => {
   const set = newestSetter()
   if (status.value?.group?.isRemoved !== false) return set(members, [])
@@ -145,7 +145,7 @@ export async function trackNodeState(): Promise<void> {
       isHidden = true
       controller.abort()
     }
-    // Browsers open only six connections to a host, for all tabs together.
+    // A hidden tab closes its stream, because browsers open only six connections to a host, for all tabs together.
     document.addEventListener('visibilitychange', () => document.hidden && leave(), { signal })
     const read = async (): Promise<void> => {
       await refresh()
@@ -155,13 +155,13 @@ export async function trackNodeState(): Promise<void> {
       backoffMs = INITIAL_BACKOFF_MS
     }
     // The state is read once the stream is open, so that no event falls between them.
-    const lead = (held: AbortSignal): Promise<unknown> => {
+    const runAsLeader = (held: AbortSignal): Promise<unknown> => {
       const { promise: opened, resolve: onOpen } = Promise.withResolvers<void>()
       void opened.then(() => tabs.postMessage('opened'))
       return Promise.all([listen(held, wasHidden, onOpen), opened.then(read)])
     }
     try {
-      await inOneTab(lead, read, signal)
+      await inOneTab(runAsLeader, read, signal)
     } catch (error) {
       if (error instanceof ApiError && error.code === 'not-authorised') return
       if (!isHidden) console.debug('the event stream failed', error)
@@ -176,9 +176,9 @@ export async function trackNodeState(): Promise<void> {
   }
 }
 
-/** Runs `lead` once no other tab is running it. A tab that has to wait runs `meanwhile`. */
+/** Runs `runAsLeader` once no other tab is running it. A tab that has to wait runs `meanwhile`. */
 async function inOneTab(
-  lead: (held: AbortSignal) => Promise<unknown>,
+  runAsLeader: (held: AbortSignal) => Promise<unknown>,
   meanwhile: () => Promise<void>,
   signal: AbortSignal
 ): Promise<unknown> {
@@ -190,7 +190,7 @@ async function inOneTab(
       continue
     }
     try {
-      return await lead(held)
+      return await runAsLeader(held)
     } catch (error) {
       if (!held.aborted) throw error
       isWaiting = false
@@ -217,8 +217,8 @@ async function applyResponse<Response>(
   apply: (response: Response) => void
 ): Promise<Response> {
   const events: NodeEvent[] = []
-  overtaking.add(events)
-  const response = await request.finally(() => overtaking.delete(events))
+  eventsSinceRequest.add(events)
+  const response = await request.finally(() => eventsSinceRequest.delete(events))
   batch(() => {
     apply(response)
     events.forEach(updateState)
@@ -267,7 +267,7 @@ function applyQueuedEvents(): void {
     for (const event of queued) {
       // The status warns of shares that are missing, replaced, or withheld on an untrusted network.
       if (event.type.startsWith('share:')) hasNetworkChanged = true
-      for (const events of overtaking) events.push(event)
+      for (const events of eventsSinceRequest) events.push(event)
       updateState(event)
       if (event.type === 'catalogue:changed') catalogChanges.dispatchEvent(new Event(event.provider))
       if (event.type === 'want:matched') wantMatches.value = [...wantMatches.value, event].slice(-20)

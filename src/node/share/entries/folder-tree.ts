@@ -18,7 +18,6 @@ import { runInSlices } from '../../timing/run-in-slices.ts'
 
 interface TreeFile {
   cid: string
-  /** The size in bytes. */
   size: number
   modified?: number | undefined
 }

@@ -378,14 +378,14 @@ export class ShareEntries implements ListedContent {
     const added = changes.values().flatMap(({ row }) => (row === undefined ? [] : [row.file.absolute]))
     this.#single = undefined
     files.onWritten(changes.keys())
-    // This error prevents a version from being signed while rows may be wrong.
+    // An error on the whole share prevents a folder version from being signed while rows may be wrong.
     if (error !== undefined) files.addError({ path: '', ...problemOf(error) })
     this.#ports.holdings.onRowsChanged([...removed, ...added], removed.length > 0)
     if (!signal.aborted) onChange()
   }
 }
 
-/** Whether an entry is valid. Its name may be too long or malformed. */
+/** Whether an entry passes the catalog's validation, which rejects e.g. a name that is too long or malformed. */
 export function isAnnounceable(entry: Entry): boolean {
   return tryOrUndefined(WireError, () => checkEntry(entry) ?? true) === true
 }

@@ -52,7 +52,7 @@ export class ShareFolder {
     this.#cancelTimer = timers.after(waitMs, () => this.#start(), KEEP_ALIVE)
   }
 
-  /** Cancels the scheduled rebuild until the next `settle`, because more unhashed files were found. */
+  /** Cancels the scheduled rebuild until the next `scheduleBuild`, because more unhashed files were found. */
   unsettle(): void {
     this.#cancelTimer?.()
     this.#cancelTimer = undefined
@@ -68,7 +68,7 @@ export class ShareFolder {
   }
 
   /**
-   * Builds the folder now. An owner that changes nothing during the build can call it instead of `settle`.
+   * Builds the folder now. An owner that changes nothing during the build can call it instead of `scheduleBuild`.
    *
    * @param beforeDone - runs once the cids are built
    */

@@ -1,8 +1,9 @@
 /**
  * Decides whether a share serves its rows before a scan has confirmed them, after a restart or when its disk is remounted.
  *
- * The rows are served if the root, the privacy terms under which they were classified, and the ignore files are unchanged.
- * Otherwise the whole share waits for the scan. In either case, every read of a file checks its stamp.
+ * The rows are served if the root, the ignore files and the privacy terms (the ledger revision and share settings under which the
+ * rows were classified) are unchanged. Otherwise the whole share waits for the scan. In either case, every read of a file checks
+ * its file stamp.
  */
 import type { FileIndex, SectionKey } from '../../library/ports.ts'
 import type { ShareScanner } from '../share-ports.ts'
@@ -28,10 +29,10 @@ export class UnconfirmedRows {
   readonly #ports: UnconfirmedRowsPorts
   #state: 'undecided' | 'shown' | 'doubted'
   #isOffline = false
-  /** Whether the rows are known to have been classified under the current terms. */
+  /** Whether the rows are known to have been classified under the current privacy terms. */
   #areClassified: boolean
   #rules: Map<string, string>
-  /** Counts the decisions, so that a slow check does not replace a later one. */
+  /** Counts the decisions on whether to serve the rows, so that a slow check does not override a later decision. */
   #decisions = 0
 
   constructor(section: SectionKey, ports: UnconfirmedRowsPorts) {
@@ -99,7 +100,7 @@ export class UnconfirmedRows {
     await this.save()
   }
 
-  /** Stores the current terms. Never rejects. */
+  /** Stores the current privacy terms and the digests of the ignore files. Never rejects. */
   async save(): Promise<void> {
     const { index, terms, onError } = this.#ports
     if (!this.#areClassified || index.section(this.#section.id) === undefined) return

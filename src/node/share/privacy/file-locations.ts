@@ -18,7 +18,10 @@ import type { FileLocation, LedgerStore } from './ports.ts'
 import type { PrivatePaths } from './private-paths.ts'
 
 const CHECK_MS = 5_000
-/** The sample size per disk. The files with the highest inode numbers are sampled, as they are the least likely to keep them. */
+/**
+ * The sample size per disk. The files with the highest inode numbers are sampled, because a remount is most likely to change
+ * those numbers.
+ */
 const SAMPLED_FILES = 16
 const CONCURRENT_STATS = 16
 /** The tolerance for file times. FAT stores local time, and a network disk has its own clock. */

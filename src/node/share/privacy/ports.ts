@@ -68,7 +68,7 @@ export interface LedgerRecords {
 
 /** The files in which versions up to 0.4.0 keep their ledger. */
 export interface LegacyLedger {
-  /** Returns a stamp that changes whenever the ledger's files change. Empty if there are no files. */
+  /** Returns a file stamp that changes whenever the ledger's files change. Empty if there are no files. */
   stamp(): string
   /** Returns all readable records. @throws NodeError `disk` */
   read(): LedgerRecords & { doubt: LedgerGap | undefined; hasPaths: boolean }
@@ -126,7 +126,7 @@ export interface LedgerStore {
   receiptsOf(cid: string): PrivateArrival[]
   putFile(record: PrivateFile): void
   deleteFile(record: PrivateFile): void
-  /** Removes the inode number from one undated record with this time, preferably one with this number. */
+  /** Clears the inode number of one record with this `born` time: a record with this inode number, or failing that an undated record. */
   retireNumber(inode: string, born: string): void
 
   filePath(path: string): PrivatePath | undefined

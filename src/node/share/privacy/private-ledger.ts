@@ -139,7 +139,7 @@ export class PrivateLedger {
     return this.gap ?? share.doubt
   }
 
-  /** Whether the user has yet to confirm after the ledger was restored, copied or damaged. */
+  /** Whether the ledger was restored, copied or damaged, and the user has not run `shares --confirm` since. */
   get isUnconfirmed(): boolean {
     return this.gap !== undefined || this.#unrecorded !== undefined
   }
@@ -168,7 +168,7 @@ export class PrivateLedger {
     const certain = hasStableIdentity(file)
       ? known.records
       : known.records.filter(record => record.cid === cid)
-    const isReleased = (receipt: PrivateArrival): boolean => isReleasedIn(share, receipt)
+    const isReleased = (arrival: PrivateArrival): boolean => isReleasedIn(share, arrival)
     const isCopy = !isNamed && this.#isCopy(share, candidate, known)
     if (!isCopy && certain.some(isReleased)) return 'released'
     const isAllowed = certain.some(record => isAllowedIn(share, record))
@@ -209,7 +209,7 @@ export class PrivateLedger {
   }
 
   /** Whether a file is a private download or a copy of one, regardless of which shares may publish it. */
-  has(file: FileMetadata, cid = this.#recall(file)): boolean {
+  has(file: FileMetadata, cid = this.#cachedCid(file)): boolean {
     const { records, copies, path } = this.#recordsOf(file, cid)
     return (
       records.length > 0 || path !== undefined || (copies.length > 0 && !this.#predatesArrival({ file, cid }))
@@ -239,12 +239,12 @@ export class PrivateLedger {
     const { store, scanner, holdings, destinations } = this.#ports
     const path = await futureRealPath(target, scanner)
     const file = await scanner.metadata(path)
-    const receipt = this.#receiptAt(target, path)
+    const arrival = this.#newArrivalAt(target, path)
     const key = { kind: 'download', download: id, path } as const
-    const record = this.#paths.get(key) ?? { ...key, ...receipt, shared: file && [this.#recall(file)] }
+    const record = this.#paths.get(key) ?? { ...key, ...arrival, shared: file && [this.#cachedCid(file)] }
     const secrets = expected.filter(cid => !holdings.isPublic(cid))
     this.#paths.put(record)
-    if (destinations.follows.has(target)) this.#paths.addMissing([{ kind: 'follow', path, ...receipt }])
+    if (destinations.follows.has(target)) this.#paths.addMissing([{ kind: 'follow', path, ...arrival }])
     this.#active.add(path)
     await inBatches(secrets, cids => {
       this.#recordArrivals(cids)
@@ -263,27 +263,27 @@ export class PrivateLedger {
   ): Promise<void> {
     const { store, scanner, holdings } = this.#ports
     const real = await futureRealPath(target, scanner)
-    const receipt = this.#receiptAt(target, real)
+    const arrival = this.#newArrivalAt(target, real)
     const files: FileWithCid[] = []
     const realPath = this.#realPaths()
     await forEachLimit(written, CONCURRENT_STATS, async ({ path, cid }) => {
       const file = await scanner.metadata(await realPath(path))
       if (file === undefined) return
       // A file that was shared before the download found it there stays shared.
-      if (receipt.allowedIn !== undefined || !holdings.isSharedAt(cid, file.absolute))
+      if (arrival.allowedIn !== undefined || !holdings.isSharedAt(cid, file.absolute))
         files.push({ file, cid })
     })
     const isFollow = this.#paths.get({ kind: 'follow', path: real }) !== undefined
     await inBatches(files, batch => {
       this.#recordArrivals(batch.map(({ cid }) => cid))
-      this.#files.add(batch, receipt, true)
+      this.#files.add(batch, arrival, true)
       for (const { file } of isFollow ? [] : batch)
-        this.#paths.put({ kind: 'file', path: file.absolute, ...receipt })
+        this.#paths.put({ kind: 'file', path: file.absolute, ...arrival })
     })
     await inBatches(store.expectedBy(id), cids => {
       // Files with these cids may have been moved elsewhere meanwhile.
       for (const cid of cids)
-        if (!this.hasContent(cid)) store.putFile({ inode: '', born: '0', cid, ...receipt })
+        if (!this.hasContent(cid)) store.putFile({ inode: '', born: '0', cid, ...arrival })
     })
     const begun = this.#paths.byDownload.get(id)
     for (const record of begun) this.#paths.delete(record)
@@ -301,7 +301,7 @@ export class PrivateLedger {
     if (file === undefined)
       throw new NodeError({ code: 'disk', reason: 'path-missing', message: `${path} has disappeared` })
     this.#recordArrivals([cid])
-    this.#files.add([{ file, cid }], this.#receiptAt(path), true)
+    this.#files.add([{ file, cid }], this.#newArrivalAt(path), true)
     await this.#ports.store.flush()
   }
 
@@ -342,7 +342,11 @@ export class PrivateLedger {
       : [...inside].flatMap(path => this.#paths.get({ kind: 'file', path: join(root, path) }) ?? [])
   }
 
-  /** @param unpublished - files that an interrupted download may have written */
+  /**
+   * Deletes the records of paths that no longer exist, except those that a download or follow still uses.
+   *
+   * @param unpublished - files that an interrupted download may have written
+   */
   expire(records: readonly PrivatePath[], unpublished: readonly FileMetadata[]): void {
     const used = new Set(unpublished.flatMap(({ absolute }) => this.#paths.writersAt(absolute)))
     for (const record of records) {
@@ -393,10 +397,10 @@ export class PrivateLedger {
   #track({ file, cid }: FileWithCid): void {
     const { store, clock, onError } = this.#ports
     const { revision } = store
-    const receipt = { at: clock.now() }
-    if (cid !== '' && this.#files.needsRecording({ file, cid })) this.#files.add([{ file, cid }], receipt)
-    else if (this.#locations.find(file) !== undefined) this.#locations.record(file, receipt.at)
-    const path = { kind: 'file', path: file.absolute, ...receipt } as const
+    const arrival = { at: clock.now() }
+    if (cid !== '' && this.#files.needsRecording({ file, cid })) this.#files.add([{ file, cid }], arrival)
+    else if (this.#locations.find(file) !== undefined) this.#locations.record(file, arrival.at)
+    const path = { kind: 'file', path: file.absolute, ...arrival } as const
     if (this.#paths.get(path) === undefined && !this.#isInRestrictedFollow(file)) this.#paths.put(path)
     if (store.revision !== revision) store.flush().catch(onError)
   }
@@ -420,8 +424,8 @@ export class PrivateLedger {
   }
 
   #isCopy(share: SharePrivacy, candidate: FileToPublish, known: FileRecords): boolean {
-    const receipts = [...known.copies, ...known.expected]
-    if (receipts.length === 0 || receipts.some(receipt => isAllowedIn(share, receipt))) return false
+    const arrivals = [...known.copies, ...known.expected]
+    if (arrivals.length === 0 || arrivals.some(arrival => isAllowedIn(share, arrival))) return false
     return !candidate.wasPublished('anywhere') && !this.#predatesArrival(candidate)
   }
 
@@ -455,7 +459,7 @@ export class PrivateLedger {
   }
 
   /** Creates the arrival record for a destination. Files that arrive in a followed folder are never allowed in any share. */
-  #receiptAt(...spellings: string[]): PrivateArrival {
+  #newArrivalAt(...spellings: string[]): PrivateArrival {
     const isInFollow = (path: string): boolean =>
       this.#ports.destinations.follows.has(path) || (dirname(path) !== path && isInFollow(dirname(path)))
     const isIncluded = this.includedIn.length > 0 && !spellings.some(isInFollow)
@@ -478,7 +482,7 @@ export class PrivateLedger {
   }
 
   /** Returns the file's cached cid, or an empty string if the hash cache has no certain match. */
-  #recall(file: FileMetadata): string {
+  #cachedCid(file: FileMetadata): string {
     const indexed = this.#indexed(file)
     return indexed?.isCertain ? indexed.cid : ''
   }

@@ -41,7 +41,7 @@ export class PrivatePaths {
     const writers: PrivatePath[] = []
     if (this.#follows.size + this.#byDestination.size === 0) return writers
     for (let at = path.normalize(); ; at = dirname(at)) {
-      // The update of a follow never writes beside its folder.
+      // A follow updates its folder in place, and never writes to a numbered name beside it.
       const downloads = this.#byDestination
         .get(at.replace(NUMBER_SUFFIX, ''))
         .filter(each => !this.#follows.has(each.path.normalize()))

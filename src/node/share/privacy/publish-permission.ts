@@ -10,7 +10,7 @@ export function isReleasedIn({ id }: SharePrivacy, { allowedIn }: PrivateArrival
   return allowedIn?.includes(id) === true
 }
 
-/** Whether the owner has released the content in the share, or created the share with the private downloads received until then. */
-export function isAllowedIn(share: SharePrivacy, receipt: PrivateArrival): boolean {
-  return isReleasedIn(share, receipt) || receipt.at <= (share.privateUntil ?? -Infinity)
+/** Whether the owner has released the content in the share, or the content arrived no later than the share's `privateUntil`. */
+export function isAllowedIn(share: SharePrivacy, arrival: PrivateArrival): boolean {
+  return isReleasedIn(share, arrival) || arrival.at <= (share.privateUntil ?? -Infinity)
 }

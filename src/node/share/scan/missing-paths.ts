@@ -26,8 +26,8 @@ export class MissingPaths {
   }
 
   /**
-   * Records the absent paths if they are the majority. After that, even the last one stays recorded, because the owner may still
-   * be copying them back.
+   * Records the absent paths if they are more than half of the published paths. They then stay recorded even when only a few
+   * remain absent, because the owner may still be copying them back.
    */
   compare(published: number, absent: readonly string[]): void {
     if (this.#saved.isLacking || absent.length > published / 2) this.#set(absent)

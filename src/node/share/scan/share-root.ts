@@ -95,8 +95,8 @@ export class ShareRoot {
   }
 
   /**
-   * Whether `folder` differs from the directory that held the share's files. An unmounted drive, for example, leaves an empty
-   * one.
+   * Whether `folder` differs from the directory that held the share's files, e.g. because it is the empty mount point of an
+   * unmounted drive.
    */
   isReplacement(folder: RootMetadata): boolean {
     const { inode, born = birthtimeOf(folder) } = this.#saved
