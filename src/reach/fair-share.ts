@@ -3,7 +3,12 @@
  * carriers put many honest nodes behind one address. When no slot is free, the network that holds the most loses one.
  */
 
-/** @param holders - oldest first. @returns the holders to evict, none or one; undefined when the newcomer is refused */
+/**
+ * Returns the slot holder to evict so that the `newcomer` network gets a slot: an empty list if a slot is free, or undefined if
+ * the newcomer is refused.
+ *
+ * @param holders - oldest first
+ */
 export function fairEvictions<Holder>(
   holders: readonly Holder[],
   max: number,
@@ -13,6 +18,6 @@ export function fairEvictions<Holder>(
   if (holders.length < max) return []
   const byNetwork = Map.groupBy(holders, networkOf)
   const most = byNetwork.values().reduce((a, b) => (b.length > a.length ? b : a), [])
-  // With a lead of one, the two networks would take the slot from each other forever.
+  // If a lead of one slot were enough for eviction, two networks would take that slot from each other forever.
   return most.length > (byNetwork.get(newcomer)?.length ?? 0) + 1 ? most.slice(-1) : undefined
 }

@@ -8,12 +8,12 @@ export const DEFAULT_RELAY_BYTES = 1024 ** 3
 export const MAX_PUBLIC_NEIGHBOURS = 256
 export const MAX_RESERVATIONS = 256
 /**
- * The number of reservations that a client keeps, so that it stays reachable at its published addresses if some relays go
+ * The number of relay reservations that a client keeps, so that it stays reachable at its published addresses if some relays go
  * offline.
  */
 export const RESERVATIONS_PER_CLIENT = 3
 /**
- * The time after which a refused peer may retry a full node, in seconds. The other public nodes that it refers to are tried
+ * The time after which a refused peer may retry a full node, in seconds. Other public nodes that the refusal lists are tried
  * immediately.
  */
 export const RETRY_AFTER_S = 30

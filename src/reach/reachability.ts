@@ -1,13 +1,13 @@
 /**
- * Whether one public IP address of this node can be dialled. An inbound connection proves that it can. One failed dial-back
- * proves nothing: the tester may be at fault.
+ * Tracks whether one public IP address of this node can be dialled. An inbound connection proves that it can. One failed
+ * dial-back proves nothing, because the testing peer may be at fault.
  */
 
 import { backoffMs } from '../base/backoff.ts'
 import type { PeerKey } from '../base/ports.ts'
 import { SAME_IP_MS } from './dial-back-limits.ts'
 
-/** How long an inbound connection counts as proof, ms. */
+/** How long an inbound connection counts as proof of reachability, in ms. */
 const PROOF_MS = 30 * 60_000
 /** The minimum interval between requests to one tester, just above the tester's own limit per address, in ms. */
 const SAME_TESTER_MS = SAME_IP_MS + 1_000

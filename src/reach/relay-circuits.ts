@@ -11,7 +11,10 @@ export const MAX_CIRCUITS_TO_PEER = 128
 export const MAX_CIRCUITS_FROM_PEER = 16
 /** The idle time after which a circuit can be evicted. Longer than a download waits for a direct path before it uses its circuit. */
 const IDLE_MS = 5_000
-/** The idle time after which a smaller network's circuit can be evicted. Longer than the gap between a queued download's requests. */
+/**
+ * The idle time required for eviction if the circuit's network holds fewer circuits than the new dialler's. Longer than the gap
+ * between a queued download's requests.
+ */
 const UNUSED_MS = 20_000
 
 export interface Circuit {
@@ -23,7 +26,11 @@ export interface Circuit {
   usedAt: number
 }
 
-/** @param open - oldest first. @returns the circuits to close so that one more fits; undefined when it is refused */
+/**
+ * Returns the circuits to close so that a new one fits, or undefined if the new circuit is refused.
+ *
+ * @param open - oldest first
+ */
 export function circuitsToEvict<Open extends Circuit>(
   { ends: [from, to], network }: Omit<Circuit, 'usedAt'>,
   open: Iterable<Open>,
@@ -48,8 +55,8 @@ export function circuitsToEvict<Open extends Circuit>(
 }
 
 /**
- * Returns the longest-idle circuit that may be evicted. A larger network cannot evict a smaller one's circuit that has only
- * paused briefly.
+ * Returns the longest-idle circuit that may be evicted. If its network holds fewer circuits than the `newcomer` network, it must
+ * have been idle for longer.
  */
 function idlest<Open extends Circuit>(
   rivals: readonly Open[],

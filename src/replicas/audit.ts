@@ -18,8 +18,8 @@ const MISSED_AUDITS = 4
 /** An audit in progress. */
 export interface Audit {
   /**
-   * The start time, which becomes `checkedAt` if the audit passes. Null for an audit without a rehash, which vouches for no point
-   * in time.
+   * The start time, which becomes `checkedAt` if the audit passes. Null for an audit without a rehash, which does not show that
+   * the entire replica was intact.
    */
   begunAt: number | null
   step: 'request-rehash' | 'await-rehash' | 'prove'
@@ -33,7 +33,7 @@ export interface BlockRef {
   block: number
 }
 
-/** A proof ends when it has verified this many bytes or made this many requests. */
+/** The size of an audit's sample. Sampling ends when this many bytes are verified or this many requests are made. */
 export interface AuditSample {
   bytes: number
   requests: number

@@ -1,5 +1,5 @@
 /**
- * Chooses the holders of a file by rendezvous hashing. All nodes that know the same candidates compute the same order, and when
+ * Chooses the holders of a file by rendezvous hashing. All nodes that know the same candidates compute the same ranking, and when
  * one holder leaves, the other holders keep their replicas.
  *
  * Thaler and Ravishankar, "Using Name-Based Mappings to Increase Hit Rates" (1998).
@@ -10,7 +10,7 @@ import type { ReplicaOrder } from '../wire/replica-message.ts'
 
 export interface HolderCandidate {
   peer: PeerKey
-  /** The /24 or /48 of an untrusted peer. Undefined for LAN peers and for peers that the owner has named. */
+  /** The /24 or /48 subnet of an untrusted peer. Undefined for LAN peers and for peers that the user has specified. */
   group: string | undefined
 }
 
@@ -27,10 +27,10 @@ export function inPlacementOrder<Peer extends { peer: PeerKey }>(
 }
 
 /**
- * Returns the candidates to send offers to, best first. At most one untrusted peer is chosen per network, because PeerIds are
- * free to create and networks are not.
+ * Returns the candidates to send replica offers to, best first. At most one untrusted peer is chosen per subnet, because PeerIds
+ * are free to create and subnets are not.
  *
- * @param taken - the groups of the existing holders
+ * @param taken - the subnets of the existing holders
  */
 export function chooseHolders<Known extends HolderCandidate>(
   order: Pick<ReplicaOrder, 'cid' | 'salt'>,

@@ -23,11 +23,11 @@ export interface Holder {
   hasAll: boolean
   /** The number of bytes that the holder has received. */
   bytes: number
-  /** See `HolderCandidate`. */
+  /** The holder's subnet; see `HolderCandidate`. */
   group?: string | undefined
   /** Undefined until the replica is audited. `failed` also covers a stalled transfer. */
   verdict?: 'passed' | 'failed' | undefined
-  /** The block at which the last proof failed. The next proof starts there. */
+  /** The block at which the last audit sample failed. The next sample starts there. */
   badBlock?: BlockRef | undefined
   /** When the last audit ended, whatever its verdict. */
   auditedAt?: number | undefined
@@ -38,7 +38,7 @@ export interface Holder {
   /** This node's uptime at the last poll, in ms. Undefined before the first poll, when the holder's state is not yet trusted. */
   polledAt?: number | undefined
   audit?: Audit | undefined
-  /** Whether the holder has an older version of the order than this node. */
+  /** Whether the holder has an older version of the replica order than this node. */
   needsOrder?: boolean
   /** The list of other holders that was last sent to this holder. */
   told?: string | undefined
@@ -60,13 +60,13 @@ export interface OwnReplica {
   bytes: number
   /** How long no data has arrived, in ms. */
   stillMs: number
-  /** See `StorageClaim`. */
+  /** The subnet that the replica offer came from; see `StorageClaim`. */
   group?: string | undefined
 }
 
 export interface ReplicatedFile {
   order: ReplicaOrder
-  /** The order as its author signed it. */
+  /** The encoded replica order, as its author signed it. */
   envelope: Uint8Array
   /** This node's replica. Undefined on the author's node. */
   copy?: OwnReplica | undefined
@@ -75,7 +75,7 @@ export interface ReplicatedFile {
   authorAwayMs: number
   /** The time of the last contact from the author, in ms since the epoch. */
   authorHeardAt: number
-  /** The path from which the file was last put. Set only on the author's node. */
+  /** The path that was last given to the `put` command for this file. Set only on the author's node. */
   path?: string | undefined
   /** Whether the last poll found no complete replica, either locally or at a reachable holder. Not stored. */
   hasNoSource?: boolean
@@ -124,7 +124,7 @@ export function repairPlanOf(
   }
 }
 
-/** Identifies an order in maps and stores. */
+/** Returns the key of a replica order in maps and stores. */
 export function keyOf({ cid, author }: OrderKey): string {
   return `${cid} ${author}`
 }
@@ -196,7 +196,7 @@ export function expiryReasonOf(
 }
 
 /**
- * Whether this node's replica may be surplus: its lease has expired, and as many other holders as were ordered report complete
+ * Whether this node's replica may be surplus: its lease has expired, and the requested number of other holders report complete
  * replicas. Each of them must prove that before this replica is deleted.
  */
 export function isSurplus({ copy, order, holders }: ReplicatedFile, now: number): boolean {

@@ -8,7 +8,7 @@ import type { ReplicatedFile } from './replicated-file.ts'
 
 export class StallWatch {
   /** The highest progress reported by each holder with incomplete replicas, and when it was reported. */
-  #marks = new Map<PeerKey, { progress: number; files: number; at: number }>()
+  #progress = new Map<PeerKey, { progress: number; files: number; at: number }>()
 
   /**
    * Returns the holders that have received neither a block nor a complete file for twice the timeout after which an honest holder
@@ -24,8 +24,8 @@ export class StallWatch {
         verdict === 'failed' ? [] : { peer, hasAll, bytes, size: order.size }
       )
     )
-    const before = this.#marks
-    this.#marks = new Map()
+    const before = this.#progress
+    this.#progress = new Map()
     const stalled: PeerKey[] = []
     for (const [peer, held] of Map.groupBy(replicas, ({ peer }) => peer)) {
       if (held.every(({ hasAll }) => hasAll)) continue
@@ -34,10 +34,10 @@ export class StallWatch {
           sum + Number(hasAll) + Math.floor(Math.min(bytes, size) / BLOCK_BYTES),
         0
       )
-      const mark = before.get(peer)
-      if (mark === undefined || progress > mark.progress || held.length < mark.files)
-        this.#marks.set(peer, { progress, files: held.length, at: now })
-      else if (now - mark.at < 2 * reserveMs) this.#marks.set(peer, mark)
+      const previous = before.get(peer)
+      if (previous === undefined || progress > previous.progress || held.length < previous.files)
+        this.#progress.set(peer, { progress, files: held.length, at: now })
+      else if (now - previous.at < 2 * reserveMs) this.#progress.set(peer, previous)
       else stalled.push(peer)
     }
     return stalled

@@ -4,7 +4,7 @@
 import type { PeerKey } from '../base/ports.ts'
 import type { ReplicaRefusal } from '../wire/replica-message.ts'
 
-/** Each author, and each network that offers come from, may use the quota divided by this number, unless the owner knows the peer. */
+/** An untrusted author, and each subnet that untrusted offers come from, may use the quota divided by this number. */
 const UNTRUSTED_QUOTA_DIVISOR = 10
 /** The maximum number of replicas stored for other nodes. */
 export const MAX_REPLICAS_HELD = 10_000
@@ -12,7 +12,7 @@ export const MAX_REPLICAS_HELD = 10_000
 export interface StorageQuota {
   /** The size of the quota, in bytes. */
   size: number
-  /** Whether untrusted peers may use the quota too. Otherwise, only LAN peers and named peers may. */
+  /** Whether untrusted peers may use the quota too. Otherwise, only LAN peers and peers that the user has specified may. */
   forAll: boolean
 }
 
@@ -21,7 +21,7 @@ export interface StorageClaim {
   author: PeerKey
   /** The size in bytes. */
   size: number
-  /** The network that the offer came from. Undefined for peers that the owner knows. */
+  /** The subnet that the replica offer came from. Undefined for LAN peers and for peers that the user has specified. */
   group: string | undefined
 }
 
@@ -35,15 +35,15 @@ export interface StorageClaim {
 export function checkCapacity(
   offer: StorageClaim & { isKnown: boolean },
   claims: readonly StorageClaim[],
-  pledge: StorageQuota,
+  quota: StorageQuota,
   freeBytes: number
 ): 'accept' | ReplicaRefusal {
-  if (!offer.isKnown && !pledge.forAll) return 'unwilling'
+  if (!offer.isKnown && !quota.forAll) return 'unwilling'
   if (claims.length >= MAX_REPLICAS_HELD) return 'too-many'
   const used = sizeOf(claims)
-  if (used + offer.size > pledge.size || offer.size > freeBytes) return 'full'
+  if (used + offer.size > quota.size || offer.size > freeBytes) return 'full'
   if (offer.isKnown) return 'accept'
-  const limit = pledge.size / UNTRUSTED_QUOTA_DIVISOR
+  const limit = quota.size / UNTRUSTED_QUOTA_DIVISOR
   const ofAuthor = claims.filter(({ author }) => author === offer.author)
   const ofGroup = claims.filter(({ group }) => group !== undefined && group === offer.group)
   const isOverLimit = Math.max(sizeOf(ofAuthor), sizeOf(ofGroup)) + offer.size > limit

@@ -65,7 +65,7 @@ export function topicOf({ address }: Pick<SendCode, 'address'>): Uint8Array | un
     : undefined
 }
 
-/** Returns the cid that represents the address on the network. It is the hash of a text that no node shares. */
+/** Returns the cid that represents a code's address on the network. It is the hash of a synthetic text, not of shared content. */
 export function addressCid({ address }: Pick<SendCode, 'address'>): string {
   return cidText('raw', sha256(Buffer.from(`p2pnode/send/1 ${address}`)))
 }

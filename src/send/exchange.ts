@@ -22,7 +22,7 @@ const REQUEST_RATE: Readonly<BucketRate> = { perSecond: 2, burst: 20 }
 export const MAX_RECEIVERS = 1_000
 
 /**
- * Why an exchange is refused. `wrongTags`: wrong secret; `busy`: no attempt is available now; `used`: another peer has redeemed the
+ * Why an exchange is refused. `wrong`: wrong secret; `busy`: no attempt is available now; `used`: another peer has redeemed the
  * code; `over`: the code has expired or been invalidated.
  */
 export type Refusal = 'wrong' | 'busy' | 'used' | 'over'
@@ -37,7 +37,7 @@ export interface Parties {
   sender: PeerKey
 }
 
-/** The initiator's side of one run. */
+/** The initiator's side of one run of the key exchange. */
 export class ExchangeInitiator {
   readonly request: ExchangeRequest
   readonly #scalar: Uint8Array
@@ -83,7 +83,7 @@ export interface GuardOptions {
   random: Random
 }
 
-/** The sender's side of all runs of one code. */
+/** The sender's side of all key exchanges for one code. */
 export class CodeGuard {
   readonly #options: GuardOptions
   readonly #rate: TokenBucket
@@ -97,7 +97,6 @@ export class CodeGuard {
     this.#rate = new TokenBucket(REQUEST_RATE, now)
   }
 
-  /** The number of wrong tags so far. */
   get wrongTags(): number {
     return this.#wrongTags
   }

@@ -1,6 +1,7 @@
 /**
  * Computes which providers each node has cached in the steady state, by applying the catalog's rules to the whole network instead
- * of head by head. A test compares the result with real catalogs that exchange heads and pages until they converge.
+ * of simulating each exchange of catalog heads. A test compares the result with real catalogs that exchange heads and pages until
+ * they converge.
  *
  * The nearest providers are cached first, each completely or not at all. A node also knows the heads of the largest uncached
  * providers.

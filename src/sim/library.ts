@@ -132,7 +132,7 @@ export class SimLibrary {
     if (known !== undefined) return known
     const random = seededRandom(words.reduce((seed, word) => hash32(seed, word, 0), this.#seed))
     const unstored = (this.#cumulativeSizes.at(-1) as number) * (1 - 1 / this.scale)
-    // Each further word has one position fewer available in the name.
+    // Each further query word has one fewer word position available in the file name.
     const expected = words.reduce(
       (count, word, i) => count * this.chanceOf(word) * (1 - i / WORDS_PER_FILE),
       unstored

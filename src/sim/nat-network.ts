@@ -92,7 +92,8 @@ export class NatNetwork {
   }
 
   /**
-   * Records the pair at both ends if `host` admits the newcomer.
+   * Adds `host` and `newcomer` to each other's list in `slots`, if `host` admits the newcomer.
+   *
    * @returns the evicted nodes, or undefined if the newcomer is refused
    */
   #admit(slots: number[][], max: number, host: number, newcomer: number): number[] | undefined {

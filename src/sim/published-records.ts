@@ -34,8 +34,8 @@ export class PublishedRecords {
 
   has(node: number, word: number, file: number): boolean {
     if (this.#library.sizeOf(node) > MAX_PUBLISHING_ENTRIES) return false
-    // For a sampled library only the probability is known. It is slightly understated, because it assumes that no word occurs in
-    // two names.
+    // For a sampled library, only the probability of publication is known. It is slightly understated, because it assumes that no
+    // word occurs in two file names.
     if (this.#library.scale > 1) {
       const words = WORDS_PER_FILE * Math.min(MAX_PUBLISHED_ITEMS, this.#library.sizeOf(node))
       return (

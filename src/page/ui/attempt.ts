@@ -13,12 +13,12 @@ import { OriginalMessage, RemedyLink } from './message-parts.tsx'
 /** An error whose message is already complete and translated. */
 export class Explained extends Error {}
 
-/** Translated text, with its remedy. Empty when there is nothing to report. */
+/** A translated error message, with a link to its remedy if there is one. Empty when there is nothing to report. */
 export type Explanation = string | VNode
 
 /**
- * Returns the translated cause of an error, or else the meaning of its code. In English, the node's own message follows the
- * meaning.
+ * Returns the translated cause of an error, or else a description of its error code. In English, the node's own message follows
+ * that description.
  */
 export function explain(error: unknown): Explanation {
   if (error instanceof Explained) return error.message

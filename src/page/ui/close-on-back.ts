@@ -3,7 +3,7 @@
  */
 import { useLayoutEffect, useRef } from 'preact/hooks'
 
-/** @returns the function that closes the dialog and leaves its history entry */
+/** @returns a function that closes the dialog by going back from its history entry */
 export function useCloseOnBack(isOpen: boolean, onClosed: () => void): () => void {
   const hasEntry = useRef(false)
   useLayoutEffect(() => {

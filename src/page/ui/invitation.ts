@@ -7,7 +7,7 @@ import { navigate } from './routes.ts'
 
 export const pastedInvitation = signal('')
 
-/** Opens the Group view to join if the text contains an invitation. @returns whether the text contains one */
+/** If the text contains an invitation, opens the Group view so that the user can join. @returns whether it contains one */
 export function divertInvitation(typed: string): boolean {
   const { kind, text } = parseText(typed)
   if (kind !== 'invitation') return false

@@ -3,7 +3,6 @@
  */
 import { words } from '../words/words.ts'
 
-/** The number of rows per page. */
 export const PAGE_ROWS = 30
 
 /** Returns the rows of a page, and the index of its first row. */

@@ -94,7 +94,7 @@ export function Wave() {
   )
 }
 
-/** Shows the ratio of `here` to `all` as up to three dots, filled for the available part. */
+/** Shows the ratio `here` / `all` as up to three dots, of which that fraction is filled. */
 export function Dots({ here, all }: { here: number; all: number }) {
   const shown = Math.min(all, 3)
   const full = here === 0 ? 0 : Math.max(1, Math.floor((here / all) * shown))

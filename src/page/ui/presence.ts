@@ -8,7 +8,7 @@ export function presenceText({ isConnected, isOnline, lastSeenAt }: Partial<Memb
   return lastSeenAt === undefined ? w.group.offline : w.group.lastSeen(w.f.time(lastSeenAt))
 }
 
-/** Describes when the owner of a kept list was last seen, and what the list lacks. */
+/** Describes when an offline member was last seen, and whether the stored copy of their file list is incomplete. */
 export function keptListText(member: OfflineMember, w: Words): string {
   return w.keptList[member.list ?? 'whole'](shownName(member), presenceText(member, w))
 }

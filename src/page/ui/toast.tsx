@@ -8,7 +8,6 @@ import { words } from '../words/words.ts'
 import { type Explanation, explain } from './attempt.ts'
 
 export const SHORT_MS = 6_000
-/** The display time of a message that reports a problem. */
 export const LONG_MS = 20_000
 
 const message = signal<{ text: Explanation; isError: boolean } | undefined>(undefined)

@@ -28,7 +28,8 @@ export function readTyped(typed: string, peers: readonly NamedPeer[] = []): Type
   const { kind, text } = target
   if (kind === 'nothing') return { action: 'nothing' }
   if (kind === 'invitation') return { action: 'join' }
-  // Code words that follow a number are more likely a mistyped code than a file name.
+  // Text that only resembles a secret is searched for, except code words with a number, which are more likely a mistyped code
+  // than a file name.
   if (resemblesSecret(typed) && (kind !== 'code' || !/\d{3}/.test(text)))
     return { action: 'search', text: typed.trim() }
   const isQuery =

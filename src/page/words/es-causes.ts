@@ -119,7 +119,7 @@ export function causeOf(reason: string): string | undefined {
   return known === undefined ? undefined : CAUSES[known]
 }
 
-/** Remarks have no reason code. */
+/** Translates a remark about a share by matching its English text, because remarks have no reason code. */
 export function remarkOf(remark: string): string {
   if (remark.includes('also shared with everyone')) return 'El mismo contenido también se comparte con todos'
   if (remark.includes('received privately')) return 'Contiene archivos que se recibieron en privado'

@@ -20,7 +20,7 @@ export type HitDrop =
   | 'row-full'
   /** The page was full. The hit is retained for the next page. */
   | 'limit'
-  /** The hit's sender is untested, and the search has found a liar. */
+  /** The hit's sender has not been tested with a decoy, and the search has found another peer that returns fake hits. */
   | 'per-deliverer'
   /** The hit's sender returns hits for decoys. */
   | 'liar'

@@ -1,6 +1,6 @@
 /**
  * A sweep is the kind of flood used in a large network. It has no budget and no reports. Each node asks a few neighbours, its
- * feeders, to send it every sweep, so it receives a sweep that many times regardless of its number of neighbours. Rules:
+ * feeders, to send it every sweep, so it receives a sweep about once per feeder regardless of its number of neighbours. Rules:
  * ../../wire/SPEC.md, "Sweeps".
  */
 import type { Query } from '../../wire/search-message.ts'

@@ -36,9 +36,9 @@ export interface CoverageTotals {
 export interface Census {
   own: { files: number; listing: ListingState }
   providers: readonly KnownProvider[]
-  /** Whether the initial exchange of heads is still in progress. */
+  /** Whether the initial exchange of catalog heads is still in progress. */
   isJoining: boolean
-  /** Whether there are so many providers that neighbours may have dropped some heads. */
+  /** Whether there are so many providers that neighbours may have dropped some catalog heads. */
   hasHorizon: boolean
 }
 
@@ -70,7 +70,7 @@ const MAX_RESCANS = 2
  * The number of responses after which a provider that keeps returning cursors is abandoned: two million files at the smallest
  * page size.
  */
-const MAX_ANSWERS = 40_000
+const MAX_RESPONSES = 40_000
 
 export class CoverageTracker {
   #public = new Map<PeerKey, SearchedProvider>()
@@ -108,7 +108,7 @@ export class CoverageTracker {
     }
   }
 
-  /** Adds a provider whose head is unknown, or returns its existing state. */
+  /** Adds a provider whose catalog head is unknown, or returns its existing state. */
   addUnknown(peer: PeerKey, nickname: string, isRestricted = false): SearchedProvider {
     const sources = isRestricted ? this.#restricted : this.#public
     const provider = {
@@ -131,8 +131,8 @@ export class CoverageTracker {
   }
 
   /**
-   * Marks cached providers as covered after a complete read of the cache. One whose entries were replaced during the read is
-   * reopened.
+   * Marks cached providers as covered after a complete read of the cache. A provider whose entries were replaced during the read
+   * is reopened.
    */
   onCacheRead(providers: readonly KnownProvider[]): void {
     const stamps = new Map(providers.map(({ peer, cacheStamp }) => [peer, cacheStamp]))
@@ -167,7 +167,7 @@ export class CoverageTracker {
     source.cursor = cursor
     source.files = files
     source.isUnlisted ||= listing !== 'whole'
-    source.state = cursor === undefined ? 'covered' : source.answers < MAX_ANSWERS ? 'open' : 'unlisted'
+    source.state = cursor === undefined ? 'covered' : source.answers < MAX_RESPONSES ? 'open' : 'unlisted'
   }
 
   /**

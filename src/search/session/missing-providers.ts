@@ -12,7 +12,7 @@ const FIRST_RETRY_MS = 5_000
 const LONGEST_RETRY_MS = 5 * 60_000
 
 export interface MissingProvider {
-  /** The sequence number of the provider's head when it failed to respond. A newer head shows that it is back online. */
+  /** The sequence number of the provider's catalog head when it failed to respond. A newer head shows that it is back online. */
   seq: number
   reason: 'unreachable' | 'horizon'
 }

@@ -14,8 +14,8 @@ import type { Census } from './coverage.ts'
 import type { StoreSearch } from './store-search.ts'
 
 /**
- * The maximum overhead of an entry beyond `bytesOf`, in bytes: in a list, and as a hit, which a relay measures as a separate
- * frame.
+ * The maximum overhead of an entry beyond `bytesOf`, in bytes: as an item of a `find` response, and as a flood hit, which a relay
+ * measures as a separate frame.
  */
 const LISTED_BYTES = 48
 const HIT_BYTES = LISTED_BYTES + 72

@@ -17,9 +17,9 @@ import { type HitRow, SearchResults, withHit } from './results.ts'
 import type { SearchSessionOptions } from './session-steps.ts'
 import type { Stages } from './stages.ts'
 
-/** The maximum number of hits from one folder on a grouped page, unless the page limit is higher. */
+/** The maximum number of hits from one folder on a page that is grouped by folder, unless the page limit is higher. */
 const FOLDER_HITS = 100
-/** A grouped page stops searching for more folders after this many hits. */
+/** A page that is grouped by folder stops searching for more folders after this many hits. */
 const MAX_GROUPED_HITS = 2_000
 
 export interface PagePorts {
@@ -52,7 +52,6 @@ export class Page {
     this.#freeSlots = options.limit
   }
 
-  /** The number of free slots. */
   get freeSlots(): number {
     return this.#freeSlots
   }
@@ -108,7 +107,7 @@ export class Page {
     }
   }
 
-  /** Fills the rest of the page, using the `unverified` hits, whose senders have passed no test, last. */
+  /** Fills the rest of the page. The `unverified` hits, whose senders have not passed a decoy test, are used last. */
   close(unverified: readonly StageHit[], elapsedMs: number): void {
     this.fill([], elapsedMs)
     this.add(unverified, elapsedMs)

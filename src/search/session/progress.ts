@@ -22,7 +22,7 @@ export class SearchProgress {
   local: { cursor?: string | undefined } | undefined = {}
   /** Whether the neighbour probe and the word index lookup have finished. */
   hasLookedUp = false
-  /** Whether a search of a large network has been widened to behave as with `wide`. */
+  /** Whether a search of a large network has been widened to query every provider, as with the `wide` option. */
   isWidened = false
   /** The outcome of the flood to all providers, once it has ended. */
   flood: { truncated: boolean; busy: boolean; released: boolean; isSweep: boolean } | undefined

@@ -11,8 +11,10 @@ export class ReceiptMatcher {
   readonly #waiting = new Map<PeerKey, SearchReceipt>()
 
   /**
-   * @param receipt - with a valid signature
-   * @returns the receipts that this frame completes
+   * Records the hits and the receipt of one frame.
+   *
+   * @param receipt - its signature must already be verified
+   * @returns the receipts whose hits are now all received
    */
   onFrame(hits: readonly WireHit[], receipt: SearchReceipt | undefined): SearchReceipt[] {
     const changed = new Set<PeerKey>()

@@ -81,8 +81,8 @@ export class SearchResults {
   }
 
   /**
-   * The number of rows that count towards having enough results: all of this node's, but only a few per peer, because those are
-   * unverified.
+   * The number of rows that count towards `ENOUGH_RESULTS`: all rows for this node's own files, but only a few per peer, because
+   * a peer's rows are unverified.
    */
   get counted(): number {
     return this.#counted.size

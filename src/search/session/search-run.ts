@@ -50,11 +50,11 @@ export interface SearchPorts
   /** Returns the current time of the clock used for response timeouts, in ms. */
   now(): number
   random: Random
-  /** Returns the number of nodes that this node has discovered by other means than their heads. */
+  /** Returns the number of nodes that this node has discovered by other means than their catalog heads. */
   knownNodes(): number
   /** Prepares a query to the neighbours for which `isRecipient` returns true. Call `send` on the result to send it. */
   prepareQuery(
-    ask: Omit<FloodRequest<PeerKey>, 'exclude'>,
+    request: Omit<FloodRequest<PeerKey>, 'exclude'>,
     isRecipient: (peer: PeerKey) => boolean
   ): PreparedQuery
   cancel(id: string): void
@@ -154,7 +154,10 @@ export class SearchRun {
   #lookup: { tick(): void } | undefined
   /** Aborts the requests for results. */
   readonly #closing = new AbortController()
-  /** Aborts first requests to providers, only on interruption. They outlive their page, to detect offline providers. */
+  /**
+   * Aborts the first request to each provider, but only if the search is interrupted. These requests outlive their page, to
+   * detect offline providers.
+   */
   readonly #interrupted = new AbortController()
   /** Aborts all other requests. */
   readonly #ended = new AbortController()
@@ -266,7 +269,7 @@ export class SearchRun {
     this.#execute(this.#session.onRead({ ...found, hits, standIns }, ports.now()))
   }
 
-  /** Decides how to use a provider's cached hits. They lack tags, so the response of a provider with tags replaces them. */
+  /** Decides how to use a provider's cached hits. Cached entries lack tags, so if the provider has tags, its response replaces them. */
   #useOfCache(peer: PeerKey): 'shown' | 'deferred' | 'dropped' {
     const { query, session, progress } = this.#options
     const source = progress.coverage.get(peer)

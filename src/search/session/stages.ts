@@ -18,7 +18,10 @@ export interface StageReport {
    * and `bytes`.
    */
   decoys?: number
-  /** The number of nodes that handled a flood and, in `duplicates`, of queries that reached a node twice. Only set for a flood. */
+  /**
+   * The number of nodes that handled a flood and, in `duplicates`, the number of query messages that reached a node again. Only
+   * set for a flood.
+   */
   nodes?: number
   duplicates?: number
   /**

@@ -26,14 +26,13 @@ import type { Hit, RowProvider } from './results.ts'
 /** The maximum number of provider entries that are ranked together. A file has one such entry per provider. */
 const MAX_RANKED_ENTRIES = 1_000
 /**
- * If the first read is incomplete, all providers are looked up for this many best hits, and for the best hit of this many
- * folders.
+ * If the first read of the store is incomplete, the remaining providers are looked up for this many top hits, and for the top hit
+ * of each of this many folders.
  */
 const COMPLETED_HITS = 50
 
 export interface StoreSearchOptions {
   self: PeerKey
-  /** This node's nickname. */
   nickname: string
   store: Pick<EntryStore, 'search' | 'count'> & Partial<Pick<EntryStore, 'byCid'>>
   /** Returns a peer's nickname, if it is known. */
@@ -84,12 +83,12 @@ export class StoreSearch {
     const isFirst = cursor === undefined && query.pieces.length > 0
     const range = { limit: MAX_RANKED_ENTRIES, provider, usesTags: isOwnSearch }
     const providers = isOwnSearch && !only ? this.#options.cachedProviders : undefined
-    const { matches: offers, ...rest }: FoundEntries =
+    const { matches: storedMatches, ...rest }: FoundEntries =
       cursor === null ? { matches: [] } : this.read(query, { ...range, cursor }, providers)
     const own = unlisted.flatMap(entry =>
       matches(query, entry) ? { provider: this.#options.self, entry } : []
     )
-    const newestFirst = [...offers, ...own]
+    const newestFirst = [...storedMatches, ...own]
       .filter(({ entry }) => accepts(entry))
       .sort((a, b) => b.entry.modified - a.entry.modified)
     const ranked = rank(query, newestFirst)

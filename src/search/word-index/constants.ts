@@ -18,7 +18,7 @@ export const PROVIDER_RECORD_PEERS = 200
 /** A provider with more entries than this publishes no words, because the index could hold only a small part of them. */
 export const MAX_PUBLISHING_ENTRIES = 30_000
 
-/** The maximum number of pending queries per walk, not counting slow ones. */
+/** The maximum number of pending queries per walk (an iterative Kademlia lookup), not counting slow ones. */
 export const ALPHA = 3
 /**
  * The delay after which a second server is queried in parallel, in ms. A contact that must be dialled first responds after 420 ms
@@ -65,8 +65,8 @@ export const MAX_RECORDS_PER_PROVIDER = 2_000
 export const MAX_RECORD_LIFE_MS = 2 * 60 * 60_000
 export const RECORD_LIFE_REFRESHES = 2
 /**
- * The number of local entries at which counting a word's frequency stops. A node that knows 60,000 of 3,000,000 entries counts
- * 100 for a word that is full at its holders.
+ * The number of local entries at which counting a word's frequency stops. A node that caches 60,000 of the network's 3,000,000
+ * entries counts about 100 for a word that has reached `MAX_RECORDS_PER_KEY`.
  */
 export const MAX_COUNTED_FREQUENCY = 500
 /** The maximum number of hits per response. The byte limit of a frame is usually reached first. */
@@ -75,8 +75,8 @@ export const MAX_FOUND = 200
 export const FIND_RATE: Readonly<BucketRate> = { perSecond: 10, burst: 60 }
 export const STORE_RATE: Readonly<BucketRate> = { perSecond: 20, burst: 500 }
 /**
- * The rate at which records are sent to one holder. It is a fraction of the holder's limit, so that network jitter cannot exceed
- * it.
+ * The rate at which records are sent to one holder. It is a fraction of the holder's limit, so that network jitter does not push
+ * it over that limit.
  */
 export const SENT_STORE_RATE: Readonly<BucketRate> = {
   perSecond: SENDER_SHARE * STORE_RATE.perSecond,
@@ -119,7 +119,10 @@ export const SATURATED_WORD_BACKOFF = 4
  * files could not be looked up; with 4,096, 0.5 %; with this limit, 0.2 % (simulated).
  */
 export const MAX_PUBLISHED_KEYS = 6_144
-/** The maximum number of word pairs that one node publishes. Only words whose holders are full are published in pairs. */
+/**
+ * The maximum number of word pairs that one node publishes. Only words whose holders have refused records for lack of capacity
+ * are published in pairs.
+ */
 export const MAX_PUBLISHED_PAIRS = 1_024
 /** The maximum number of files that one node publishes, in total and under one word. */
 export const MAX_PUBLISHED_ITEMS = 2_000

@@ -222,7 +222,7 @@ export class IndexHolder<Peer extends string | number, Key, Item> {
     return Math.max(this.#store.count / records, this.#store.bytes / bytes)
   }
 
-  /** Clears the full mark of a key once both the key and the store are below 90 % of their capacity. */
+  /** Stops reporting a key as full once both the key and the store are below 90 % of their capacity. */
   #forgetFull(): void {
     if (this.#usage >= 0.9) return
     for (const key of this.#full.keys()) {

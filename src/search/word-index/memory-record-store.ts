@@ -22,7 +22,7 @@ interface KeyRecords<Peer, Item> {
   providers: Map<string, number>
 }
 
-/** The records of one provider: their count, and their names by key. */
+/** The records of one provider: their count, and their ids (see `#nameOf`) by key. */
 interface ProviderRecords<Key> {
   count: number
   names: Map<Key, Set<string>>

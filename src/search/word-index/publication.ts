@@ -31,7 +31,7 @@ export interface Publication<Peer, Key, Item> {
   readonly acceptedBy: Map<Peer, number>
   /** Whether the holders must be looked up again, e.g. because closer servers may exist. */
   mustLocate: boolean
-  /** The number of consecutive early holder lookups. */
+  /** The number of consecutive holder lookups that were scheduled before the regular refresh. */
   relocations: number
   /** The number of pending requests to each holder. */
   readonly waiting: Map<Peer, number>

@@ -317,7 +317,10 @@ export class IndexPublisher<Peer extends string | number, Key, Item> {
     return words.length > 1 ? this.#pairs < MAX_PUBLISHED_PAIRS : this.#words < MAX_PUBLISHED_KEYS
   }
 
-  /** Publishes the items of a full word under its pairs with their other full words. A word that is not full needs no pair. */
+  /**
+   * Publishes the items of a full word (one whose holders have no capacity left) under pairs of that word and each of their other
+   * full words.
+   */
   #addPairs({ items, words }: Publication<Peer, Key, Item>, now: number): void {
     const [word] = words
     if (words.length > 1 || word === undefined) return

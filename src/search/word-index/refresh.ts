@@ -9,7 +9,7 @@ import {
   SMALL_NETWORK_PEERS
 } from './constants.ts'
 
-/** Whether words are published and looked up. @param smallNetwork - the threshold, which tests with few nodes lower */
+/** Whether the network is large enough to use the word index. @param smallNetwork - the minimum number of peers; tests lower it */
 export function isIndexed(peersKnown: number, smallNetwork = SMALL_NETWORK_PEERS): boolean {
   return peersKnown >= smallNetwork
 }

@@ -1,7 +1,7 @@
 /**
- * The index stage of one search. It first queries the holders of the rarest word. If they are full, the records that they refused
- * are published under the pair of the two rarest words, or under the second word alone if that is not full. The pair is queried
- * next, because a more common word is usually also full, and the second word last.
+ * The index stage of one search. It first queries the holders of the rarest word. If they have no capacity left for it (the word
+ * is full), the records that they refused are published under the pair of the two rarest words, or under the second word alone if
+ * that is not full. The pair is queried next, because a more common word is usually also full, and the second word last.
  *
  * Pairs matter in networks of 100,000 nodes, where all words are full for 2 % of the queries. Such queries find 88 % of
  * single-provider files with pairs and 79 % without (simulated: 115 queries, one-hour sessions).

@@ -21,7 +21,10 @@ interface ServerState {
 export class ServerTable<Peer extends string | number, Key> {
   readonly #options: TableOptions<Peer, Key>
   readonly #buckets = new Map<number, Map<Peer, ServerState>>()
-  /** Servers that were removed after failing, since other peers keep returning them for a while. The oldest is evicted. */
+  /**
+   * Servers that were removed after failing. They are remembered because other peers keep returning them for a while. The oldest
+   * is evicted.
+   */
   readonly #suspects = new Set<Peer>()
 
   constructor(options: TableOptions<Peer, Key>) {
