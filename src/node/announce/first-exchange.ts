@@ -8,7 +8,7 @@ import type { PeerKey } from '../../base/ports.ts'
  * heads.
  */
 const LEGACY_MS = 1_000
-/** How long to wait for a neighbour's initial heads, in ms: FIRST_MS until any neighbour has sent all its heads, FURTHER_MS afterwards. */
+/** How long to wait for a neighbour's initial heads, in ms: FIRST_MS until any neighbour has finished, then FURTHER_MS. */
 const FURTHER_MS = 2_000
 const FIRST_MS = 30_000
 

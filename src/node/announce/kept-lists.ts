@@ -226,7 +226,7 @@ export class KeptLists {
   #onChanged(provider: PeerKey): void {
     this.#init.onChange(provider)
     if (this.#signal.aborted) return
-    // // A provider that is stopping waits for this push as confirmation that its list is stored.
+    // A provider that is stopping waits for this push as confirmation that its list is stored.
     if (this.catalog.hasAllOf(provider)) void this.#pushTo(provider)
     this.#pushing.within(PUSH_MS)
   }

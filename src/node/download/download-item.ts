@@ -660,7 +660,7 @@ export class DownloadItem {
       this.#setState({ status: 'running', turns: decision.turns, isBehindReader })
     } else {
       const { action, reason } = decision
-      // // The sources that the run no longer uses have nothing more for it, so a free slot at one of them must not restart it.
+      // The sources that the run no longer uses have nothing more for it, so a free slot at one of them must not restart it.
       if (reason === 'source-busy' && status === 'running' && action === 'wait') {
         const used = [...(earlier?.slots ?? []), this.#ports.self]
         this.#candidates.onMissed(

@@ -33,7 +33,7 @@ export class DownloadList {
   async load(): Promise<void> {
     const stored = await this.#options.store.load()
     for (const { record: saved, have } of stored.sort((a, b) => a.record.createdAt - b.record.createdAt)) {
-      // // A download for a reader or a replica resumes only when it is requested again.
+      // A download for a reader or a replica resumes only when it is requested again.
       const isOrphan = saved.owner !== 'user' && saved.state === 'unfinished'
       const record = await this.#migrated(isOrphan ? { ...saved, state: 'paused' } : saved)
       const item = new DownloadItem(record, have, this.#options)

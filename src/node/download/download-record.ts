@@ -201,7 +201,7 @@ export function newRecord(
     ...(request.offer && { offer: request.offer }),
     ...(request.code !== undefined && request.rendezvous && { rendezvous: request.rendezvous }),
     path: null,
-    // // A follow always downloads a folder. Without this flag, the run would request all nodes of the root to learn that.
+    // A follow always downloads a folder. Without this flag, the run would request all nodes of the root to learn that.
     ...(request.copy !== undefined && { isFolder: true }),
     onExists,
     sequential: sequential ?? (owner === 'reader' || owner === 'preview'),

@@ -211,7 +211,7 @@ export class DownloadScheduling {
   }
 
   #measure(item: DownloadItem, mayReuse = false): Promise<number | undefined> {
-    // // Reduces the disk claims first, because the measurement will include the bytes written so far.
+    // Reduces the disk claims first, because the measurement will include the bytes written so far.
     if (!mayReuse) for (const each of this.#front) this.settleDisk(each)
     return this.#disks.measure(directoryOf(item), { mayReuse })
   }

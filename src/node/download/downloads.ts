@@ -335,7 +335,7 @@ export class Downloads implements BlockSource, FollowedDownloads {
     try {
       if (partial?.isFolder && item.record.bytesDone > 0) recordOrigin(partial, this.#options)
     } catch (error) {
-      // // The cancellation succeeds even if a full disk prevents recording where the partial folder came from.
+      // The cancellation succeeds even if a full disk prevents recording where the partial folder came from.
       this.#options.onError?.(error)
     }
     return this.#render(item)

@@ -10,7 +10,7 @@ import type { DownloadItem } from './download-item.ts'
  * the next one.
  */
 const STOP_FETCHING_MS = 300
-/** The delay before the run of a download without readers ends, in ms. Long, because a new run would have to verify the part file again. */
+/** The delay before the run of a readerless download ends, in ms. Long, because a new run would verify the part file again. */
 const IDLE_READER_MS = 10_000
 
 export class IdleReaderTimeout {

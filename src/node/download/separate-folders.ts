@@ -69,7 +69,7 @@ export async function separateFolder(
     plain: named.target,
     occupants: byPlainName(dirname(named.target), near).get(named.name.toLowerCase()) ?? new Map(),
     isTaken: () => false,
-    // // With `parents`, the clashing folders have the same parent, so its name would not distinguish them.
+    // With `parents`, the clashing folders have the same parent, so its name would not distinguish them.
     label: named.tree === undefined ? place?.path.split('/').at(-2) : undefined
   })
   const apart = request.names === undefined ? await separation.renameInside(wanted, chosen) : []
@@ -249,7 +249,7 @@ async function areRelated(wanted: SourceFolder, other: DownloadedDirectory): Pro
   const ours = theirs && (await wanted.contents())
   if (theirs === undefined || ours === undefined) return false
   if (areCopies(ours, theirs) || isPartOf(ours, theirs) || isPartOf(theirs, ours)) return true
-  // // A common subfolder counts only if a folder consists mostly of subfolders: two rips of an album may have the same scans.
+  // A common subfolder counts only if either folder is mostly subfolders, because two rips of an album may share their scans.
   if ([ours, theirs].some(tree => isMostly(tree, () => true)) && shareSubfolder(ours, theirs)) return true
   const path = pathInShare(wanted)
   const isNoDisc = (name: string): boolean => albumOf(name) === name
