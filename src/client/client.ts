@@ -24,7 +24,10 @@ import type {
 import { CliError, type ErrorReport } from './errors.ts'
 import { type ApiDescription, type HttpCall, routeOf, supportedCall } from './older-node.ts'
 
-/** An `import` would evaluate all of the module's exports and so load `fetch`, which takes longer than the rest of a command. */
+/**
+ * Not imported, because an `import` would evaluate all of the module's exports and so load `fetch`, which takes longer than the
+ * rest of a command.
+ */
 const { request } = process.getBuiltinModule('node:http')
 
 /** Socket error codes that mean the node is not, or no longer, reachable. */
@@ -38,7 +41,7 @@ const UNREACHABLE_CODES = new Set([
   'ETIMEDOUT'
 ])
 
-/** Every release has these routes, so they need no check. */
+/** The routes that every release has, so that support for them need not be checked. */
 const UNIVERSAL = new Set(['GET /openapi.json', 'GET /status', 'POST /leave'])
 
 export class ApiClient {
@@ -50,7 +53,7 @@ export class ApiClient {
 
   /**
    * @param advice - the error message used when the node is unreachable
-   * @param terminal - identifies the terminal whose search rows are used; empty for none
+   * @param terminal - identifies the terminal whose last search gives row numbers their meaning; empty for none
    */
   constructor(access: ApiAccess, advice: string, signal: AbortSignal, terminal = '') {
     this.#access = access

@@ -19,7 +19,7 @@ export class CliError extends Error {
   readonly field: string | undefined
   readonly reason: Reason | undefined
 
-  /** The reason defaults to the reason of `options.cause`. */
+  /** `options.reason` defaults to the reason of `options.cause`. */
   constructor(
     code: string,
     message: string,

@@ -6,7 +6,6 @@
  */
 import { BLOCK_BYTES, MAX_FILE_BLOCKS, MAX_NODE_LINKS } from '../wire/limits.ts'
 
-/** The maximum file size, in bytes. */
 export const MAX_FILE_BYTES = MAX_FILE_BLOCKS * BLOCK_BYTES
 
 /**

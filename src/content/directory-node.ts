@@ -1,7 +1,8 @@
 /**
  * Encodes and decodes folder nodes: dag-pb with a UnixFS message that specifies the folder type, and links that carry the names.
  *
- * Encoding follows the profile exactly. Decoding also accepts nodes from other implementations, and skips their modes and times.
+ * Encoding follows IPFS profile unixfs-v1-2025 exactly. Decoding also accepts nodes from other implementations, and skips their
+ * modes and times.
  */
 
 import type * as dagPb from '@ipld/dag-pb'

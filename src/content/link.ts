@@ -63,8 +63,8 @@ export function folderParameters(
  * @throws ContentError `bad-link`, or `bad-cid` if only the cid is invalid
  */
 export function parseLink(text: string): Link {
-  if (!isLink(text)) throw bad('it does not begin with p2p:')
-  if (text.length > MAX_LINK_CHARS) throw bad(`longer than ${MAX_LINK_CHARS} characters`)
+  if (!isLink(text)) throw badLinkError('it does not begin with p2p:')
+  if (text.length > MAX_LINK_CHARS) throw badLinkError(`longer than ${MAX_LINK_CHARS} characters`)
   const [cid = '', query = ''] = text.slice(SCHEME.length).split('?', 2)
   const link: Link = { cid: parseCid(cid).text, addresses: [] }
   const parameters = new URLSearchParams(query)
@@ -78,7 +78,7 @@ export function parseLink(text: string): Link {
   if (SHARE_ID.test(share))
     link.folder = { share, path: path ? checkLength(path, MAX_FOLLOWED_PATH_BYTES, 'path').normalize() : '' }
   if (link.addresses.length > MAX_LINK_ADDRESSES)
-    throw bad(`it has more than ${MAX_LINK_ADDRESSES} addresses`)
+    throw badLinkError(`it has more than ${MAX_LINK_ADDRESSES} addresses`)
   return link
 }
 
@@ -90,16 +90,16 @@ function encode(text: string): string {
 function parseSize(value: string): number {
   const size = Number(value)
   if (!/^\d+$/.test(value) || !Number.isSafeInteger(size))
-    throw bad(`size ${JSON.stringify(value.slice(0, 40))}`)
+    throw badLinkError(`size ${JSON.stringify(value.slice(0, 40))}`)
   return size
 }
 
 function checkLength(value: string, maxBytes: number, what: string): string {
-  if (value === '') throw bad(`empty ${what}`)
-  if (Buffer.byteLength(value) > maxBytes) throw bad(`${what} longer than ${maxBytes} bytes`)
+  if (value === '') throw badLinkError(`empty ${what}`)
+  if (Buffer.byteLength(value) > maxBytes) throw badLinkError(`${what} longer than ${maxBytes} bytes`)
   return value
 }
 
-function bad(reason: string): ContentError {
+function badLinkError(reason: string): ContentError {
   return new ContentError({ code: 'bad-link', reason })
 }

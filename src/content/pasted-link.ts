@@ -17,7 +17,7 @@ const IPFS = /^(?:ipfs:\/*|(?:https?:\/\/[^/?#]+)?\/?ipfs\/|https?:\/\/(?=\w+\.i
 
 export function formatPlainLink({ cid, name, size, restricted, folder, addresses }: Link): string {
   const parts = addresses.filter(text => PLAIN_ADDRESS.test(text)).map(text => `p=${text.slice(1)}`)
-  // This flag goes first so that truncation loses it last: without it, peers outside the audience would be queried.
+  // `restricted` goes first so that truncation loses it last: without it, the downloader would query peers outside the audience.
   if (restricted) parts.unshift('restricted=1')
   parts.push(...folderParameters(folder ? { folder } : {}, encode, ':'))
   if (size != null) parts.push(`size=${size}`)
@@ -35,7 +35,7 @@ export function readPasted(text: string): Link {
   if (isLink(decoded)) return parseLink(decoded.includes('?') ? decoded : toQueryForm(decoded))
   const [, cid = decoded, path = ''] = IPFS.exec(decoded) ?? []
   if (/\/[^/]/.test(path))
-    throw bad(
+    throw badLinkError(
       `it points to a path inside a folder; use the folder's cid, ${cid}, and select the path with --only`
     )
   return { cid: parseCid(cid).text, addresses: [] }
@@ -47,7 +47,7 @@ function undoExtraEncoding(link: string): string {
   try {
     return decodeURIComponent(link)
   } catch {
-    throw bad('it contains invalid percent-encoding')
+    throw badLinkError('it contains invalid percent-encoding')
   }
 }
 
@@ -75,6 +75,6 @@ function encode(name: string): string {
     .replaceAll('%', ':')
 }
 
-function bad(reason: string): ContentError {
+function badLinkError(reason: string): ContentError {
   return new ContentError({ code: 'bad-link', reason })
 }

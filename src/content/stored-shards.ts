@@ -27,7 +27,7 @@ export function shardPath(slots: readonly number[]): string {
   return slots.map(slot => slot.toString(16).toUpperCase().padStart(2, '0')).join('')
 }
 
-/** @returns the link to the root */
+/** Applies the changes to a folder's stored shards, and returns the link to its root. */
 export function editShards(store: ShardStore, changes: Changes): Pick<DirectoryLink, 'digest' | 'dagSize'> {
   return edit(store, '', changes, store.get('')) ?? { digest: new Uint8Array(), dagSize: 0 }
 }

@@ -16,7 +16,7 @@ export interface Column<Row> {
   cut?: 'end' | 'middle'
 }
 
-/** The minimum width of a truncated column. */
+/** The minimum width of a truncated column, in terminal columns. */
 const MIN_COLUMNS = 12
 const GAP = 2
 
@@ -38,14 +38,14 @@ export function table<Row>(
     .join('')
 }
 
-interface Sized extends Pick<Column<never>, 'right' | 'spare' | 'cut'> {
+interface SizedColumn extends Pick<Column<never>, 'right' | 'spare' | 'cut'> {
   cells: string[]
   columns: number
 }
 
 /** Fits the columns into `maxWidth`, as far as needed: drops empty columns, then spare ones, then narrows the widest. */
-function fitColumns(all: readonly Sized[], maxWidth: number): readonly Sized[] {
-  const isTooWide = (some: readonly Sized[]) =>
+function fitColumns(all: readonly SizedColumn[], maxWidth: number): readonly SizedColumn[] {
+  const isTooWide = (some: readonly SizedColumn[]) =>
     some.reduce((sum, { columns }) => sum + columns + GAP, -GAP) > maxWidth
   let shown = all
   if (isTooWide(shown))
@@ -54,14 +54,17 @@ function fitColumns(all: readonly Sized[], maxWidth: number): readonly Sized[] {
   while (isTooWide(shown)) {
     const longest = shown
       .filter(({ cut, columns }) => cut !== undefined && columns > MIN_COLUMNS)
-      .reduce<Sized | undefined>((a, b) => (a === undefined || b.columns > a.columns ? b : a), undefined)
+      .reduce<SizedColumn | undefined>(
+        (a, b) => (a === undefined || b.columns > a.columns ? b : a),
+        undefined
+      )
     if (longest === undefined) break
     longest.columns--
   }
   return shown
 }
 
-function cellOf({ cells, columns, cut }: Sized, line: number): string {
+function cellOf({ cells, columns, cut }: SizedColumn, line: number): string {
   const cell = cells[line] as string
   if (cut === undefined) return cell
   return cut === 'middle' ? shortenMiddle(cell, columns) : shorten(cell, columns)

@@ -25,9 +25,9 @@ export interface ServiceState {
   installed: boolean
   enabled: boolean
   running: boolean
-  /** The node exited with an error. */
+  /** Whether the node exited with an error. */
   hasFailed: boolean
-  /** The node exited, with any code. Set only by launchd, under which a permanent error exits with 0. */
+  /** Whether the node exited, with any code. Set only for launchd, under which the node exits with 0 after a permanent error. */
   hasExited?: boolean
 }
 

@@ -1,5 +1,5 @@
 /**
- * Wires the access policy.
+ * Wires the access policy: the block list, the trusted LANs and group membership.
  */
 
 import { existsSync } from 'node:fs'
@@ -59,7 +59,7 @@ export function createAccess(
         .flatMap(connection => (connection.status === 'open' ? networks.originOf(connection) : []))
   })
   const watch = new AccessWatch({ host, access, networks })
-  // In a container, the log may be all that the owner sees.
+  // LAN warnings are also logged, because in a container the log may be all that the owner sees.
   const logWarnings = async (): Promise<void> => {
     for (const { message } of lan.warnings()) log.warn(message)
   }

@@ -32,7 +32,10 @@ export interface CatalogParts extends Feature {
   others: SqliteEntryStore
   store: AllEntries
   sync: CatalogSync
-  /** The kept lists; undefined outside a group. Its `store` also includes the entries of offline members. */
+  /**
+   * The kept lists (the stored file lists of group members); undefined outside a group. Its `store` also includes the entries of
+   * offline members.
+   */
   kept: { library: KeptLibrary; store: AllEntries } | undefined
 }
 

@@ -29,16 +29,20 @@ const PHASES = ['load', 'protocols', 'host', 'work', 'peers'] as const
 /** Callbacks through which the core notifies features of changes without depending on them. */
 interface Reactions {
   event(event: NodeEvent): void
-  /** Called when the block list, trust or membership changes. @param block - the block that was added, removed or extended */
+  /**
+   * Called when the block list, trust or membership changes.
+   *
+   * @param block - the block list entry that was added, removed or extended
+   */
   access(block?: Block): void
   group(change: MembershipChange): void
   /** Called when this node's public entries change. */
   ownEntries(): void
   /** Called when entries of another provider are received. */
   entries(provider: PeerKey, entries: readonly Entry[]): void
-  /** Called when a member's kept list changes. */
+  /** Called when the kept file list of a group member changes. */
   keptList(provider: PeerKey): void
-  /** Called with unsigned entries of a provider that is not cached. */
+  /** Called with unsigned entries of a provider whose catalog is not cached. */
   hints(provider: PeerKey, entries: readonly Entry[]): void
   /** Called when a peer reports that it has restricted shares for this node. */
   notice(peer: PeerKey): void

@@ -1,6 +1,7 @@
 /**
- * The single entry point to a node, for every caller and role. It prevents use of a stopped run's components, whose outdated
- * state could overwrite that of the next run, or be written to a data folder that another node has since opened.
+ * The single entry point to a node, for every caller and role. A run lasts from a start to the next stop or restart. The gate
+ * prevents use of a stopped run's components, whose outdated state could overwrite that of the next run, or be written to a data
+ * folder that another node has since opened.
  */
 import { abortable } from '../../base/abort.ts'
 import type { GuestApi, NodeApi } from '../../node/api/api.ts'
@@ -44,8 +45,9 @@ export class Gate {
   }
 
   /**
-   * Returns the pending restart, for callers that can wait for it even before calling synchronous methods. Undefined during a
-   * network switch, when requests that would reveal data must be refused rather than carried over into the next network.
+   * Returns the pending restart, so that a caller can await it before calling a synchronous method, which would otherwise throw.
+   * Undefined during a network switch, when requests that would reveal data must be refused rather than carried over into the
+   * next network.
    */
   restarting(): Promise<void> | undefined {
     return this.#state.isChangingNetwork() ? undefined : this.#state.restarting()
@@ -61,7 +63,7 @@ export class Gate {
     if (rule.startsWith('stream')) return this.#stream(rule, call, signal)
     if (rule.startsWith('wait')) return this.#whenRunning(rule, call, signal)
     this.#checkAllowed(rule)
-    if (this.#state.restarting() !== undefined) throw this.#interruption()
+    if (this.#state.restarting() !== undefined) throw this.#interruptionError()
     return call()
   }
 
@@ -106,7 +108,7 @@ export class Gate {
   }
 
   #checkAllowed(rule: GateRule): void {
-    if (this.#state.isStopped()) throw this.#interruption()
+    if (this.#state.isStopped()) throw this.#interruptionError()
     if (!rule.endsWith('reveals') || !this.#state.isChangingNetwork()) return
     const message = 'the node is switching networks; try again in a few seconds'
     throw new NodeError({ code: 'conflict', field: 'network', reason: 'switching-networks', message })
@@ -116,10 +118,12 @@ export class Gate {
   #withStopCause(error: unknown): unknown {
     if (!hasFault(error, 'stopping')) return error
     const failure = this.#state.failure()
-    return failure !== undefined && [error, error.cause].includes(failure) ? error : this.#interruption(error)
+    return failure !== undefined && [error, error.cause].includes(failure)
+      ? error
+      : this.#interruptionError(error)
   }
 
-  #interruption(stop: NodeError = stoppingError()): NodeError {
+  #interruptionError(stop: NodeError = stoppingError()): NodeError {
     const { failure, isStopped, isChangingNetwork, restarting } = this.#state
     const cause = failure()
     const code = 'stopping'

@@ -31,7 +31,10 @@ const ARCHIVE = 'left-groups'
 /** The free space required for a switch, in MiB. With less, the node may be unable to reopen its databases. */
 const SWITCH_MIB = 2
 
-/** Returns the file of paths that `--share` and the config file must not share again automatically after leaving a group. */
+/**
+ * Returns the state file that lists the paths which `--share` and the config file must not share again automatically after
+ * leaving a group.
+ */
 export function withheldShares(data: string, options: StateFileOptions): JsonFile<string[]> {
   return new JsonFile(
     inData(data, 'withheld-shares.json'),
@@ -161,7 +164,7 @@ export class GroupStorage {
     }
   }
 
-  /** Marks files downloaded in the group as local, so that they are neither reshared nor reused in the open network. */
+  /** Sets the origin of the files downloaded in the group to `local`, so that they are neither reshared nor reused in the open network. */
   #keepPlacedPrivate({ onCorrupt }: Required<Pick<StateFileOptions, 'onCorrupt'>>): void {
     const placed = new SqlitePlacedIndex(this.#pathOf('placed.db'), onCorrupt)
     try {

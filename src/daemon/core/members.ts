@@ -44,7 +44,7 @@ const MEMBERS: RequestProtocol<MembersMessage> = {
   encode: encodeMembersMessage,
   decode: decodeMembersMessage
 }
-/** The time allowed for notifying neighbours that the option is off before connections made through the DHT close, in ms. */
+/** The time allowed for notifying neighbours that the Internet option is off before connections made through the DHT close, in ms. */
 const FLUSH_MS = 3_000
 
 export interface MembersFeature extends Feature {
@@ -61,15 +61,18 @@ export interface MembersFeature extends Feature {
   currentRoster(): Roster
   /** The roster's records, without a refresh; their online states may be outdated. */
   records: Pick<Roster, 'entries' | 'recordOf'>
-  /** Publishes the folder pointers in this device's record. */
+  /** Publishes the pointers to group folders in this device's roster record. */
   publishFolders(pointers: FolderPointer[]): void
-  /** Called with the folder pointers that this device signed but lost in a restore. */
+  /** Called with the group folder pointers that this device signed but lost when it was restored from a backup. */
   onForgottenFolders?(pointers: FolderPointer[]): Promise<void>
   /** Starts or stops using the DHT to match the group's state, and resolves when done. */
   syncDht(): Promise<void>
 }
 
-/** Returns the group's DHT bootstrap nodes plus those of the `rendezvous` setting, in case the group's have moved. */
+/**
+ * Returns the group's DHT bootstrap nodes plus those of the `rendezvous` setting, in case the group's nodes have changed their
+ * addresses.
+ */
 export function dhtNodes(ofGroup: readonly string[], { rendezvous = [] }: ParsedOptions): string[] {
   return [...new Set([...ofGroup, ...rendezvous])]
 }

@@ -45,7 +45,7 @@ import type { HostContext } from './node-context.ts'
 export interface Network extends Feature {
   /** Member discovery; undefined in the open network. */
   members?: MembersFeature | undefined
-  /** Maps each dedicated host to the sender of an Internet code, which is reachable only through that host. */
+  /** Maps each libp2p host that was created for an Internet code to the code's sender, which is reachable only through that host. */
   routes: Map<Pick<Host, 'dialProtocol'>, PeerKey>
   reach: { status(): ReachStatus }
   host: Host

@@ -64,7 +64,7 @@ export class NodeRuns<Parts extends { features: readonly Feature[] }> {
       try {
         await this.start()
       } catch (error) {
-        this.#failure = failedRestart(firstFailure(error), errors)
+        this.#failure = failedRestartError(firstFailure(error), errors)
         throw this.#failure
       }
       if (errors.length > 0) throw errors[0]
@@ -100,7 +100,7 @@ function asFailure(thrown: unknown): unknown {
  *
  * @param earlier - the errors that occurred while the node was stopped
  */
-function failedRestart(cause: unknown, earlier: readonly unknown[]): NodeError {
+function failedRestartError(cause: unknown, earlier: readonly unknown[]): NodeError {
   const causes = [...earlier, cause].map(error => problemOf(error).message).join('; ')
   const message = `the node could not restart and has stopped: ${causes}`
   // SQLite does not always report a full disk as such.

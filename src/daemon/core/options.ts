@@ -17,7 +17,7 @@ import type { SettingKey, Settings } from './settings.ts'
 
 export type Log = Pick<pino.Logger, 'debug' | 'info' | 'warn' | 'error'>
 
-/** The settings that are options of the same name, i.e. all except those that the options rename or group. */
+/** The settings that appear unchanged in a node's options, i.e. all except those that the options rename or group. */
 export type PlainSettings = Omit<
   Settings,
   'share' | 'pledge' | 'pledgeFor' | 'api' | `api${string}` | `${string}Rate` | 'logLevel'
@@ -135,9 +135,9 @@ const DEFAULT_API = { host: '127.0.0.1', port: 4800 }
 export function optionsOf(settings: Settings): Omit<DaemonOptions, 'data' | 'downloads'> & PlainSettings {
   const { share, pledge, pledgeFor, api, apiCert: cert, apiKey: key, apiOrigin: origin, ...rest } = settings
   const { uploadRate: upload, peerUploadRate: peerUpload, downloadRate: download, ...plain } = rest
-  if (pledge === undefined && pledgeFor.length > 0) throw missing('pledge-for', 'pledge')
-  if (cert !== undefined && key === undefined) throw missing('api-cert', 'api-key')
-  if (key !== undefined && cert === undefined) throw missing('api-key', 'api-cert')
+  if (pledge === undefined && pledgeFor.length > 0) throw missingSettingError('pledge-for', 'pledge')
+  if (cert !== undefined && key === undefined) throw missingSettingError('api-cert', 'api-key')
+  if (key !== undefined && cert === undefined) throw missingSettingError('api-key', 'api-cert')
   if (plain.join !== undefined && plain.joinFile !== undefined)
     throw badInput('join', 'give either --join or --join-file')
   if (plain.rendezvous.length > MAX_RENDEZVOUS_NODES)
@@ -180,7 +180,7 @@ export function settingsOf({
   }
 }
 
-function missing(given: string, needed: string): Error {
+function missingSettingError(given: string, needed: string): Error {
   return badInput(given, `--${given} needs --${needed}, too`)
 }
 

@@ -136,7 +136,7 @@ export class SavedSettings {
     return row.name
   }
 
-  /** Rereads the file, because a restore may have saved a name. */
+  /** Rereads the file, because restoring a backup may have saved the node's name in it. */
   async reload(): Promise<void> {
     this.#texts = { ...(await this.#file.load()) }
   }

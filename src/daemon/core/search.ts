@@ -153,7 +153,7 @@ export function createSearch(
       clock,
       onError: err => log.warn({ err }, 'provider record')
     })
-  // Otherwise the DHT would renew the records of the shares that stay offline.
+  // A temporary node loads no shares. Without this call, the DHT would keep renewing the provider records of those shares.
   if (options.temporary) records?.onSharesScanned()
   const finder = new ProviderFinder({
     clock,

@@ -156,7 +156,8 @@ export const SETTINGS = {
   maxNeighbours: COUNT,
   // Below this number of known peers, a network uses no word index; 512 by default.
   smallNetwork: COUNT,
-  // The cache capacity, in entries; 100,000 by default. Tests lower it so that small libraries overflow the cache.
+  // The capacity of the cache of other nodes' catalog entries; 100,000 by default. Tests lower it so that small libraries
+  // overflow the cache.
   cachedEntries: COUNT,
   downloads: {
     ...PATH,

@@ -62,7 +62,7 @@ export function createTransfer({
     },
     onBegan: upload => events.emit({ type: 'upload:began', ...upload })
   })
-  const partial = (): ContentSource['partial'] => contentSources.all(offer => offer.partial)[0]
+  const partial = (): ContentSource['partial'] => contentSources.all(source => source.partial)[0]
   const downloads: NonNullable<ContentSource['partial']> = {
     find: async (root, requester) => await partial()?.find(root, requester),
     follow: (root, follower) => partial()?.follow(root, follower),

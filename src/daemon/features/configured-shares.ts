@@ -23,7 +23,7 @@ export class ConfiguredShares {
   readonly #shares: Shares
   readonly #store: JsonConfiguredShareStore
   #paths: readonly string[] = []
-  /** Whether the list of withheld paths was damaged, in which case every configured path is added to it. */
+  /** Whether the list of paths withheld after `group leave` was damaged, in which case every configured path is added to it. */
   #isWithheldUnknown = false
 
   constructor(context: NodeContext, shares: Shares) {

@@ -102,7 +102,7 @@ export class GroupBackups {
     if (isInside(await this.#realPath(this.#data), real))
       throw badInput('path', `${path} is inside the data folder; save the backup on another disk`)
     await this.#refuseShared(path, shares, 'save it')
-    const key = await loadIdentity(this.#in('key'))
+    const key = await loadIdentity(this.#pathOf('key'))
     const self = peerIdFromPrivateKey(key).toString()
     const addresses = [...new Set([...group.state.addresses, ...(await memberAddresses(group, self, peers))])]
     const ledger = live?.ledgerStore.records() ?? (await this.#withLedger(store => store.records()))
@@ -115,7 +115,7 @@ export class GroupBackups {
       shares: shares.map(share => ({ ...withPrivatePaths(share, paths), kind: 'share' })),
       published: Object.fromEntries(shares.map(({ id }) => [id, [...(live?.published ?? stored).load(id)]])),
       privateFiles: ledger.files.map(file => ({ ...file })),
-      blocks: await new BlockFile(this.#in('blocks.json')).load(),
+      blocks: await new BlockFile(this.#pathOf('blocks.json')).load(),
       versionSeq: await this.#seqFile().load(),
       groupFolders: (await this.#folderFile().load()).filter(
         each => each.isJoined && each.group === group.view().id
@@ -152,12 +152,12 @@ export class GroupBackups {
         `this backup is for the group ${backup.group.name}, but this node is in another group, ${current.name}; leave the current group first (p2pnode group leave), or use another data folder (--data)`
       )
     const isSelf = (await this.#identity()) === self
-    const wasInGroup = current !== undefined || (isSelf && (await isGroupIdentity(this.#in('key'))))
+    const wasInGroup = current !== undefined || (isSelf && (await isGroupIdentity(this.#pathOf('key'))))
     const isSameNode = isSelf && wasInGroup
-    if (!isSameNode && options.force !== true) await this.#refuseStranding()
+    if (!isSameNode && options.force !== true) await this.#refuseIfReplicasWouldBeLost()
     const existing = await this.#shareStore().load()
     // The node's own share list is newer than the backup, which would reinstate removed shares.
-    const hasNewerState = isSameNode && existsSync(this.#in('shares.json'))
+    const hasNewerState = isSameNode && existsSync(this.#pathOf('shares.json'))
     const addsShares = options.shares !== false && !hasNewerState
     // The group folders of the replaced identity. Their subfolders would otherwise stay shared, with no way to `leave` them.
     const ended = isSelf
@@ -309,12 +309,12 @@ export class GroupBackups {
   }
 
   /**
-   * Refuses a restore that would cut the node off from its replicas: holders identify a put by its author's identity, within one
-   * network.
+   * Refuses a restore that would cut the node off from its replicas, because holders identify a replica by its author's PeerId,
+   * within one network.
    */
-  async #refuseStranding(): Promise<void> {
+  async #refuseIfReplicasWouldBeLost(): Promise<void> {
     const self = await this.#identity()
-    const files = await new JsonReplicaStore(this.#in('replicas.json'), this.#files).load()
+    const files = await new JsonReplicaStore(this.#pathOf('replicas.json'), this.#files).load()
     const names = files.flatMap(({ order, copy }) =>
       copy !== undefined || order.author === self ? order.name : []
     )
@@ -329,20 +329,20 @@ export class GroupBackups {
   /** Archives the files that a restore replaces. @returns the archive folder, or undefined if there was nothing to archive */
   async #archive(keepsKey: boolean): Promise<string | undefined> {
     const replaced: StateName[] = keepsKey ? ['group.json'] : ['group.json', 'key']
-    const names = replaced.filter(name => existsSync(this.#in(name)))
+    const names = replaced.filter(name => existsSync(this.#pathOf(name)))
     if (names.length === 0) return undefined
-    const archive = join(this.#in('left-groups'), String(Date.now()))
+    const archive = join(this.#pathOf('left-groups'), String(Date.now()))
     await makeFolder(archive)
     for (const name of names)
-      await writeAtomically(join(archive, name), await readFile(this.#in(name)), { durable: true })
+      await writeAtomically(join(archive, name), await readFile(this.#pathOf(name)), { durable: true })
     return archive
   }
 
   async #addRecords({ putKeys, blocks, versionSeq }: Backup): Promise<void> {
-    const keys = new PutKeyFiles(this.#in('put-keys'), this.#files)
+    const keys = new PutKeyFiles(this.#pathOf('put-keys'), this.#files)
     for (const { copy, ...key } of putKeys)
       if ((await keys.find(copy)) === undefined) await keys.save(copy, key)
-    const blockFile = new BlockFile(this.#in('blocks.json'))
+    const blockFile = new BlockFile(this.#pathOf('blocks.json'))
     const blocked = [...blocks, ...(await blockFile.load())]
     await blockFile.save([...new Map(blocked.map(block => [block.target, block])).values()])
     await this.#seqFile().save(Math.max(versionSeq, await this.#seqFile().load()))
@@ -444,23 +444,23 @@ export class GroupBackups {
   }
 
   #wantFile(): JsonWantStore {
-    return new JsonWantStore(this.#in('wants.json'), this.#files)
+    return new JsonWantStore(this.#pathOf('wants.json'), this.#files)
   }
 
   #followFile(): JsonFollowStore {
-    return new JsonFollowStore(this.#in('follows.json'), this.#files)
+    return new JsonFollowStore(this.#pathOf('follows.json'), this.#files)
   }
 
   #folderFile(): GroupFolderFile {
-    return new GroupFolderFile(this.#in('group-folders.json'), this.#files)
+    return new GroupFolderFile(this.#pathOf('group-folders.json'), this.#files)
   }
 
   async #replaceIdentity(key: Uint8Array): Promise<void> {
-    await writeAtomically(this.#in('key'), key, { durable: true })
+    await writeAtomically(this.#pathOf('key'), key, { durable: true })
   }
 
   async #putKeys(): Promise<Backup['putKeys']> {
-    const folder = this.#in('put-keys')
+    const folder = this.#pathOf('put-keys')
     const keys = new PutKeyFiles(folder, this.#files)
     const found: Backup['putKeys'] = []
     for (const file of existsSync(folder) ? await readdir(folder) : []) {
@@ -473,13 +473,15 @@ export class GroupBackups {
 
   /** Returns the data folder's peer id, or undefined if the key is missing or damaged. */
   async #identity(): Promise<PeerKey | undefined> {
-    if (!existsSync(this.#in('key'))) return undefined
-    const key = await loadIdentity(this.#in('key')).catch(err => void this.#log.debug({ err }, 'identity'))
+    if (!existsSync(this.#pathOf('key'))) return undefined
+    const key = await loadIdentity(this.#pathOf('key')).catch(
+      err => void this.#log.debug({ err }, 'identity')
+    )
     return key && peerIdFromPrivateKey(key).toString()
   }
 
   #shareStore(): JsonShareStore {
-    return new JsonShareStore(this.#in('shares.json'), this.#files)
+    return new JsonShareStore(this.#pathOf('shares.json'), this.#files)
   }
 
   /** Runs `use` on the opened ledger. The node must be stopped. Changes are durable when the promise resolves. */
@@ -492,21 +494,21 @@ export class GroupBackups {
   }
 
   #published(): SqlitePublishedStore {
-    return new SqlitePublishedStore(this.#in('published.db'), {
+    return new SqlitePublishedStore(this.#pathOf('published.db'), {
       ...this.#files,
       onNetwork: isOnNetworkDisk(this.#data)
     })
   }
 
   #seqFile(): SeqFile {
-    return new SeqFile(this.#in('version-seq.json'), this.#files)
+    return new SeqFile(this.#pathOf('version-seq.json'), this.#files)
   }
 
   #realPath(path: string): Promise<string> {
     return futureRealPath(resolve(path), this.#scanner)
   }
 
-  #in(name: StateName): string {
+  #pathOf(name: StateName): string {
     return inData(this.#data, name)
   }
 }
