@@ -1,5 +1,5 @@
 /**
- * A peer's photos and music behind an uplink of 2 Mbit/s, in Chromium. Needs root, for the shaped link.
+ * Measures browsing a peer's photos and playing its music in Chromium, over a 2 Mbit/s uplink. Needs root to shape the link.
  *
  *   npm run bench -- album
  */
@@ -17,8 +17,8 @@ const KBIT = 2_000
 const PHOTOS = 200
 const SCREEN_TILES = 28
 const WITHIN = { within: 120_000 }
-/** Runs in the page. */
-const LISTEN = `window.heard = []
+/** A page script that records the time of each `playing` and `ended` event. */
+const RECORD_PLAYBACK = `window.heard = []
   for (const type of ['playing', 'ended']) addEventListener(type, () => heard.push([type, performance.now()]), true)`
 
 export async function main(): Promise<void> {
@@ -47,40 +47,40 @@ export async function main(): Promise<void> {
   await page.locator('.node').waitFor()
   const open = (path: string) =>
     page.evaluate(`location.hash = '#/browse?at=${ana.peerId}&path=Media/${path}'`)
-  // The waits of the browser's driver look only twice a second.
-  const shows = (selector: string, count: number) =>
+  // Polls here, because the browser driver's own waits poll only twice a second.
+  const waitForCount = (selector: string, count: number) =>
     eventually(async () => (await page.locator(selector).count()) >= count, WITHIN)
 
   console.log(`${machine()}\n`)
   const print = printTable(['measurement', 'result'])
   const sentBefore = await counter(anaHost, 'tx')
-  const first = await timed(() => open('Photos').then(() => shows('.tile img', 1)))
-  const rest = await timed(() => shows('.tile img', SCREEN_TILES))
+  const first = await timed(() => open('Photos').then(() => waitForCount('.tile img', 1)))
+  const rest = await timed(() => waitForCount('.tile img', SCREEN_TILES))
   const sent = (await counter(anaHost, 'tx')) - sentBefore
   print(`first tile of ${PHOTOS} photos of ${(photo.length / 1e6).toFixed(1)} MB`, `${first.toFixed(1)} s`)
   print(`${SCREEN_TILES} tiles`, `${(first + rest).toFixed(1)} s, ${Math.round(sent / 1_000)} KB`)
   const opened = await timed(async () => {
     await page.locator('.tile').nth(9).click()
-    await shows('.viewer img', 1)
+    await waitForCount('.viewer img', 1)
   })
   print('a photo in the viewer', `${opened.toFixed(1)} s`)
 
   await page.getByRole('button', { name: 'Close' }).click()
   await page.getByRole('dialog').waitFor({ state: 'detached' })
   await open('Album')
-  await page.evaluate(LISTEN)
+  await page.evaluate(RECORD_PLAYBACK)
   await page.getByRole('button', { name: 'Play all' }).click()
   const gapMs = await eventually(async () => {
-    const heard = await page.evaluate<Array<[string, number]>>('heard')
-    const end = heard.findIndex(([type]) => type === 'ended')
-    const [endedAt, playingAt] = [heard[end]?.[1], heard[end + 1]?.[1]]
+    const events = await page.evaluate<Array<[string, number]>>('heard')
+    const end = events.findIndex(([type]) => type === 'ended')
+    const [endedAt, playingAt] = [events[end]?.[1], events[end + 1]?.[1]]
     if (endedAt === undefined || playingAt === undefined) throw new Error('the second track has not started')
     return playingAt - endedAt
   }, WITHIN)
   print('silence between two tracks', `${(gapMs / 1_000).toFixed(2)} s`)
 }
 
-/** Twelve megapixels, with detail at every scale. */
+/** Returns a 12-megapixel JPEG with detail at every scale. */
 async function aPhoto(): Promise<Buffer> {
   const vips = await Vips({ dynamicLibraries: [] })
   const noise = (scale: number, sigma: number, seed: number): Vips.Image =>
@@ -96,7 +96,7 @@ async function aPhoto(): Promise<Buffer> {
   return jpeg
 }
 
-/** Noise of 320 kbit/s. */
+/** Returns a WAV file of noise at 320 kbit/s. */
 function aTrack(seconds: number): Buffer {
   const header = sound(0, 5 * 1_000 * seconds).subarray(0, 44)
   for (const at of [24, 28]) header.writeUInt32LE(40_000, at)

@@ -1,5 +1,5 @@
 /**
- * A download through tinyproxy and nginx at 50 Mbit/s and 40 ms, beside curl. Needs root.
+ * Compares a download with curl's, through tinyproxy and nginx at 50 Mbit/s and 40 ms. Needs root.
  */
 import { join } from 'node:path'
 import { limitLink } from '../src/testnet/namespaces.ts'

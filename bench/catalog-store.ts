@@ -1,5 +1,6 @@
 /**
- * A process that fills a file index with invented rows, reopens it, and asks it: one line of JSON.
+ * The child process of the `catalog` benchmark. Fills a file index with synthetic rows, reopens it, queries it, and prints one
+ * line of JSON.
  */
 
 import { statSync } from 'node:fs'
@@ -14,7 +15,7 @@ import { StoreSearch } from '../src/search/index.ts'
 import { Names, wordNumber } from './names.ts'
 import { Times } from './times.ts'
 
-interface QueryFigures {
+interface QueryStats {
   p50: number
   p99: number
   cpuP99: number
@@ -80,7 +81,7 @@ const queries = {
   'common and large': (i: number) => `${wordNumber(i % 10)} size:>${Math.floor(entries / 2)}`,
   'common and among the largest': (i: number) => `${wordNumber(i % 10)} size:>${entries - 1_000}`
 }
-// As in a search: looked up, grouped by cid, ranked.
+// Times the same steps as a real search: lookup, grouping by cid, and ranking.
 const clock = { now: () => 1_750_000_000_000 }
 const livePeers = () => new Set<string>()
 const lookup = new StoreSearch({
@@ -91,7 +92,7 @@ const lookup = new StoreSearch({
   livePeers,
   clock
 })
-const times: Record<string, QueryFigures> = {}
+const times: Record<string, QueryStats> = {}
 for (const [kind, text] of Object.entries(queries)) {
   const took = new Times()
   let hits = 0

@@ -10,7 +10,7 @@ import { machine } from './machine.ts'
 
 const STORE = join(import.meta.dirname, 'catalog-store.ts')
 
-interface StoreFigures {
+interface StoreStats {
   entries: number
   perSecond: number
   reopenMs: number
@@ -38,8 +38,8 @@ export async function main(args: string[]): Promise<void> {
   }
 }
 
-function printStore(figures: StoreFigures): void {
-  const { entries, perSecond, reopenMs, times, megabytes, rss } = figures
+function printStore(stats: StoreStats): void {
+  const { entries, perSecond, reopenMs, times, megabytes, rss } = stats
   console.log(`| ${entries.toLocaleString('en')} own entries | |\n| --- | --- |`)
   row('put, settled into pages', `${perSecond.toLocaleString('en')}/s`)
   row('opened again', ms(reopenMs))

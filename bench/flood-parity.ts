@@ -1,7 +1,7 @@
 /**
- * Compares the sweeps of real nodes in one process with the simulator's, on the topology that the real nodes have formed:
- * `npm run bench -- flood-parity [--nodes 300]`. Fails if reach or query copies differ by more than 15 %. The real nodes share
- * nothing, and so send no receipts: exchanging 300 catalogs in one process takes too long.
+ * Compares the sweeps of real nodes in one process with the simulator's, on the topology that the real nodes have formed: `npm
+ * run bench -- flood-parity [--nodes 300]`. Fails if the number of nodes reached or of query messages differs by more than 15 %.
+ * The real nodes share nothing, and so send no receipts: exchanging 300 catalogs in one process takes too long.
  */
 
 import assert from 'node:assert/strict'
@@ -18,26 +18,26 @@ import { Testnet } from '../src/testnet/index.ts'
 import { at } from './search-figures.ts'
 
 const QUERIES = 5
-/** Every network counts as large. */
+/** A threshold of zero peers, so that every network counts as large. */
 const SMALL_NETWORK = 0
-/** The rates of the links recover, ms. */
-const REST_MS = 10_000
+/** The time for the links' rate limits to recover, in ms. */
+const RECOVERY_MS = 10_000
 
-/** `messages`: all on the search links, except pings and pongs. */
-type Figures = Record<'nodes' | 'copies' | 'messages', number>
+/** `copies` counts query messages. `messages` counts all messages on the search links, except pings and pongs. */
+type SweepCounts = Record<'nodes' | 'copies' | 'messages', number>
 
 export async function main(args: string[]): Promise<void> {
   const nodes = Number(
     parseArgs({ args, options: { nodes: { type: 'string', default: '300' } } }).values.nodes
   )
   await using net = await Testnet.start({ nodes: 0, node: { smallNetwork: SMALL_NETWORK, cachedEntries: 0 } })
-  const chance = seededRandom(1)
+  const random = seededRandom(1)
   while (net.nodes.length < nodes) {
-    await net.add(sample([...net.nodes.keys()], MAX_CHOSEN_NEIGHBOURS, chance))
+    await net.add(sample([...net.nodes.keys()], MAX_CHOSEN_NEIGHBOURS, random))
     if (net.nodes.length % 50 === 0)
       console.log(`${net.nodes.length} nodes after ${process.uptime().toFixed(0)} s`)
   }
-  await sleep(3 * REST_MS)
+  await sleep(3 * RECOVERY_MS)
   const graph = await graphOf(net)
   const degrees = net.nodes.map((_, i) => graph.neighboursOf(i).length)
   console.log(
@@ -49,24 +49,24 @@ export async function main(args: string[]): Promise<void> {
     const real = await measure(net, query.requester)
     const { costs, nodesReached } = new QueryRun(world, query, { ...WIDE, smallNetwork: SMALL_NETWORK }).run()
     const { query: copies, hits, receipt, report } = costs.messages
-    const simulated: Figures = { nodes: nodesReached, copies, messages: copies + hits + receipt + report }
+    const simulated: SweepCounts = { nodes: nodesReached, copies, messages: copies + hits + receipt + report }
     console.log(`real ${JSON.stringify(real)}, simulated ${JSON.stringify(simulated)}`)
     ratios.push(real.nodes / simulated.nodes, real.copies / simulated.copies)
   }
   for (const ratio of ratios) assert.ok(Math.abs(ratio - 1) <= 0.15, `the ratio is ${ratio}`)
 }
 
-/** A sweep has no report, so its messages are counted on the links. */
-async function measure(net: Testnet, asker: number): Promise<Figures> {
+/** Runs a sweep and counts its messages in the network trace, because a sweep has no cost report. */
+async function measure(net: Testnet, requester: number): Promise<SweepCounts> {
   const since = performance.now()
-  await net.node(asker).search({ text: 'absent', wide: true, timeoutMs: 30_000 })
-  await sleep(REST_MS)
+  await net.node(requester).search({ text: 'absent', wide: true, timeoutMs: 30_000 })
+  await sleep(RECOVERY_MS)
   const messages = net
     .trace({ since })
     .filter(({ protocol, type }) => protocol.includes('/search/') && type !== 'ping' && type !== 'pong')
   const copies = messages.filter(({ type }) => type === 'query')
   return {
-    nodes: new Set([asker, ...copies.map(({ to }) => to)]).size,
+    nodes: new Set([requester, ...copies.map(({ to }) => to)]).size,
     copies: copies.length,
     messages: messages.length
   }

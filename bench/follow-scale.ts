@@ -1,5 +1,5 @@
 /**
- * What one change costs the author and a follower as the folder grows. Needs Linux, root and iproute2.
+ * Measures the cost of one change for the author and a follower as the folder grows. Needs Linux, root and iproute2.
  *
  *   npm run bench -- follow-scale [--files 1000,100000] [--layouts nested,flat] [--edits 20]
  */
@@ -14,7 +14,7 @@ import { machine } from './machine.ts'
 
 const LONG = { within: 1_800_000 }
 const MS_PER_TICK = 10
-/** The nodes count as idle below this much CPU in two seconds, ms. */
+/** The nodes count as idle if together they use at most this much CPU time in two seconds, in ms. */
 const IDLE_MS = 100
 
 export async function main(args: string[]): Promise<void> {
@@ -95,7 +95,7 @@ function cpuMsOf(pid: number): number {
   return (Number(user) + Number(system)) * MS_PER_TICK
 }
 
-/** A database counts with the size that it has after a checkpoint. Logs do not count. */
+/** Returns the size of a data folder without its logs. Databases count at their size after a checkpoint. */
 function bytesIn(data: string): number {
   const sizeOf = (name: string): number => {
     const path = join(data, name)
@@ -108,7 +108,7 @@ function bytesIn(data: string): number {
   return readdirSync(data, { recursive: true, encoding: 'utf8' }).reduce((sum, name) => sum + sizeOf(name), 0)
 }
 
-/** Each commit frame of a write-ahead log states the number of pages in the database. */
+/** Returns a database's size after a checkpoint, from the page counts in the commit frames of its write-ahead log. */
 function checkpointedSize(wal: string): number {
   const [header, frameHeader] = [32, 24]
   const log = readFileSync(wal)

@@ -1,6 +1,6 @@
 /**
- * One author and five followers in network namespaces, beside Syncthing: the first sync, and how soon a change is applied
- * everywhere. Needs Linux, root, and Debian's iproute2 and syncthing.
+ * Compares p2pnode with Syncthing, with one author and five followers in network namespaces: the time of the first sync, and the
+ * time until every follower has applied a change. Needs Linux, root, and Debian's iproute2 and syncthing.
  *
  *   npm run bench -- follow [--programs p2pnode,restricted,syncthing] [--files 10000] [--followers 5] [--runs 3]
  *     [--against CHECKOUT]
@@ -19,17 +19,17 @@ import { median } from './transfer/peers.ts'
 
 const FOLDERS = 100
 const FILE_BYTES = 4_000
-/** Traffic is counted until this long after a change is applied, so that announcements of the copies are included. */
+/** Traffic is counted for this long after a change is applied, to include the followers' announcements of their local copies. */
 const SETTLE_MS = 8_000
 const QUIET_BYTES = 20_000
 
-/** Resolves when the author is ready. @returns a function that starts the followers, and gives their folders */
+/** Starts the author and resolves when it is ready. @returns a function that starts the followers and returns their folders */
 type Start = (...args: Parameters<typeof startSyncthing>) => Promise<() => Promise<string[]>>
-/** Changes the folder, and returns a test of whether a copy has that change. */
+/** Changes the folder, and returns a function that checks whether a local copy has that change. */
 type Change = (folder: string) => (copy: string) => boolean
 
 const has = (path: string, bytes: Buffer): boolean => existsSync(path) && readFileSync(path).equals(bytes)
-const written =
+const writeChange =
   (name: string): Change =>
   folder => {
     const bytes = randomBytes(FILE_BYTES)
@@ -37,8 +37,8 @@ const written =
     return copy => has(join(copy, name), bytes)
   }
 const CHANGES: Record<string, Change> = {
-  added: written('new.bin'),
-  changed: written('0.bin'),
+  added: writeChange('new.bin'),
+  changed: writeChange('0.bin'),
   renamed: folder => {
     renameSync(join(folder, '1.bin'), join(folder, 'renamed.bin'))
     return copy => existsSync(join(copy, 'renamed.bin')) && !existsSync(join(copy, '1.bin'))
@@ -103,9 +103,9 @@ async function measure(start: Start, files: number, followers: number, runs: num
         await until(() => count() === files / FOLDERS)
       }
   })
-  // The nodes are still busy announcing their copies.
-  const isNextIn = written('next.bin')(original)
-  const next = await timed(() => until(() => copies.every(isNextIn)))
+  // The followers are still busy announcing their local copies.
+  const hasNextChange = writeChange('next.bin')(original)
+  const next = await timed(() => until(() => copies.every(hasNextChange)))
   await sleep(SETTLE_MS)
   const cells = [firstSync, next].map(seconds => `${seconds.toFixed(1)} s`)
   for (const [kind, change] of Object.values(CHANGES).entries()) {
@@ -113,8 +113,8 @@ async function measure(start: Start, files: number, followers: number, runs: num
     for (let run = 0; run < runs; run++) {
       await untilQuiet()
       const [before, inside] = [await traffic(), `${kind * runs + run}`]
-      const isIn = change(join(original, inside))
-      seconds.push(await timed(() => until(() => copies.every(copy => isIn(join(copy, inside))))))
+      const hasChange = change(join(original, inside))
+      seconds.push(await timed(() => until(() => copies.every(copy => hasChange(join(copy, inside))))))
       await sleep(SETTLE_MS)
       bytes.push(((await traffic()) - before) / followers)
     }

@@ -1,6 +1,6 @@
 /**
- * Members in network namespaces fill one group folder: the time until all have all files, and until a new photo reaches all.
- * Needs Linux, root and iproute2.
+ * Measures a group folder that members in network namespaces fill: the time until every member has every file, and until a new
+ * photo reaches every member. Needs Linux, root and iproute2.
  *
  *   npm run bench -- group-folder [--members 10] [--files 500] [--runs 3]
  */
@@ -39,7 +39,7 @@ export async function main(args: string[]): Promise<void> {
   const own = await Promise.all(
     nodes.map(async node => (await eventually(() => node.groupFolders.join(id), WITHIN)).own?.path as string)
   )
-  /** Of one member's subfolder. */
+  /** Returns the paths of the other members' local copies of one member's subfolder. */
   const copiesOf = async ({ peerId }: ProcessNode): Promise<string[]> =>
     (await Promise.all(nodes.map(node => node.groupFolders.list()))).flatMap(([album]) =>
       (album?.members ?? []).flatMap(member => (member.peerId === peerId ? (member.path ?? []) : []))

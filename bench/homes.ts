@@ -1,6 +1,6 @@
 /**
- * Which path files take between two homes, and how fast: `npm run bench -- homes [--delay MS] [--mb 300]`. On an Internet of network
- * namespaces, so it needs Linux, root, `ip`, `nft` and `miniupnpd`.
+ * Measures which network path transfers take between two home networks, and their speed: `npm run bench -- homes [--delay MS]
+ * [--mb 300]`. Emulates the Internet with network namespaces, so it needs Linux, root, `ip`, `nft` and `miniupnpd`.
  */
 import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -45,21 +45,22 @@ async function measure(homes: [RouterKind, RouterKind], mb: number, delayMs: num
   await Promise.all([ana, ben].map(waitUntilReachable))
   if (homes[0] === 'mapping')
     await eventually(async () => (await ana.status()).reach.by === 'address', { within: 30_000 })
-  const eachWay = async (run: (to: ProcessNode, from: ProcessNode) => Promise<string>): Promise<string> =>
-    `${await run(ana, ben)}, ${await run(ben, ana)}`
+  const inBothDirections = async (
+    run: (to: ProcessNode, from: ProcessNode) => Promise<string>
+  ): Promise<string> => `${await run(ana, ben)}, ${await run(ben, ana)}`
 
-  const small = await eachWay(
+  const small = await inBothDirections(
     async (to, from) => `${(await findsAndFetches(to, from, SMALL_BYTES)).toFixed(1)} s`
   )
   const { path, address = '' } = (await ben.peers()).find(({ peerId }) => peerId === ana.peerId) ?? {}
-  const sent = await eachWay((to, from) => sendFolder(net, to, from))
-  const large = await eachWay((to, from) =>
+  const sent = await inBothDirections((to, from) => sendFolder(net, to, from))
+  const large = await inBothDirections((to, from) =>
     findsAndFetches(to, from, mb * 1e6).then(
       seconds => `${(mb / seconds).toFixed(0)} MB/s`,
       error => `"${(error as Error).message}"`
     )
   )
-  const way =
+  const transport =
     path === 'relayed'
       ? 'relay'
       : address.includes('/webrtc')
@@ -67,7 +68,7 @@ async function measure(homes: [RouterKind, RouterKind], mb: number, delayMs: num
         : address.includes('/punched')
           ? 'punched TCP'
           : 'TCP'
-  return [homes.join(' and '), way, small, sent, large]
+  return [homes.join(' and '), transport, small, sent, large]
 }
 
 async function sendFolder(net: HomeNodes, to: ProcessNode, from: ProcessNode): Promise<string> {

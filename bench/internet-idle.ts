@@ -1,6 +1,7 @@
 /**
- * Traffic of idle Internet groups: `npm run bench -- internet-idle [--beside OTHER/bin/p2pnode] [--settle 65] [--seconds 600]`.
- * All groups run at the same time on one private DHT, each member in its own home. Needs Linux, root, `ip` and `nft`.
+ * Measures the traffic of idle Internet groups: `npm run bench -- internet-idle [--beside OTHER/bin/p2pnode] [--settle 65]
+ * [--seconds 600]`. All groups run concurrently on one private DHT, each member in its own home network. Needs Linux, root, `ip`
+ * and `nft`.
  */
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
@@ -38,9 +39,9 @@ export async function main(args: string[]): Promise<void> {
 
   const start = async (program: string): Promise<Member> => {
     const { namespace } = vacant.pop() as LanHost
-    const run = (...words: string[]): ProgramRun =>
+    const run = (...args: string[]): ProgramRun =>
       nodes.use(
-        new ProgramRun([...words, '--json', '--data', join(folder.path, namespace)], {
+        new ProgramRun([...args, '--json', '--data', join(folder.path, namespace)], {
           program,
           prefix: ['ip', 'netns', 'exec', namespace],
           env: { P2PNODE_RENDEZVOUS: dht.address, P2PNODE_NO_PUBLIC_DHT: '1', HOME: folder.path }
@@ -49,8 +50,8 @@ export async function main(args: string[]): Promise<void> {
     await run('start').line(() => true, START_MS)
     return {
       bytes: () => wanBytes(namespace.replace(/0$/, 'hub')),
-      cli: async (...words) => {
-        const command = run(...words)
+      cli: async (...args) => {
+        const command = run(...args)
         if ((await command.ended).code !== 0) throw new Error(`${command.lines.at(-1)} ${command.stderr}`)
         return command.lines.at(-1) ?? ''
       }
@@ -68,7 +69,7 @@ export async function main(args: string[]): Promise<void> {
     const rates = await Promise.all(
       [lone, founder, second].map(member => rateOf(member, Number(values.seconds)))
     )
-    await isConnected(second)
+    await waitUntilConnected(second)
     const seconds = await admit(lone, await start(program))
     return `| ${program} | ${rates[0]} | ${rates[1]}, ${rates[2]} | ${seconds.toFixed(1)} s |`
   }
@@ -83,20 +84,20 @@ export async function main(args: string[]): Promise<void> {
 
 interface Member {
   bytes(): number
-  /** @returns the last line of its output */
-  cli(...words: string[]): Promise<string>
+  /** Runs a command and returns the last line of its output. */
+  cli(...args: string[]): Promise<string>
 }
 
-/** @returns the seconds until they are connected */
+/** Invites `member` to the founder's group. @returns the time from joining until the member is connected, in seconds */
 async function admit(founder: Member, member: Member): Promise<number> {
   const { link } = JSON.parse(await founder.cli('group', 'invite', 'member'))
   const start = performance.now()
   await member.cli('group', 'join', link)
-  await isConnected(member)
+  await waitUntilConnected(member)
   return (performance.now() - start) / 1_000
 }
 
-async function isConnected({ cli }: Member): Promise<void> {
+async function waitUntilConnected({ cli }: Member): Promise<void> {
   await eventually(async () => (await cli('peers')).includes('/hyperdht'), { within: START_MS })
 }
 
@@ -106,7 +107,7 @@ async function rateOf({ bytes }: Member, seconds: number): Promise<number> {
   return Math.round((bytes() - before) / seconds)
 }
 
-/** Both directions of a router's line, with Ethernet, IP and UDP headers. */
+/** Returns the bytes sent and received on a router's WAN interface, including Ethernet, IP and UDP headers. */
 function wanBytes(router: string): number {
   const json = execFileSync('ip', ['-n', router, '-json', '-stats', 'link', 'show', 'wan'], {
     encoding: 'utf8'

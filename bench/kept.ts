@@ -1,6 +1,6 @@
 /**
- * One member keeps the lists of several others, which have stopped: its memory and disk space, and the time of a search and a listing.
- * Needs Linux.
+ * Measures a group member that stores the kept lists of several offline members: its memory and disk usage, and the time of a
+ * search and a listing. Needs Linux.
  *
  *   npm run bench -- kept [--members 5] [--files 100000]
  */
@@ -16,7 +16,7 @@ import { Meter } from './meter.ts'
 import { musicTree, RARE_WORD } from './music-tree.ts'
 import { median } from './transfer/peers.ts'
 
-/** Until the maintenance thread has ended and the heap has shrunk. */
+/** Long enough for the maintenance thread to exit and the heap to shrink. */
 const SETTLE_MS = 150_000
 const POLL_MS = 5_000
 const WITHIN = { within: 30 * 60_000 }
@@ -33,7 +33,7 @@ export async function main(args: string[]): Promise<void> {
   const { data } = keeper()
   const client = () => openClient(data, AbortSignal.timeout(WITHIN.within))
   const kept = async (): Promise<number> => (await keeper().stats()).catalogue?.['kept-entries'] ?? 0
-  // Frequent requests would grow the heap that is being measured.
+  // Polls slowly, because frequent requests would grow the heap that is being measured.
   const untilKept = (entries: number): Promise<unknown> =>
     eventually(() => sleep(POLL_MS).then(async () => (await kept()) === entries), WITHIN)
   const received = async (): Promise<number> => (await keeper().stats()).exchange?.['bytes-in'] ?? 0
@@ -77,7 +77,7 @@ export async function main(args: string[]): Promise<void> {
     const seconds: number[] = []
     for (let i = 0; i < 3; i++) {
       seconds.push(await timed(run))
-      // A listing is cached for a while.
+      // Waits for the cached listing to expire.
       await sleep(Math.max(2_500, 25_000 * (seconds.at(-1) as number)))
     }
     print(name, `${median(seconds).toFixed(2)} s`)

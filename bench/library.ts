@@ -1,5 +1,6 @@
 /**
- * Searching a library that is too large to cache, three hops away: `npm run bench -- library [--files 100000] [--runs 5]`.
+ * Measures searches of a library that is too large to cache, three hops away: `npm run bench -- library [--files 100000] [--runs
+ * 5]`.
  */
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -29,13 +30,15 @@ export async function main(args: string[]): Promise<void> {
   const [files, runs] = [Number(values.files), Number(values.runs)]
   console.log(`${machine()}\n`)
   await using net = await Testnet.start({ nodes: 4, topology: line, isolation: 'process' })
-  const [asker, neighbour, , owner] = net.nodes as [TestNode, ProcessNode, TestNode, TestNode]
+  const [requester, neighbour, , owner] = net.nodes as [TestNode, ProcessNode, TestNode, TestNode]
   await owner.share(writeLibrary(join(owner.folder, 'music'), files))
   const isListed = async (node: TestNode): Promise<boolean> => {
     const { coverage, gaps } = (await node.search({ text: 'cid0', strategy: 'index' })).done
     return coverage.files === files && gaps.every(({ reason }) => reason === 'horizon')
   }
-  await eventually(async () => await wait(PAUSE_MS, await isListed(asker)), { within: 60_000 + 3 * files })
+  await eventually(async () => await wait(PAUSE_MS, await isListed(requester)), {
+    within: 60_000 + 3 * files
+  })
 
   console.log('| search | hits | gaps | end, p50 / p99 |\n| - | - | - | - |')
   const measure = async (name: string, request: SearchQuery, times = runs): Promise<void> => {
@@ -43,7 +46,7 @@ export async function main(args: string[]): Promise<void> {
     for (let i = 0; i < times; i++) {
       await wait(PAUSE_MS)
       const start = performance.now()
-      outcomes.push({ ...(await asker.search(request)), ms: performance.now() - start })
+      outcomes.push({ ...(await requester.search(request)), ms: performance.now() - start })
     }
     const hits = Math.min(...outcomes.map(({ done }) => done.hits))
     const gaps = new Set(outcomes.flatMap(({ done }) => done.gaps.map(({ reason }) => reason)))
@@ -55,7 +58,7 @@ export async function main(args: string[]): Promise<void> {
   await measure(`${MATCHES} matches`, { text: 'waltz', all: true })
   await measure('the first page of a word in every name', { text: 'track' })
   await measure('an exact name among a tenth of all files', { text: 'love song' })
-  console.log(`| its first row | ${(await asker.search('love song')).hits[0]?.name} | | |`)
+  console.log(`| its first row | ${(await requester.search('love song')).hits[0]?.name} | | |`)
   await measure('a misspelt word', { text: 'nocturme' })
   await measure('a filter that nothing matches', { text: 'size:>1GB' })
   await measure('every file', { text: 'mp3', all: true }, 1)

@@ -1,6 +1,7 @@
 /**
- * The speed limits that the tests leave out, each figure beside its limit: `npm run bench -- limits [PART...]`. Run it on an idle
- * machine. Exits with 1 when a figure is over its limit. `lan` and `multicast` need root, and `idle` needs Linux.
+ * Checks the performance limits that the tests omit, and prints each measurement with its limit: `npm run bench -- limits
+ * [PART...]`. Run it on an idle machine. Exits with 1 if a limit is exceeded. `lan` and `multicast` need root, and `idle` needs
+ * Linux.
  */
 import { randomBytes } from 'node:crypto'
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises'
@@ -18,7 +19,7 @@ import {
 import { crowdCost, joinedAt, LanNodes, untilNeighbours } from '../test/network/lan-nodes.ts'
 import { machine } from './machine.ts'
 
-const PATIENCE = { within: 600_000 }
+const WAIT_OPTIONS = { within: 600_000 }
 const SETTLE_MS = 60_000
 const IDLE_S = 60
 
@@ -35,28 +36,28 @@ async function pair(): Promise<void> {
   await using net = await Testnet.start({ nodes: 2, isolation: 'process', node: { uploadRate: '8MiB' } })
   const [ann, bob] = [net.node(0), net.node(1)]
   const folder = await shareFiles(ann, 1)
-  await hasEntries([bob], 2)
+  await waitForEntries([bob], 2)
   await writeFile(join(folder, 'new.txt'), 'new')
-  await time('a new file is known next door', 2, () => hasEntries([bob], 3))
+  await time('a new file is known next door', 2, () => waitForEntries([bob], 3))
   await rm(join(folder, 'new.txt'))
-  await time('a removed file is forgotten next door', 2, () => hasEntries([bob], 2))
+  await time('a removed file is forgotten next door', 2, () => waitForEntries([bob], 2))
 
   const download = async (name: string, bytes: number): Promise<{ ended: Promise<unknown> }> => {
     const { cid } = await net.shareFile(0, name, randomBytes(bytes))
     await net.known(cid)
-    const begun = Promise.withResolvers<void>()
+    const started = Promise.withResolvers<void>()
     const ended = bob.get(
       { target: cid },
-      { onProgress: ({ bytesDone }) => bytesDone >= 2 ** 21 && begun.resolve() }
+      { onProgress: ({ bytesDone }) => bytesDone >= 2 ** 21 && started.resolve() }
     )
-    await Promise.race([begun.promise, ended])
+    await Promise.race([started.promise, ended])
     return { ended }
   }
-  const cut = await download('cut.bin', 2 ** 23)
+  const interrupted = await download('cut.bin', 2 ** 23)
   await time('6 MiB at 8 MiB/s after a broken connection', 4, async () => {
     await ann.disconnect(bob.peerId)
     await ann.connect(bob.address)
-    await cut.ended
+    await interrupted.ended
   })
   const { ended } = await download('stopped.bin', 2 ** 26)
   await time('both ends of a download stop', 5, () =>
@@ -67,20 +68,20 @@ async function pair(): Promise<void> {
 async function crowd(): Promise<void> {
   await using net = await Testnet.start({ nodes: 50, topology: random(3), seed: 11 })
   const folder = await shareFiles(net.node(17), 3)
-  await hasEntries(net.nodes, 4)
+  await waitForEntries(net.nodes, 4)
   await rm(join(folder, '0.txt'))
-  await time('50 nodes forget a removed file', 5, () => hasEntries(net.nodes, 3))
+  await time('50 nodes forget a removed file', 5, () => waitForEntries(net.nodes, 3))
 
   await net.partition(net.nodes.slice(0, 25).map(({ index }) => index))
   for (const index of [0, 49]) await shareFiles(net.node(index), 5)
   await sleep(30_000)
   await net.heal()
-  await time('50 nodes agree after a partition of 30 s', 5, () => hasEntries(net.nodes, 15))
+  await time('50 nodes agree after a partition of 30 s', 5, () => waitForEntries(net.nodes, 15))
 
   for (const node of net.nodes) await shareFiles(node, 399, 'more')
-  await hasEntries(net.nodes, 20_015)
+  await waitForEntries(net.nodes, 20_015)
   const late = await net.add([3, 20, 41])
-  await time('a late joiner learns 20,000 entries', 5, () => hasEntries([late], 20_015))
+  await time('a late joiner learns 20,000 entries', 5, () => waitForEntries([late], 20_015))
 }
 
 async function lan(): Promise<void> {
@@ -109,7 +110,7 @@ async function idle(): Promise<void> {
   if (process.platform !== 'linux') return console.log('| idle | skipped: CPU time is read from /proc | | |')
   await using net = await Testnet.start({ nodes: 10, topology: complete, isolation: 'process' })
   for (const node of net.nodes) await shareFiles(node, 1_000)
-  await hasEntries(net.nodes, 10_010)
+  await waitForEntries(net.nodes, 10_010)
   await sleep(SETTLE_MS)
   const sentBefore = await sentBytes(net.nodes)
   const before = await cpuTicks(net.nodes as ProcessNode[])
@@ -126,7 +127,7 @@ async function sentBytes(nodes: readonly TestNode[]): Promise<number> {
   return bytes
 }
 
-/** A tick is 1 % of a second. */
+/** Returns the total CPU time of the nodes, in ticks of 10 ms. */
 async function cpuTicks(nodes: readonly ProcessNode[]): Promise<number> {
   let ticks = 0
   for (const { pid } of nodes) {
@@ -136,7 +137,7 @@ async function cpuTicks(nodes: readonly ProcessNode[]): Promise<number> {
   return ticks
 }
 
-/** The folder is an entry too. */
+/** Shares a new folder of `count` files. This adds `count + 1` catalog entries, because the folder has one too. */
 async function shareFiles(node: TestNode, count: number, name = 'shared'): Promise<string> {
   const folder = join(node.folder, name)
   await mkdir(folder)
@@ -145,9 +146,9 @@ async function shareFiles(node: TestNode, count: number, name = 'shared'): Promi
   return folder
 }
 
-async function hasEntries(nodes: readonly TestNode[], count: number): Promise<void> {
+async function waitForEntries(nodes: readonly TestNode[], count: number): Promise<void> {
   for (const node of nodes)
-    await eventually(async () => (await node.status()).catalogue.entries === count, PATIENCE)
+    await eventually(async () => (await node.status()).catalogue.entries === count, WAIT_OPTIONS)
 }
 
 async function time(what: string, limitS: number, work: () => Promise<unknown>): Promise<void> {

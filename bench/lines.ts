@@ -1,9 +1,11 @@
 /**
- * Transfers over shaped links in network namespaces, beside curl, libtorrent and rsync. Needs Linux, root, and Debian's iproute2,
- * nftables, curl, rsync and python3-libtorrent; without the kernel's netem also vde-switch and vde-wirefilter.
+ * Measures transfers over shaped links in network namespaces, compared with curl, libtorrent and rsync. Needs Linux, root, and
+ * Debian's iproute2, nftables, curl, rsync and python3-libtorrent. If the kernel lacks netem, it also needs vde-switch and
+ * vde-wirefilter.
  *
  *   npm run bench -- lines [--scenario slow,outage,queue,crowd,changes] [--kbit 128,1000,50000] [--rtt 40,300] [--seconds 90]
- *                          [--paths curl,tcp,punched,dht,webrtc,relay] [--content file,photos,send] [--downloaders 10,20] [--runs 3]
+ *                          [--paths curl,tcp,punched,dht,webrtc,relay] [--content file,photos,send] [--downloaders 10,20] [--runs
+ * 3]
  *                          [--against CHECKOUT] [--only p2pnode,libtorrent]
  */
 import { parseArgs } from 'node:util'

@@ -1,6 +1,6 @@
 import { cpus } from 'node:os'
 
-/** The first line of every benchmark. */
+/** Describes the CPU and the Node.js version, for the header of a benchmark's output. */
 export function machine(): string {
   return `${cpus()[0]?.model}, ${cpus().length} cores, Node ${process.versions.node}`
 }

@@ -1,9 +1,9 @@
 /**
- * The CPU time and memory of a process, as Linux counts them.
+ * Reads the CPU time and memory usage of a process from Linux's /proc.
  */
 import { readFile, writeFile } from 'node:fs/promises'
 
-/** Of the times in /proc/PID/stat: always so for programs. */
+/** The unit of the times in /proc/PID/stat (USER_HZ), which does not depend on the kernel's tick rate. */
 const TICKS_PER_S = 100
 
 export interface Cost {
@@ -11,11 +11,11 @@ export interface Cost {
   peakMiB: number
 }
 
-/** What a process took between two points in time. */
+/** Measures the CPU time and peak memory of a process between two points in time. */
 export class Meter {
   readonly #pid: number
   readonly #cpuSeconds: number
-  /** Resident at the start. */
+  /** The resident memory at the start of the measurement. */
   readonly idleMiB: number
 
   private constructor(pid: number, cpuSeconds: number, idleMiB: number) {
@@ -25,7 +25,7 @@ export class Meter {
   }
 
   static async start({ pid }: { pid: number }): Promise<Meter> {
-    // From now on the peak is that of what follows.
+    // Resets the peak resident size (VmHWM).
     await writeFile(`/proc/${pid}/clear_refs`, '5')
     return new Meter(pid, await cpuSeconds(pid), await memoryMiB(pid, 'VmRSS'))
   }
@@ -38,24 +38,24 @@ export class Meter {
   }
 }
 
-/** What a process has taken since it started. */
+/** Returns the CPU time and peak memory of a process since it started. */
 export async function costOf(pid: number): Promise<Cost> {
   return { cpuSeconds: await cpuSeconds(pid), peakMiB: await memoryMiB(pid, 'VmHWM') }
 }
 
-/** Resident memory without the program's files, which all processes of a program share. */
+/** Returns the anonymous resident memory. This excludes mapped files, which all processes of a program share. */
 export function privateMiB(pid: number): Promise<number> {
   return memoryMiB(pid, 'RssAnon')
 }
 
-/** Why nothing can be measured, if so. */
+/** Returns the reason why processes cannot be measured on this platform, or undefined if they can. */
 export function whyNoMeter(): string | undefined {
   return process.platform === 'linux' ? undefined : 'memory is measured by /proc of Linux'
 }
 
 async function cpuSeconds(pid: number): Promise<number> {
   const stat = await readFile(`/proc/${pid}/stat`, 'utf8')
-  // Fields 14 and 15; the name before them may hold spaces.
+  // Reads fields 14 and 15 (utime and stime). The process name before them may contain spaces.
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ')
   return (Number(fields[11]) + Number(fields[12])) / TICKS_PER_S
 }

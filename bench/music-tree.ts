@@ -10,7 +10,7 @@ const ALBUM_FILES = 12
 export const ARTIST_FILES = 120
 /** The only folder of the first artist. */
 export const BOX_SET = 'artist 0/box set'
-/** In the name of one file. */
+/** A word that occurs in exactly one file name. */
 export const RARE_WORD = 'nocturne'
 
 /** Writes the library below `parent`, unless an earlier run has completed it. @returns its folder */

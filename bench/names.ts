@@ -1,23 +1,24 @@
 /**
- * Names like those of a file-sharing network: five words, of which word number k is about as frequent as 1 / k^0.9.
+ * Generates file names like those of a file-sharing network. Each has five words, and word k has a frequency proportional to 1 /
+ * k^0.9.
  */
 import { hash } from 'node:crypto'
 import type { Entry } from '../src/wire/entry.ts'
 import { cidFromBytes } from '../src/wire/ids.ts'
 
 const WORDS = 200_000
-const WORDS_OF_A_NAME = 5
-const ENDINGS = ['mp4', 'jpg', 'mp3', 'pdf', 'txt']
+const WORDS_PER_NAME = 5
+const EXTENSIONS = ['mp4', 'jpg', 'mp3', 'pdf', 'txt']
 const MIMES = ['video/mp4', 'image/jpeg', 'audio/mpeg', 'application/pdf', 'text/plain']
 
-/** Sums of 1 / k^0.9, to be searched by halving. */
+/** The cumulative sums of 1 / k^0.9, for binary search. */
 const sums = new Float64Array(WORDS)
 for (let k = 0, sum = 0; k < WORDS; k++) {
   sum += 1 / (k + 1) ** 0.9
   sums[k] = sum
 }
 
-/** Word number k: the lower, the more frequent. */
+/** Returns the word of rank k. Lower ranks are more frequent. */
 export function wordNumber(k: number): string {
   return `w${k.toString(36)}`
 }
@@ -29,10 +30,10 @@ export class Names {
     this.#state = seed >>> 0
   }
 
-  /** Path inside a share, without the share's name. */
+  /** Returns a random file name that ends in `number` and an extension. */
   next(number: number): string {
-    const words = Array.from({ length: WORDS_OF_A_NAME }, () => wordNumber(this.#zipf()))
-    return `${words.join(' ')} ${number}.${ENDINGS[number % ENDINGS.length]}`
+    const words = Array.from({ length: WORDS_PER_NAME }, () => wordNumber(this.#zipf()))
+    return `${words.join(' ')} ${number}.${EXTENSIONS[number % EXTENSIONS.length]}`
   }
 
   entry(number: number): Entry {
@@ -60,7 +61,7 @@ export class Names {
     return low
   }
 
-  /** mulberry32 */
+  /** Returns the next number of a mulberry32 generator, in [0, 1). */
   #random(): number {
     this.#state = (this.#state + 0x6d2b79f5) >>> 0
     let t = this.#state

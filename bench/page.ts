@@ -1,8 +1,8 @@
 /**
- * How the page does with much to show: `npm run bench -- page`. A real API in front of an invented node, in Chromium.
+ * Measures the web page with large lists: `npm run bench -- page`. Runs Chromium against the real API with a fake node.
  *
- * Prints the longest task of the page's main thread, in ms of its own CPU time, which other programs do not change, and the
- * most rows that stood in the page.
+ * Prints the longest task of the page's main thread, in ms of thread CPU time, which other programs do not affect, and the number
+ * of rows in the DOM afterwards.
  */
 import type { Browser, Page } from 'playwright-core'
 import { buildApi } from '../src/adapters/http/index.ts'
@@ -13,10 +13,10 @@ import { FakeNode } from '../test/support/fake-node.ts'
 const HITS = 10_000
 const QUEUED = 5_000
 const PEERS = 1_000
-const OPENED = 5
+const PAGE_LOADS = 5
 const TOKEN = 'bench'
-/** For the page to come to rest after the last thing was done, ms. */
-const REST_MS = 1_500
+/** The time for the page to become idle after an action, in ms. */
+const SETTLE_MS = 1_500
 const ROWS = 'li, tbody tr'
 const QUEUE_CLICKS = {
   'open Transfers': 'nav a[href="#/transfers"]',
@@ -66,14 +66,14 @@ export async function main(): Promise<void> {
   await api.listen({ host: '127.0.0.1', port: 0 })
   const { port } = api.server.address() as { port: number }
   const browser = await launchChromium(chromium)
-  const measured = async (
+  const measure = async (
     what: string,
     prepare: (page: Page) => Promise<void>,
     act: (page: Page) => Promise<void>
   ) => {
-    const page = await opened(browser, `http://127.0.0.1:${port}`)
+    const page = await openPage(browser, `http://127.0.0.1:${port}`)
     await prepare(page)
-    const { taskMs, rows } = await watched(browser, page, () => act(page))
+    const { taskMs, rows } = await traceAction(browser, page, () => act(page))
     console.log(`${what}: longest task ${taskMs.toFixed(0)} ms, ${rows} rows`)
     await page.context().close()
   }
@@ -85,9 +85,9 @@ export async function main(): Promise<void> {
   }
   try {
     const times = []
-    for (let i = 0; i < OPENED; i++) times.push(await usableMs(browser, `http://127.0.0.1:${port}`))
+    for (let i = 0; i < PAGE_LOADS; i++) times.push(await usableMs(browser, `http://127.0.0.1:${port}`))
     console.log(`usable after ${times.map(ms => ms.toFixed(0)).join(', ')} ms`)
-    await measured(
+    await measure(
       'open, with 1,000 peers',
       async () => undefined,
       async page => {
@@ -96,7 +96,7 @@ export async function main(): Promise<void> {
         await page.locator('.islands li').first().waitFor()
       }
     )
-    await measured(
+    await measure(
       'table of 1,000 peers',
       async () => undefined,
       async page => {
@@ -106,8 +106,8 @@ export async function main(): Promise<void> {
       }
     )
     node.hits = hits
-    await measured('10,000 hits', async () => undefined, find)
-    await measured('filters over 10,000 hits', find, async page => {
+    await measure('10,000 hits', async () => undefined, find)
+    await measure('filters over 10,000 hits', find, async page => {
       await page.locator('.filters .tabs input').nth(5).dispatchEvent('click')
       await page.locator('.filters .check input').dispatchEvent('click')
       await page.locator('.headings .col-name button').dispatchEvent('click')
@@ -122,10 +122,12 @@ export async function main(): Promise<void> {
         position: i
       })
     )
-    const page = await opened(browser, `http://127.0.0.1:${port}`)
+    const page = await openPage(browser, `http://127.0.0.1:${port}`)
     for (const [what, selector] of Object.entries(QUEUE_CLICKS)) {
-      await page.waitForTimeout(REST_MS)
-      console.log(`5,000 queued, ${what}: drawn after ${(await answerMs(page, selector)).toFixed(0)} ms`)
+      await page.waitForTimeout(SETTLE_MS)
+      console.log(
+        `5,000 queued, ${what}: drawn after ${(await clickLatencyMs(page, selector)).toFixed(0)} ms`
+      )
     }
   } finally {
     await browser.close()
@@ -133,8 +135,8 @@ export async function main(): Promise<void> {
   }
 }
 
-/** From a click until the changed queue has been drawn. */
-function answerMs(page: Page, selector: string): Promise<number> {
+/** Returns the time from a click until the changed queue has been rendered. */
+function clickLatencyMs(page: Page, selector: string): Promise<number> {
   return page.evaluate(`new Promise(resolve => {
     const text = () => document.querySelector('.queue')?.textContent
     const [before, start] = [text(), performance.now()]
@@ -144,17 +146,17 @@ function answerMs(page: Page, selector: string): Promise<number> {
   })`)
 }
 
-/** From the address on until somebody can type and sees who is there, in a browser that has nothing of it yet. */
+/** Returns the time from navigation until the search field and the first peer are rendered, with an empty browser cache. */
 async function usableMs(browser: Browser, url: string): Promise<number> {
-  const page = await opened(browser, url)
+  const page = await openPage(browser, url)
   await page.locator('.islands li').first().waitFor()
   const ms = Number(await page.locator('html').getAttribute('data-usable'))
   await page.context().close()
   return ms
 }
 
-/** Runs in the page. */
-const NOTE_USABLE = `new MutationObserver((_, observer) => {
+/** A page script that records when the search field and the first peer are rendered. */
+const RECORD_USABLE = `new MutationObserver((_, observer) => {
   if (document.querySelector('input[type=search]') === null || document.querySelector('.islands li') === null) return
   observer.disconnect()
   requestAnimationFrame(() => {
@@ -162,25 +164,25 @@ const NOTE_USABLE = `new MutationObserver((_, observer) => {
   })
 }).observe(document, { childList: true, subtree: true })`
 
-async function opened(browser: Browser, url: string): Promise<Page> {
+async function openPage(browser: Browser, url: string): Promise<Page> {
   const context = await browser.newContext({ locale: 'en-GB', viewport: { width: 1440, height: 900 } })
   const page = await context.newPage()
   await page.addInitScript(token => localStorage.setItem('p2pnode-token', token), TOKEN)
-  await page.addInitScript(NOTE_USABLE)
+  await page.addInitScript(RECORD_USABLE)
   await page.goto(url)
   await page.locator('.node').waitFor()
   return page
 }
 
-/** What `act` costs the main thread, and the most rows at the end of a task. */
-async function watched(
+/** Returns the CPU time of the longest main-thread task during `act`, and the number of rows afterwards. */
+async function traceAction(
   browser: Browser,
   page: Page,
   act: () => Promise<void>
 ): Promise<{ taskMs: number; rows: number }> {
   await browser.startTracing(page, { categories: ['devtools.timeline', 'toplevel'] })
   await act()
-  await page.waitForTimeout(REST_MS)
+  await page.waitForTimeout(SETTLE_MS)
   const rows = await page.locator(ROWS).count()
   const { traceEvents } = JSON.parse((await browser.stopTracing()).toString()) as {
     traceEvents: TraceEvent[]

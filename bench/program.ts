@@ -1,6 +1,6 @@
 /**
- * What the program costs when it does little: `npm run bench -- program [--runs 15] [--files 100000]`. Short commands, the start,
- * an idle node, and its API. Reads /proc, so it needs Linux.
+ * Measures the program's fixed overhead: `npm run bench -- program [--runs 15] [--files 100000]`. Covers short commands, startup,
+ * an idle node and its API. Reads /proc, so it needs Linux.
  */
 import { execFile } from 'node:child_process'
 import { once } from 'node:events'
@@ -34,14 +34,14 @@ export async function main(args: string[]): Promise<void> {
   stack.defer(() => rm(folder, { recursive: true, force: true, maxRetries: 5 }))
   const node = stack.use(await quietNode(folder, 'idle', {}))
   const data = join(node.folder, 'data')
-  await commands(data, Number(values.runs))
+  await measureCommands(data, Number(values.runs))
   const api = (await readApiFile(data)) as ApiAccess
-  await idle(node, api)
+  await measureIdle(node, api)
   await streamWhileHashing(node, api, folder)
-  if (values.files !== '0') await restart(folder, Number(values.files))
+  if (values.files !== '0') await measureRestart(folder, Number(values.files))
 }
 
-async function commands(data: string, runs: number): Promise<void> {
+async function measureCommands(data: string, runs: number): Promise<void> {
   const lines = {
     'node -e 0': ['-e', '0'],
     '--version': [BIN, '--version'],
@@ -52,19 +52,19 @@ async function commands(data: string, runs: number): Promise<void> {
     await promisify(execFile)(process.execPath, lines[name])
     return performance.now() - start
   })
-  const least = median(samples.get('node -e 0') ?? [])
+  const baseline = median(samples.get('node -e 0') ?? [])
   for (const [name, times] of samples)
-    console.log(`${name}: ${median(times).toFixed(0)} ms, ${(median(times) / least).toFixed(2)} times`)
+    console.log(`${name}: ${median(times).toFixed(0)} ms, ${(median(times) / baseline).toFixed(2)} times`)
 }
 
-/** An open page holds one stream of events, and asks nothing while nothing happens. */
-async function idle(node: ProcessNode, { url, token }: ApiAccess): Promise<void> {
+/** Measures an idle node with open event streams. An open web page holds one stream, and sends no requests while idle. */
+async function measureIdle(node: ProcessNode, { url, token }: ApiAccess): Promise<void> {
   await sleep(IDLE_MS)
   const agent = new Agent()
   let open = 0
   for (const streams of [0, 1, STREAMS]) {
     for (; open < streams; open++)
-      (await ask(`${url}/api/v1/events`, token, agent)).on('error', () => undefined)
+      (await httpGet(`${url}/api/v1/events`, token, agent)).on('error', () => undefined)
     const meter = await Meter.start(node)
     await sleep(IDLE_MS)
     const { cpuSeconds, peakMiB } = await meter.read()
@@ -86,7 +86,7 @@ async function streamWhileHashing(
   const stream = async (): Promise<number> => {
     const samples = await interleaved([film], 7, async () => {
       const start = performance.now()
-      await finished(await ask(film, token, new Agent()))
+      await finished(await httpGet(film, token, new Agent()))
       return performance.now() - start
     })
     return median(samples.get(film) ?? [])
@@ -106,14 +106,14 @@ async function streamWhileHashing(
   await node.unshare(large)
 }
 
-async function ask(url: string, token: string, agent: Agent): Promise<IncomingMessage> {
+async function httpGet(url: string, token: string, agent: Agent): Promise<IncomingMessage> {
   const request = get(url, { agent, headers: { authorization: `Bearer ${token}` } })
-  const [answer] = (await once(request, 'response')) as [IncomingMessage]
-  if (answer.statusCode !== 200) throw new Error(`${url} answered ${answer.statusCode}`)
-  return answer.resume()
+  const [response] = (await once(request, 'response')) as [IncomingMessage]
+  if (response.statusCode !== 200) throw new Error(`${url} answered ${response.statusCode}`)
+  return response.resume()
 }
 
-async function restart(folder: string, files: number): Promise<void> {
+async function measureRestart(folder: string, files: number): Promise<void> {
   const share = join(folder, 'share')
   for (let i = 0; i < files; i += 1_000)
     await noiseFolder(join(share, `${i}`), Math.min(1_000, files - i), 16)

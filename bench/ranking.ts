@@ -1,6 +1,6 @@
 /**
- * Whether a search puts first what was meant, beside one central SQLite FTS5 index ranked by BM25. The paths are those of a real
- * folder, spread over cached and uncached providers.
+ * Measures whether a search ranks the intended result first, compared with one central SQLite FTS5 index ranked by BM25. The
+ * paths come from a real folder, and are spread over cached and uncached providers.
  *
  *   npm run bench -- ranking [--from /usr] [--files 60000] [--queries 100]
  */
@@ -18,7 +18,7 @@ import { median } from './transfer/peers.ts'
 
 const PROVIDERS = 5
 const CACHED_PROVIDERS = 2
-/** A name is common if so many other paths have all its words. */
+/** A name is common if more than this many paths contain all its words. */
 const COMMON_MATCHES = 200
 const MAX_WORDS = 8
 /** Keeps the searches within the rate limits of the providers, ms. */
@@ -26,7 +26,7 @@ const PAUSE_MS = 100
 
 interface Target {
   text: string
-  /** Of the file or folder. */
+  /** The path of the intended file or folder. */
   path: string
 }
 
@@ -57,7 +57,7 @@ export async function main(args: string[]): Promise<void> {
     isolation: 'process',
     node: { cachedEntries }
   })
-  const [asker, ...providers] = net.nodes as [TestNode, ...TestNode[]]
+  const [requester, ...providers] = net.nodes as [TestNode, ...TestNode[]]
   for (const [i, provider] of providers.entries()) {
     for (const path of paths.slice(i * each, (i + 1) * each)) {
       mkdirSync(dirname(join(provider.folder, path)), { recursive: true })
@@ -67,14 +67,14 @@ export async function main(args: string[]): Promise<void> {
   }
   await eventually(
     async () => {
-      const { coverage, gaps } = (await wait(1_000, await asker.search('size:>1GB'))).done
+      const { coverage, gaps } = (await wait(1_000, await requester.search('size:>1GB'))).done
       // A share leaves out files that look like keys.
       assert.ok(coverage.files > 0.999 * paths.length && gaps.length === 0)
     },
     { within: 10_000 + paths.length }
   )
   await wait(10_000)
-  console.log(`The searcher has cached ${(await asker.status()).catalogue.entries} entries.\n`)
+  console.log(`The searcher has cached ${(await requester.status()).catalogue.entries} entries.\n`)
 
   const row = printTable([
     'query',
@@ -94,15 +94,18 @@ export async function main(args: string[]): Promise<void> {
       const counts = { ten: 0, first: 0, central: 0, typos: 0, suggested: 0 }
       const times: number[] = []
       for (const target of chosen) {
-        const { hits, done } = await wait(PAUSE_MS, await asker.search({ text: target.text, network: true }))
-        const place = hits.findIndex(({ path }) => isAt(path, target))
+        const { hits, done } = await wait(
+          PAUSE_MS,
+          await requester.search({ text: target.text, network: true })
+        )
+        const rank = hits.findIndex(({ path }) => isAt(path, target))
         times.push(done.elapsedMs)
-        counts.ten += Number(place >= 0 && place < 10)
-        counts.first += Number(place === 0)
+        counts.ten += Number(rank >= 0 && rank < 10)
+        counts.first += Number(rank === 0)
         counts.central += Number(isAt(central(target.text, 1, true)[0] ?? '', target))
         const misspelt = withTypo(target.text, random.next)
         const after =
-          misspelt && (await wait(PAUSE_MS, await asker.search({ text: misspelt, network: true }))).done
+          misspelt && (await wait(PAUSE_MS, await requester.search({ text: misspelt, network: true }))).done
         // A typo that matches something else gets no suggestion.
         if (!after || after.hits > 0) continue
         counts.typos++
@@ -120,7 +123,7 @@ export async function main(args: string[]): Promise<void> {
   }
 }
 
-/** Whole folders, evenly spread. Hidden files and those that a share ignores are left out. */
+/** Returns the file paths of randomly sampled folders, up to `count`. Omits hidden files and files that a share ignores. */
 function realPaths(root: string, count: number): string[] {
   const files = [...filesBelow(root, '')].filter(
     path =>
@@ -130,7 +133,7 @@ function realPaths(root: string, count: number): string[] {
   return folders.flat().slice(0, count).sort()
 }
 
-/** A recursive `readdirSync` would follow links in circles. */
+/** Yields the files below `folder`. A recursive `readdirSync` would follow symlink cycles. */
 function* filesBelow(root: string, folder: string): Generator<string> {
   for (const entry of readdirSync(join(root, folder), { withFileTypes: true })) {
     if (entry.isDirectory()) yield* filesBelow(root, join(folder, entry.name))
@@ -138,7 +141,7 @@ function* filesBelow(root: string, folder: string): Generator<string> {
   }
 }
 
-/** @returns a search for the paths that have all the words */
+/** Builds the FTS5 index. @returns a function that finds the paths that contain all the words of a query */
 function centralIndex(
   paths: readonly string[]
 ): (text: string, limit: number, isRanked: boolean) => string[] {
@@ -155,7 +158,7 @@ function centralIndex(
     []
 }
 
-/** A file is meant by its name without the extension. */
+/** Returns the files and folders whose names are unique, as search targets. A file's query is its name without the extension. */
 function uniqueNames(paths: readonly string[]): Record<'file' | 'folder', Target[]> {
   const folders = new Set<string>()
   for (const path of paths)
@@ -174,12 +177,12 @@ function uniqueNames(paths: readonly string[]): Record<'file' | 'folder', Target
   }
 }
 
-/** Replaces one letter of a word that has at least four. */
+/** Replaces one letter in a word of at least four letters. Returns undefined if there is no such word. */
 function withTypo(text: string, random: () => number): string | undefined {
-  const places = [...text.matchAll(/[a-z]{4,}/g)].flatMap(({ 0: word, index }) =>
+  const positions = [...text.matchAll(/[a-z]{4,}/g)].flatMap(({ 0: word, index }) =>
     [...word].map((_, i) => index + i)
   )
-  const at = places[Math.floor(random() * places.length)]
+  const at = positions[Math.floor(random() * positions.length)]
   if (at === undefined) return undefined
   const letters = 'abcdefghijklmnopqrstuvwxyz'.replace(text.charAt(at), '')
   return text.slice(0, at) + letters.charAt(Math.floor(random() * letters.length)) + text.slice(at + 1)

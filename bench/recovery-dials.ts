@@ -1,5 +1,6 @@
 /**
- * Strangers who all dial one node at the same moment: `recovery-dials.ts ADDRESS COUNT`, in a network namespace of `recovery`.
+ * Dials one node from many unknown peers concurrently: `recovery-dials.ts ADDRESS COUNT`. The `recovery` benchmark runs it in a
+ * network namespace.
  */
 import { HostileHost } from '../test/support/hostile-host.ts'
 

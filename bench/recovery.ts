@@ -1,9 +1,9 @@
 /**
- * How soon twenty nodes find one another again: `npm run bench -- recovery [--only restart,address,relay,dials]`. One has a public
- * address, and the others are in homes. Needs what `homes` needs.
+ * Measures how soon twenty nodes reconnect after a disruption: `npm run bench -- recovery [--only restart,address,relay,dials]`.
+ * One node has a public address, and the others are in home networks. Has the same requirements as the `homes` benchmark.
  *
- * After each event homes share a new file. "Found" is when the catalog of every node has all files, "fetched" when two homes have
- * then searched and fetched each other's.
+ * After each event, two home nodes each share a new file. "Found" is the time until every node's catalog has all files. "Fetched"
+ * is the time until those two have also found and downloaded each other's file.
  */
 import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'
@@ -20,10 +20,10 @@ const NODES = 20
 const HOMES: RouterKind[] = Array.from({ length: NODES - 1 }, (_, i) =>
   i % 3 === 2 ? 'random-ports' : 'plain'
 )
-/** As people type it, without a PeerId: another node can take its place. */
+/** The relay's address as users type it, without a PeerId, so that another node can replace the relay. */
 const RELAY = '/ip4/11.1.0.1/tcp/4801'
-/** Long enough for the pauses between dials to reach their longest. */
-const RELAY_AWAY_MS = 35_000
+/** Long enough for the redial backoff to reach its maximum. */
+const RELAY_DOWNTIME_MS = 35_000
 const DIALS = 500
 
 interface Times {
@@ -39,16 +39,16 @@ export async function main(args: string[]): Promise<void> {
   const why = await whyNoRouters()
   if (why !== undefined) throw new Error(why)
   await using net = await HomeNodes.create({ homes: HOMES, servers: 2 })
-  const town = new Town(net)
-  for (let index = 0; index < NODES; index++) await waitUntilReachable(await town.launch(index))
+  const network = new RecoveryNetwork(net)
+  for (let index = 0; index < NODES; index++) await waitUntilReachable(await network.launch(index))
   console.log(
     `${machine()}\n\n| event | found, s: median, most | fetched, s: median, most |\n| --- | --- | --- |`
   )
   const events: Record<string, [title: string, times: number, run: (i: number) => Promise<Times>]> = {
-    restart: ['each node is killed and started again', NODES, i => town.restart(i)],
-    address: ['a home gets another public address', 6, i => town.renumber(i + 1)],
-    relay: ['another node replaces the relay', 1, () => town.replaceRelay('successor', RELAY_AWAY_MS)],
-    dials: [`${DIALS} strangers dial the relay at once`, 1, () => town.storm()]
+    restart: ['each node is killed and started again', NODES, i => network.restart(i)],
+    address: ['a home gets another public address', 6, i => network.renumber(i + 1)],
+    relay: ['another node replaces the relay', 1, () => network.replaceRelay('successor', RELAY_DOWNTIME_MS)],
+    dials: [`${DIALS} strangers dial the relay at once`, 1, () => network.storm()]
   }
   for (const [name, [title, count, run]] of Object.entries(events)) {
     if (!values.only.split(',').includes(name)) continue
@@ -65,7 +65,7 @@ export async function main(args: string[]): Promise<void> {
   }
 }
 
-class Town {
+class RecoveryNetwork {
   readonly #net: HomeNodes
   readonly #nodes: ProcessNode[] = []
   #rounds = 0
@@ -76,8 +76,8 @@ class Town {
   }
 
   async launch(index: number, name = `node${index}`): Promise<ProcessNode> {
-    const place = index === 0 ? { server: 0 } : { home: index - 1 }
-    const node = await this.#net.start(place, name, undefined, {
+    const location = index === 0 ? { server: 0 } : { home: index - 1 }
+    const node = await this.#net.start(location, name, undefined, {
       bootstrap: index === 0 ? [] : [RELAY],
       reshare: false
     })
@@ -89,23 +89,23 @@ class Town {
     if (index === 0) return await this.replaceRelay('node0', 0)
     await this.#nodes[index]?.kill()
     await this.launch(index)
-    return await this.#recovers(index)
+    return await this.#measureRecovery(index)
   }
 
   async renumber(index: number): Promise<Times> {
-    // So that there is a path to break.
-    await this.#recovers(index)
+    // Connects the pair first, so that the address change breaks a connection.
+    await this.#measureRecovery(index)
     await this.#net.internet.renumber(index - 1)
-    return await this.#recovers(index)
+    return await this.#measureRecovery(index)
   }
 
-  /** Every home shares a file while it is away. */
-  async replaceRelay(name: string, awayMs: number): Promise<Times> {
+  /** Kills the relay and starts the node `name` at its address. Every home node shares a file while the relay is down. */
+  async replaceRelay(name: string, downtimeMs: number): Promise<Times> {
     await this.#nodes[0]?.kill()
     await this.#share(this.#nodes.slice(1))
-    await sleep(awayMs)
+    await sleep(downtimeMs)
     await this.launch(0, name)
-    return await this.#recovers(0)
+    return await this.#measureRecovery(0)
   }
 
   async storm(): Promise<Times> {
@@ -121,16 +121,16 @@ class Town {
       `${DIALS}`
     ])
     console.error(stdout.trim())
-    return await this.#recovers(0)
+    return await this.#measureRecovery(0)
   }
 
-  /** A home, and the one that it exchanges files with. For the relay: two homes that need it. */
+  /** Returns the node at `index` and the node that it exchanges files with. For the relay, returns two nodes that depend on it. */
   #pair(index: number): [ProcessNode, ProcessNode] {
     const indexes = index === 0 ? [3, 6] : [index, 1 + ((index + 8) % HOMES.length)]
     return indexes.map(i => this.#nodes[i]) as [ProcessNode, ProcessNode]
   }
 
-  /** @returns a word in the names of the new files */
+  /** Shares a new file on each node. @returns a word that occurs in the names of the new files */
   async #share(nodes: readonly ProcessNode[]): Promise<string> {
     const text = `round${++this.#rounds}x`
     for (const node of nodes) {
@@ -142,7 +142,7 @@ class Town {
     return text
   }
 
-  async #recovers(index: number): Promise<Times> {
+  async #measureRecovery(index: number): Promise<Times> {
     const start = Date.now()
     const [one, other] = this.#pair(index)
     const text = await this.#share([one, other])

@@ -1,10 +1,10 @@
 /**
- * Figures of the search benchmarks as text.
+ * Computes and formats the statistics of the search benchmarks.
  */
 
-export function at(values: readonly number[], part: number): number {
+export function at(values: readonly number[], fraction: number): number {
   const sorted = values.toSorted((a, b) => a - b)
-  return sorted[Math.max(0, Math.ceil(part * sorted.length) - 1)] ?? Number.NaN
+  return sorted[Math.max(0, Math.ceil(fraction * sorted.length) - 1)] ?? Number.NaN
 }
 
 export function both(values: readonly number[]): string {

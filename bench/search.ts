@@ -1,5 +1,5 @@
 /**
- * What a search takes in networks of real nodes: `npm run bench -- search [--nodes 60] [--queries 20]`.
+ * Measures the latency and traffic of searches in networks of real nodes: `npm run bench -- search [--nodes 60] [--queries 20]`.
  */
 import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -36,17 +36,26 @@ export async function main(args: string[]): Promise<void> {
   await benchLan()
 }
 
-/** Every node shares one file of its own; others ask for it, in the ways there are. */
-async function benchNetwork(what: string, nodes: number, topology: Topology, queries: number): Promise<void> {
+/** Shares one unique file on every node, and searches for these files with the default strategy and with a flood. */
+async function benchNetwork(
+  description: string,
+  nodes: number,
+  topology: Topology,
+  queries: number
+): Promise<void> {
   await using net = await Testnet.start({ nodes, topology }, async net => {
     for (const node of net.nodes) await shareFile(node, `single${node.index} thing.txt`)
-    // In a ring, the pages of those who are more than seven links away may not arrive.
-    const heard = topology === ring ? Math.min(nodes, 1 + 2 * MAX_HEAD_HOPS) : nodes
+    // In a ring, the catalog pages of providers more than seven hops away may not arrive.
+    const knownProviders = topology === ring ? Math.min(nodes, 1 + 2 * MAX_HEAD_HOPS) : nodes
     for (const node of net.nodes)
-      await eventually(async () => (await node.status()).catalogue.entries >= 2 * heard, { within: 120_000 })
+      await eventually(async () => (await node.status()).catalogue.entries >= 2 * knownProviders, {
+        within: 120_000
+      })
   })
-  const chance = seededRandom(7)
-  console.log(`${nodes} nodes in one process, ${what}: ${queries} searches for a file that one node has\n`)
+  const rng = seededRandom(7)
+  console.log(
+    `${nodes} nodes in one process, ${description}: ${queries} searches for a file that one node has\n`
+  )
   console.log(
     '| search | found | first hit, p50 / p99 | end, p50 / p99 | messages and bytes of each stage, p50 |\n| - | - | - | - | - |'
   )
@@ -58,9 +67,9 @@ async function benchNetwork(what: string, nodes: number, topology: Topology, que
     const ends: number[] = []
     const costs = new Map<string, { messages: number[]; bytes: number[] }>()
     for (let i = 0; i < queries; i++) {
-      const owner = topology === ring ? (i + 6) % nodes : Math.floor(chance.next() * nodes)
-      const asker = topology === ring ? i % nodes : Math.floor(chance.next() * nodes)
-      const { hits, done } = await net.node(asker).search({ text: `single${owner}`, ...request })
+      const owner = topology === ring ? (i + 6) % nodes : Math.floor(rng.next() * nodes)
+      const requester = topology === ring ? i % nodes : Math.floor(rng.next() * nodes)
+      const { hits, done } = await net.node(requester).search({ text: `single${owner}`, ...request })
       ends.push(done.elapsedMs)
       if (hits[0] !== undefined) firsts.push(hits[0].elapsedMs)
       for (const { stage, messages, bytes } of done.stages) {
@@ -80,7 +89,7 @@ async function benchNetwork(what: string, nodes: number, topology: Topology, que
   console.log()
 }
 
-/** Processes over TCP: what is known, and how soon something new is. */
+/** Measures search latency for known files, and the time until a new file is found, with processes connected over TCP. */
 async function benchLan(): Promise<void> {
   await using net = await Testnet.start(
     { nodes: LAN_NODES, topology: complete, isolation: 'process' },

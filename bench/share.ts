@@ -1,6 +1,6 @@
 /**
- * Sharing a library of small files, restarting with it and unsharing it, while a second node asks. Syncthing scans the smallest
- * library. Needs Linux, root and Debian's syncthing.
+ * Measures sharing a library of small files, restarting with it and unsharing it, while a second node searches it. For
+ * comparison, Syncthing scans the smallest library. Needs Linux, root and Debian's syncthing.
  *
  *   npm run bench -- share [--files 100000,1000000] [--trees FOLDER] [--runs 3] [--against CHECKOUT] [--only p2pnode,syncthing]
  *
@@ -22,7 +22,7 @@ import { startSyncthing } from './syncthing.ts'
 import { quietNode } from './transfer/nodes.ts'
 
 const POLL_MS = 250
-/** Between two searches, so that no rate limit applies, and between two API calls. Syncthing's scan has no such load. */
+/** The interval between searches, which avoids the rate limits, and between API calls. Syncthing scans without this load. */
 const PAUSE_MS = 1_000
 const FIRST_FETCH_MS = 600_000
 const STARTS = ['first start', 'restart']
@@ -95,7 +95,7 @@ async function measureNode(
     let began = performance.now()
     const owner = await quietNode(folder, 'owner', { shares: [share], program })
     stack.defer(() => owner.stop())
-    await using asker = await quietNode(folder, start, { bootstrap: [owner.address], program })
+    await using requester = await quietNode(folder, start, { bootstrap: [owner.address], program })
     const measure = async (
       step: string,
       work: Promise<unknown>,
@@ -104,7 +104,7 @@ async function measureNode(
       const [endedAt, api, searches] = await Promise.all([
         work.then(() => performance.now()),
         timesDuring(work, PAUSE_MS, () => owner.status()),
-        timesDuring(work, PAUSE_MS, () => asker.search({ text: RARE_WORD }))
+        timesDuring(work, PAUSE_MS, () => requester.search({ text: RARE_WORD }))
       ])
       report(
         step,
@@ -113,25 +113,25 @@ async function measureNode(
         `p50 / p99 / longest: API ${api}, search by a peer ${searches}`
       )
     }
-    const fetching = start === 'restart' && measureFirstFetch(asker, owner, report)
-    await Promise.all([measure(start, settled(owner), () => costOf(owner.pid)), fetching])
+    const fetching = start === 'restart' && measureFirstFetch(requester, owner, report)
+    await Promise.all([measure(start, waitUntilSettled(owner), () => costOf(owner.pid)), fetching])
     const [{ hashed = 0, errors = [] } = {}] = await owner.shares()
     if (hashed !== files || errors.length > 0)
       throw new Error(`${hashed} files are shared: ${errors[0]?.message}`)
-    await measureRequests(asker, owner, report)
+    await measureRequests(requester, owner, report)
     if (start !== STARTS.at(-1)) continue
     const meter = await Meter.start(owner)
     began = performance.now()
     await measure(
       'unshare',
-      owner.unshare(share).then(() => settled(owner)),
+      owner.unshare(share).then(() => waitUntilSettled(owner)),
       () => meter.read()
     )
   }
 }
 
 /** Resolves when the shares are hashed, and peers can pull all their entries. */
-async function settled(node: ProcessNode): Promise<void> {
+async function waitUntilSettled(node: ProcessNode): Promise<void> {
   while ((await node.shares()).some(({ state }) => state !== 'ready')) await wait(POLL_MS)
   while ((await node.stats()).catalogue?.['own-waiting'] !== 0) await wait(POLL_MS)
 }
@@ -139,21 +139,21 @@ async function settled(node: ProcessNode): Promise<void> {
 async function timesDuring(
   work: Promise<unknown>,
   pauseMs: number,
-  ask: () => Promise<unknown>
+  request: () => Promise<unknown>
 ): Promise<string> {
   const times: number[] = []
   const ended = work.then(() => true)
-  do times.push((await timed(ask))[0])
+  do times.push((await timed(request))[0])
   while (!(await Promise.race([ended, wait(pauseMs, false)])))
   return `${both(times)} / ${ms(Math.max(...times))}`
 }
 
-async function measureFirstFetch(asker: ProcessNode, owner: ProcessNode, report: Report): Promise<void> {
+async function measureFirstFetch(requester: ProcessNode, owner: ProcessNode, report: Report): Promise<void> {
   const [tookMs] = await timed(() =>
     eventually(
       async () => {
-        const [hit] = (await asker.search({ text: RARE_WORD })).hits
-        return hit !== undefined && (await asker.get({ target: hit.cid }))
+        const [hit] = (await requester.search({ text: RARE_WORD })).hits
+        return hit !== undefined && (await requester.get({ target: hit.cid }))
       },
       { within: FIRST_FETCH_MS }
     )
@@ -166,17 +166,17 @@ async function measureFirstFetch(asker: ProcessNode, owner: ProcessNode, report:
   )
 }
 
-async function measureRequests(asker: ProcessNode, owner: ProcessNode, report: Report): Promise<void> {
+async function measureRequests(requester: ProcessNode, owner: ProcessNode, report: Report): Promise<void> {
   for (const [name, text] of Object.entries(QUERIES)) {
     await wait(PAUSE_MS)
-    const [tookMs, { done }] = await timed(() => asker.search({ text }))
+    const [tookMs, { done }] = await timed(() => requester.search({ text }))
     report(`find ${name}`, tookMs, undefined, `hits: ${done.hits}`)
   }
   const traffic = async (): Promise<number> => {
-    const { traffic } = await asker.stats()
+    const { traffic } = await requester.stats()
     return (traffic?.['sent wire'] ?? 0) + (traffic?.['received wire'] ?? 0)
   }
-  const client = await openClient(asker.data, new AbortController().signal)
+  const client = await openClient(requester.data, new AbortController().signal)
   const query = { place: owner.peerId, path: `music/${BOX_SET}`, limit: ARTIST_FILES }
   const before = await traffic()
   const [tookMs, { items }] = await timed(() => client.request('GET /listing', { query }))

@@ -1,6 +1,6 @@
 /**
- * Twenty nodes that are used and restarted for as long as one likes, and what that leaves behind in them:
- * `npm run soak -- [--minutes 20]`. A warm-up of ten minutes comes first. Needs Linux, root, `ip` and `nft`.
+ * Uses and restarts twenty nodes for a given time, and checks them for heap and handle leaks: `npm run soak -- [--minutes 20]`. A
+ * warm-up of ten minutes comes first. Needs Linux, root, `ip` and `nft`.
  */
 import { randomBytes } from 'node:crypto'
 import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises'
@@ -13,19 +13,19 @@ import { HomeNodes } from '../test/network/home-nodes.ts'
 import { machine } from './machine.ts'
 
 const SERVERS = 2
-/** They find direct ways, but for those whose routers use random ports. */
+/** The router of each home network. Nodes connect directly, except behind routers that use random ports. */
 const HOMES: RouterKind[] = Array.from({ length: 18 }, (_, i) => (i % 3 === 2 ? 'random-ports' : 'plain'))
 const NODES = SERVERS + HOMES.length
-/** The last ones are killed in turn, one a minute; the others stay, and are measured. */
+/** The number of nodes that are killed in rotation, one per minute. The other nodes keep running and are measured. */
 const KILLED = 8
 const FILES = 20
 const FILE_BYTES = 100_000
-/** Until compiled code, caches and tables have their size. */
+/** Long enough for compiled code, caches and tables to reach their steady size. */
 const WARM_UP_MINUTES = 10
 /** The first and the last period of this length are compared. */
 const PERIOD_MINUTES = 5
-/** Allows for transfers under way, and for V8's own lists, which grow by 0.7 MiB in an hour. */
-const MOST_GROWTH_BYTES = 2 * 1024 * 1024
+/** Allows for transfers in flight, and for V8's internal lists, which grow by 0.7 MiB per hour. */
+const MAX_GROWTH_BYTES = 2 * 1024 * 1024
 const MIB = 2 ** 20
 
 interface Reading {
@@ -49,11 +49,11 @@ export async function main(args: string[]): Promise<void> {
 class Soak implements AsyncDisposable {
   readonly #net: HomeNodes
   readonly #nodes: ProcessNode[]
-  readonly #chance = seededRandom(1)
+  readonly #random = seededRandom(1)
   readonly #counts = { changes: 0, restarts: 0, searches: 0, found: 0, direct: 0, relayed: 0, failed: 0 }
   readonly #readings: Reading[][] = []
-  /** From the start of a node that was killed until it finds a file of another, s. */
-  readonly #back: number[] = []
+  /** The time from each restart until the node finds another node's file, in seconds. */
+  readonly #recoverySeconds: number[] = []
 
   private constructor(net: HomeNodes, nodes: ProcessNode[]) {
     this.#net = net
@@ -78,7 +78,7 @@ class Soak implements AsyncDisposable {
     }
   }
 
-  /** @returns whether the nodes that stayed have grown no more than they may */
+  /** @returns whether the heap and handle growth of the measured nodes is within the limits */
   async run(minutes: number): Promise<boolean> {
     console.log(
       '| minute | heap, MiB: median, most | memory, MiB: median, most | handles: median, most | changes | restarts | searches, with hits | files fetched directly, over a relay, not |'
@@ -87,11 +87,11 @@ class Soak implements AsyncDisposable {
     const begin = Date.now()
     for (let minute = 1; minute <= minutes; minute++) {
       const restarting = this.#restart(NODES - 1 - (minute % KILLED))
-      while (Date.now() < begin + minute * 60_000) await Promise.all([this.#use(), sleep(4_000)])
+      while (Date.now() < begin + minute * 60_000) await Promise.all([this.#runWorkload(), sleep(4_000)])
       await restarting
       await this.#measure(minute)
     }
-    return this.#isFlat()
+    return this.#isGrowthWithinLimits()
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -99,10 +99,10 @@ class Soak implements AsyncDisposable {
   }
 
   async #launch(index: number): Promise<ProcessNode> {
-    const place = index < SERVERS ? { server: index } : { home: index - SERVERS }
+    const location = index < SERVERS ? { server: index } : { home: index - SERVERS }
     const bootstrap = this.#nodes.slice(0, Math.min(index, SERVERS)).map(({ address }) => address)
-    // What was fetched is not to be what others fetch next.
-    const node = await this.#net.start(place, `node${index}`, undefined, { bootstrap, reshare: false })
+    // Disables resharing, so that later downloads do not fetch an earlier download's local copy.
+    const node = await this.#net.start(location, `node${index}`, undefined, { bootstrap, reshare: false })
     this.#nodes[index] = node
     return node
   }
@@ -115,7 +115,7 @@ class Soak implements AsyncDisposable {
     const findsIt = async (): Promise<boolean> =>
       (await node.search({ text: `soak${other} number0`, timeoutMs: 5_000 })).hits.length > 0
     await eventually(findsIt, { within: 120_000, what: `what node ${index} finds after its restart` })
-    this.#back.push((performance.now() - begin) / 1_000)
+    this.#recoverySeconds.push((performance.now() - begin) / 1_000)
     this.#counts.restarts++
   }
 
@@ -124,18 +124,18 @@ class Soak implements AsyncDisposable {
   }
 
   #pick(count: number): number {
-    return Math.floor(this.#chance.next() * count)
+    return Math.floor(this.#random.next() * count)
   }
 
-  /** One file changes; somebody searches one, and fetches it. */
-  async #use(): Promise<void> {
-    const stays = NODES - KILLED
-    const [owner, file] = [this.#pick(stays), this.#pick(FILES)]
-    const asker = (owner + 1 + this.#pick(stays - 1)) % stays
-    const changed = this.#pick(stays)
+  /** Changes one random file. Then a random node searches for another node's file and downloads it. */
+  async #runWorkload(): Promise<void> {
+    const stableCount = NODES - KILLED
+    const [owner, file] = [this.#pick(stableCount), this.#pick(FILES)]
+    const requester = (owner + 1 + this.#pick(stableCount - 1)) % stableCount
+    const changed = this.#pick(stableCount)
     await this.#write(this.#nodes[changed] as ProcessNode, changed, this.#pick(FILES))
     this.#counts.changes++
-    const [from, to] = [this.#nodes[owner], this.#nodes[asker]] as [ProcessNode, ProcessNode]
+    const [from, to] = [this.#nodes[owner], this.#nodes[requester]] as [ProcessNode, ProcessNode]
     const { hits } = await to.search({ text: `soak${owner} number${file}`, timeoutMs: 5_000 })
     this.#counts.searches++
     const [hit] = hits
@@ -146,27 +146,27 @@ class Soak implements AsyncDisposable {
       const path = (await to.peers()).find(({ peerId }) => peerId === from.peerId)?.path
       this.#counts[path === 'relayed' ? 'relayed' : 'direct']++
     } catch (error) {
-      // It may have changed since it was found.
+      // The file may have changed since it was found.
       this.#counts.failed++
       console.error(`${to.index} from ${from.index}: ${(error as Error).message}`)
     }
   }
 
   async #measure(minute: number): Promise<void> {
-    const stayed = this.#nodes.slice(0, NODES - KILLED)
-    const readings = await Promise.all(stayed.map(read))
+    const stableNodes = this.#nodes.slice(0, NODES - KILLED)
+    const readings = await Promise.all(stableNodes.map(readUsage))
     this.#readings.push(readings)
-    const both = (values: number[], digits = 0): string =>
+    const medianAndMax = (values: number[], digits = 0): string =>
       `${median(values).toFixed(digits)}, ${Math.max(...values).toFixed(digits)}`
     const { changes, restarts, searches, found, direct, relayed, failed } = this.#counts
     const cells = [
       minute,
-      both(
+      medianAndMax(
         readings.map(({ heap }) => heap / MIB),
         1
       ),
-      both(readings.map(({ rss }) => rss / MIB)),
-      both(readings.map(({ handles }) => handles)),
+      medianAndMax(readings.map(({ rss }) => rss / MIB)),
+      medianAndMax(readings.map(({ handles }) => handles)),
       changes,
       restarts,
       `${searches}, ${found}`,
@@ -175,7 +175,7 @@ class Soak implements AsyncDisposable {
     console.log(`| ${cells.join(' | ')} |`)
   }
 
-  #isFlat(): boolean {
+  #isGrowthWithinLimits(): boolean {
     const warm = this.#readings.slice(WARM_UP_MINUTES)
     const growth = (what: keyof Reading): number[] =>
       (warm[0] ?? []).map((_, node) => {
@@ -184,14 +184,14 @@ class Soak implements AsyncDisposable {
       })
     const [heap, handles] = [growth('heap'), growth('handles')]
     console.log(
-      `\nAfter ${WARM_UP_MINUTES} minutes the heap of a node grew by ${(median(heap) / MIB).toFixed(2)} MiB (median), at most ${(Math.max(...heap) / MIB).toFixed(2)} MiB; its handles by ${median(handles)}, at most ${Math.max(...handles)}. Nodes that were killed found files again ${median(this.#back).toFixed(1)} s after their start (median), at most ${Math.max(...this.#back).toFixed(1)} s.`
+      `\nAfter ${WARM_UP_MINUTES} minutes the heap of a node grew by ${(median(heap) / MIB).toFixed(2)} MiB (median), at most ${(Math.max(...heap) / MIB).toFixed(2)} MiB; its handles by ${median(handles)}, at most ${Math.max(...handles)}. Nodes that were killed found files again ${median(this.#recoverySeconds).toFixed(1)} s after their start (median), at most ${Math.max(...this.#recoverySeconds).toFixed(1)} s.`
     )
-    return median(heap) <= MOST_GROWTH_BYTES && median(handles) <= 1
+    return median(heap) <= MAX_GROWTH_BYTES && median(handles) <= 1
   }
 }
 
-/** After a forced collection; memory and handles as the system counts them, with those of native code. */
-async function read({ pid, run }: ProcessNode): Promise<Reading> {
+/** Reads a node's heap size after a forced garbage collection, and its RSS and file descriptors, which include those of native code. */
+async function readUsage({ pid, run }: ProcessNode): Promise<Reading> {
   const heaps = (): string[] => run.stderr.split('\n').filter(line => line.startsWith('{"type":"heap"'))
   const count = heaps().length
   process.kill(pid, 'SIGUSR2')

@@ -1,12 +1,12 @@
 /**
- * Syncthing on every host of a LAN, with static addresses. Discovery, relays, NAT traversal, upgrades and reporting are off.
+ * Runs Syncthing on every host of a LAN, with static addresses. Discovery, relays, NAT traversal, upgrades and reporting are off.
  */
 import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { eventually, type Lan } from '../src/testnet/index.ts'
 import { runOn, spawnOn } from './lines/lab.ts'
 
-/** Its shortest setting; the default is 10 s. */
+/** The shortest delay that Syncthing allows; the default is 10 s. */
 const WATCHER_DELAY_S = 1
 const OPTIONS = {
   listenAddress: 'tcp://0.0.0.0:22000',
@@ -24,7 +24,7 @@ const OPTIONS = {
 }
 
 export interface Syncthing {
-  /** Of the first host. */
+  /** The process id of Syncthing on the first host. */
   pid: number
   /** Starts the other hosts. @returns their folders */
   startOthers(): Promise<string[]>
@@ -65,7 +65,7 @@ export async function startSyncthing(
           .join('')}</options>
       </configuration>`
     )
-    // STMONITORED: without the monitor process, whose child would outlive it.
+    // STMONITORED skips the monitor process, whose child would keep running after the monitor is killed.
     const child = stack.use(
       spawnOn(host, 'env', 'STMONITORED=1', 'syncthing', 'serve', `--home=${home}`, '--no-browser')
     )

@@ -1,5 +1,6 @@
 /**
- * How long the same thing takes, many times: by the clock, and in time of this thread, which a busy machine does not change.
+ * Times repeated runs of an operation, in wall-clock time and in thread CPU time, which other load on the machine does not
+ * affect.
  */
 export class Times {
   readonly #wall: number[] = []
@@ -14,13 +15,13 @@ export class Times {
     this.#wall.push(performance.now() - start)
   }
 
-  /** ms by the clock that a part of all runs, from 0 to 1, stayed under. */
-  wall(part: number): number {
-    return quantile(this.#wall, part)
+  /** Returns a quantile of the wall-clock times, in ms. `fraction` is from 0 to 1. */
+  wall(fraction: number): number {
+    return quantile(this.#wall, fraction)
   }
 
-  cpu(part: number): number {
-    return quantile(this.#cpu, part)
+  cpu(fraction: number): number {
+    return quantile(this.#cpu, fraction)
   }
 
   get cpuSum(): number {
@@ -28,7 +29,7 @@ export class Times {
   }
 }
 
-function quantile(values: readonly number[], part: number): number {
+function quantile(values: readonly number[], fraction: number): number {
   const sorted = values.toSorted((a, b) => a - b)
-  return sorted[Math.max(0, Math.ceil(part * sorted.length) - 1)] as number
+  return sorted[Math.max(0, Math.ceil(fraction * sorted.length) - 1)] as number
 }

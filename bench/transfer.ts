@@ -1,6 +1,6 @@
 /**
- * Transfers between processes of this machine, from disk to disk, every block verified. Where ways are compared, runs
- * alternate and medians are printed.
+ * Measures disk-to-disk transfers between local processes, with every block verified. When variants are compared, their runs are
+ * interleaved and medians are printed.
  *
  *   npm run bench -- transfer [--scenario single,native,small] [--size MIB] [--runs 5]
  *                             [--window MIB] [--only ours,stock,bare] [--against CHECKOUT]

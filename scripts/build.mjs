@@ -1,6 +1,6 @@
 /**
- * Makes dist/ of src/: the library as modules with types, the program in few files, of which a command loads what it needs, and
- * the page.
+ * Builds dist/ from src/: the library as modules with type declarations, the program as a few chunks that commands load on
+ * demand, and the web page.
  */
 import { execFileSync } from 'node:child_process'
 import { cpSync, globSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -15,20 +15,20 @@ cpSync('src/wire/generated', 'dist/wire/generated', { recursive: true })
 
 const options = {
   outdir: 'dist/program',
-  // Workers lie beside what starts them, as in src/.
+  // Puts each worker next to the code that starts it, as in src/.
   entryNames: '[name]',
   bundle: true,
   format: 'esm',
   platform: 'node',
   target: 'node24',
   conditions: ['p2pnode-source'],
-  // They have binaries, which they look for beside themselves.
+  // These packages load binaries from their own folders.
   external: ['classic-level', 'node-datachannel', 'wasm-vips'],
-  // For what was written for `require`.
+  // Defines `require` for bundled CommonJS code.
   banner: {
     js: "import { createRequire as requireIn } from 'node:module'; const require = requireIn(import.meta.url);"
   },
-  // A node keeps the text of its code in memory. Names stay, for stack traces.
+  // A running node keeps its source text in memory. Identifiers are not minified, so that stack traces stay readable.
   minifyWhitespace: true,
   lineLimit: 160,
   legalComments: 'none',
@@ -37,7 +37,7 @@ const options = {
 }
 const bundles = await Promise.all([
   build({ ...options, entryPoints: ['src/cli/main.ts'], splitting: true }),
-  // A thread that loads one file starts in about a quarter less time.
+  // Workers are not split into chunks, because a thread that loads a single file starts in about 25 % less time.
   build({ ...options, entryPoints: globSync('src/**/*-worker.ts') })
 ])
 const inputs = new Set(bundles.flatMap(({ metafile }) => Object.keys(metafile.inputs)))

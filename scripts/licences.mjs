@@ -1,12 +1,12 @@
 /**
- * What the packages inside a bundle ask for.
+ * Collects the licence notices that bundled packages require.
  */
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 
 export const LICENCE_FILE = /^(licen[cs]e|(third-party-)?notice|copying)/i
 
-/** Their names, versions and licences, word for word. */
+/** Returns the name, version and verbatim licence texts of each package that contains one of `files`. */
 export function licences(files) {
   const packages = new Set(files.map(file => /^(?:.*\/)?node_modules\/(?:@[^/]+\/)?[^/]+/.exec(file)?.[0]))
   packages.delete(undefined)

@@ -1,5 +1,5 @@
 /**
- * Makes dist/page/ of src/page/: what the node shows in a browser.
+ * Builds the web interface from src/page/ into dist/page/.
  */
 import { cpSync, rmSync, writeFileSync } from 'node:fs'
 import { build } from 'esbuild'
@@ -12,7 +12,7 @@ const common = {
   bundle: true,
   minify: true,
   format: 'esm',
-  // Keep in step with docs/reference/web-interface.md. The page needs `light-dark()`, `AbortSignal.any` and `ClipboardItem`.
+  // Keep in sync with docs/reference/web-interface.md. The page needs `light-dark()`, `AbortSignal.any` and `ClipboardItem`.
   target: ['chrome123', 'firefox128', 'safari17.5'],
   jsx: 'automatic',
   jsxImportSource: 'preact',
@@ -23,7 +23,7 @@ const common = {
 const { metafile } = await build({
   ...common,
   entryPoints: { page: 'src/page/main.tsx' },
-  // Views that the first page does not need are loaded on demand.
+  // Views that the start page does not need are loaded on demand.
   splitting: true,
   chunkNames: 'parts/[name]-[hash]'
 })

@@ -1,5 +1,6 @@
 /**
- * Builds the program after an install. For a package from git, npm runs this twice: first as for a checkout.
+ * Builds the program after an install. For a package installed from git, npm runs this twice, the first time as if in a plain
+ * checkout.
  */
 import { execFileSync } from 'node:child_process'
 import { existsSync, lstatSync, mkdirSync, unlinkSync } from 'node:fs'
@@ -15,7 +16,7 @@ if (isGlobalClone && !existsSync('node_modules/esbuild')) {
   try {
     if (isFromGit || !env.npm_package_resolved) await import('./build.mjs')
   } catch (error) {
-    // Without the development packages the node runs its sources, and reports that its page is not built.
+    // Without the dev dependencies, the node runs from source and reports that its web page is not built.
     if (isFromGit || error.code !== 'ERR_MODULE_NOT_FOUND') throw error
   }
 }

@@ -1,8 +1,8 @@
 /**
  * Generates `src/wire/generated` from `src/wire/*.proto`: `node scripts/proto.mjs [OUT]`.
  *
- * protons writes TypeScript with `enum` and `namespace`, which Node cannot run as it is. So its output is compiled apart
- * from the project, and only `.js` and `.d.ts` are kept.
+ * protons writes TypeScript with `enum` and `namespace`, which Node cannot run directly. So its output is compiled separately
+ * from the project, and only the `.js` and `.d.ts` files are kept.
  */
 import { execFile } from 'node:child_process'
 import { mkdir, mkdtemp, realpath, rm, symlink, writeFile } from 'node:fs/promises'
@@ -16,7 +16,7 @@ const run = promisify(execFile)
 const root = path.dirname(path.dirname(fileURLToPath(import.meta.url)))
 const wire = path.join(root, 'src', 'wire')
 
-/** entry.proto has none of its own: protons copies what a file imports into it. */
+/** entry.proto is not listed, because protons copies imported definitions into each importing file. */
 const PROTOCOLS = [
   'catalog',
   'search',
@@ -48,7 +48,7 @@ const TSCONFIG = {
 }
 
 const out = path.resolve(process.argv[2] ?? path.join(wire, 'generated'))
-// The real path, because the compiler finds `node_modules` by it.
+// Resolves symlinks, because the compiler looks up `node_modules` from the real path.
 const work = await realpath(await mkdtemp(path.join(tmpdir(), 'p2pnode-proto-')))
 try {
   for (const name of PROTOCOLS) await generate(path.join(wire, `${name}.proto`), { output: work })

@@ -1,5 +1,6 @@
 /**
- * The Node in an archive. npm's packages of Node can lag behind its security releases, so an official archive can replace them.
+ * Checks and unpacks the Node.js binary for a release archive. The Node packages on npm can lag behind security releases, so an
+ * official archive can replace them.
  */
 import { execFileSync } from 'node:child_process'
 import { hash } from 'node:crypto'
@@ -9,7 +10,10 @@ import { isOlder } from '../src/adapters/system/version.ts'
 
 export class Refusal extends Error {}
 
-/** A higher major version may have been released before the current fixes, so it is refused too. */
+/**
+ * Throws unless `version` is `current` or a later release of the same major version. A higher major version may predate the
+ * current security fixes.
+ */
 export function checkCurrent(target, version, current) {
   const [major] = current.split('.')
   if (version.startsWith(`${major}.`) && !isOlder(version, current)) return

@@ -57,7 +57,7 @@ import { sleep } from './node/timing/timers.ts'
 export type { NodeOptions } from './daemon/core/library-options.ts'
 export type { DaemonOptions, Log, RunningDaemon, RunningNode } from './daemon/core/options.ts'
 
-/** How often the node checks that its data folder and its databases are still there, ms. */
+/** The interval between checks that the data folder and its databases still exist, in ms. */
 const FOLDER_CHECK_MS = 1_000
 
 /** The features that a node has in addition to its core. */
@@ -283,7 +283,7 @@ export async function startNode(given: ParsedOptions, featuresOf = allFeatures):
       gated: gate.node,
       startNode: async other => (await startNode(other)).running
     }
-    // Closing a database would merge its log into a file that has replaced it.
+    // Detects replaced database files first, because closing a database would merge its write-ahead log into the replacement.
     signal.addEventListener('abort', checkDatabases)
     const parts = await assemble(longLived, { closing, signal, listenedOn }, featuresOf)
     node = parts.node
@@ -328,7 +328,7 @@ export async function startNode(given: ParsedOptions, featuresOf = allFeatures):
 
 const RECHECK_MS = 2_000
 
-/** Checks the downloads folder at the start, and again until it is writable. */
+/** Warns if the downloads folder is not writable at startup, and rechecks it until it is. */
 async function warnWhileUnwritable(
   { log, warn, options, clock }: NodeContext,
   signal: AbortSignal

@@ -1,5 +1,6 @@
 /**
- * Bytes on the wire, in both directions, for content that the receiver has in part or that compresses. Beside rsync.
+ * Measures the traffic in both directions for content that compresses or that the receiver already has in part, compared with
+ * rsync.
  */
 import { randomBytes } from 'node:crypto'
 import { globSync } from 'node:fs'
@@ -22,7 +23,7 @@ import {
 
 const TEXT_BYTES = 50e6
 const MODULES = join(import.meta.dirname, '../../node_modules')
-/** For the first copies, which are not measured. */
+/** The link rate for the initial transfer, which is not measured, and for the renamed file. */
 const FAST_KBIT = 2_000_000
 
 export async function changes(): Promise<void> {
@@ -87,7 +88,7 @@ export async function changes(): Promise<void> {
   row('that file renamed, on a fast link', ...(await transfer('disk')))
 }
 
-/** The sources of this project's dependencies, as one file and as a tree. */
+/** Writes the sources of this project's dependencies, both concatenated into `file` and as a folder tree. */
 async function writeText(file: string, tree: string): Promise<void> {
   let bytes = 0
   for (const entry of globSync('**/*.{ts,js}', { cwd: MODULES, withFileTypes: true }).sort((a, b) =>

@@ -1,5 +1,5 @@
 /**
- * One source and a crowd of downloaders that start at the same moment, all with the same uplink.
+ * Measures one source with many downloaders that start simultaneously. All hosts have the same uplink rate.
  */
 import { once } from 'node:events'
 import { mkdir } from 'node:fs/promises'
@@ -25,28 +25,28 @@ import {
 } from './lab.ts'
 
 const BYTES = 48e6
-/** Number of files. `send` is one file, handed out with `send --keep`. */
+/** The number of files for each kind of content. `send` is one file, served with `send --keep`. */
 const CONTENTS: Record<string, number> = { file: 1, photos: 200, 'large-photos': 12, send: 1 }
 const SCRIPT = join(import.meta.dirname, 'crowd.py')
 
-/** A crowd that has not finished by then counts as failed. */
-const GIVE_UP_MS = 400_000
+/** A download that has not finished after this long counts as failed. */
+const TIMEOUT_MS = 400_000
 
-/** The downloads start once all downloaders together have used less than this for a while. */
+/** The downloads start once all downloaders together have used fewer than this many cores for `IDLE_S` seconds. */
 const IDLE_CORES = 0.75
 const IDLE_S = 3
 const MAX_SETTLE_S = 60
 
 interface Prepared {
-  /** Of the downloaders. */
+  /** The process ids of the downloaders. */
   pids: number[]
   /** Starts all downloads; each resolves with the path of its result. */
   start(): Array<Promise<string>>
 }
 
-type Crowd = (lan: Lan, path: string, folder: string, stack: AsyncDisposableStack) => Promise<Prepared>
+type CrowdSetup = (lan: Lan, path: string, folder: string, stack: AsyncDisposableStack) => Promise<Prepared>
 
-/** The cost is that of the median downloader. */
+/** The result of one run. CPU time and memory are medians over the downloaders. */
 interface Result extends Cost {
   privateMiB: number
   ratio: number
@@ -56,7 +56,7 @@ interface Result extends Cost {
 
 export interface CrowdOptions {
   contents: string[]
-  /** Numbers of downloaders. */
+  /** The numbers of downloaders to measure. */
   sizes: number[]
   /** The rate of every uplink. */
   kbit: number
@@ -79,37 +79,42 @@ export async function crowd({ contents, sizes, kbit, runs, against, only }: Crow
     'copies from the source',
     'failed'
   ])
-  const sharers = new Map([...programs(against)].map(([name, program]) => [name, sharing(program)]))
+  const sharers = new Map([...programs(against)].map(([name, program]) => [name, setUpShare(program)]))
   sharers.set('libtorrent', libtorrent)
   for (const size of sizes)
     for (const content of contents) {
-      const crowds = content === 'send' ? new Map([['p2pnode', sending]]) : sharers
-      const names = [...crowds.keys()].filter(name => only?.includes(name) ?? true)
-      // Every receiver of a send gets its own copy from the sender, so more runs would tell nothing new.
+      const setups = content === 'send' ? new Map([['p2pnode', setUpSend]]) : sharers
+      const names = [...setups.keys()].filter(name => only?.includes(name) ?? true)
+      // Every receiver of a `send` downloads the whole file from the sender, so one run is enough.
       const results = await interleaved(names, content === 'send' ? 1 : runs, name =>
-        measure(crowds.get(name) as Crowd, CONTENTS[content] ?? 1, size, kbit)
+        measure(setups.get(name) as CrowdSetup, CONTENTS[content] ?? 1, size, kbit)
       )
       for (const [name, all] of results) {
-        const middle = (key: keyof Result, digits: number): string =>
+        const medianOf = (key: keyof Result, digits: number): string =>
           median(all.map(each => each[key])).toFixed(digits)
         row(
           kbit,
           size,
           content,
           name,
-          middle('ratio', 2),
+          medianOf('ratio', 2),
           all.map(({ ratio }) => ratio.toFixed(2)).join(', '),
-          middle('cpuSeconds', 2),
-          middle('peakMiB', 0),
-          middle('privateMiB', 0),
-          middle('copies', 1),
+          medianOf('cpuSeconds', 2),
+          medianOf('peakMiB', 0),
+          medianOf('privateMiB', 0),
+          medianOf('copies', 1),
           all.reduce((sum, each) => sum + each.failed, 0)
         )
       }
     }
 }
 
-async function measure(program: Crowd, files: number, downloaders: number, kbit: number): Promise<Result> {
+async function measure(
+  program: CrowdSetup,
+  files: number,
+  downloaders: number,
+  kbit: number
+): Promise<Result> {
   await using stack = new AsyncDisposableStack()
   const folder = stack.use(await scratch()).path
   const lan = stack.use(await shapedLan(1 + downloaders, kbit))
@@ -126,7 +131,7 @@ async function measure(program: Crowd, files: number, downloaders: number, kbit:
   const meters = await Promise.all(pids.map(pid => Meter.start({ pid })))
   let outcomes: Array<PromiseSettledResult<string>> = []
   const seconds = await timed(async () => {
-    const limit = AbortSignal.timeout(GIVE_UP_MS)
+    const limit = AbortSignal.timeout(TIMEOUT_MS)
     outcomes = await Promise.allSettled(start().map(download => abortable(download, limit)))
   })
   const costs = await Promise.all(meters.map(meter => meter.read()))
@@ -145,7 +150,10 @@ async function measure(program: Crowd, files: number, downloaders: number, kbit:
   }
 }
 
-/** Thirty nodes on two cores go on dialling and identifying each other long after each has a neighbour. */
+/**
+ * Waits until the processes are idle. Thirty nodes on two cores keep dialling and identifying each other long after each has a
+ * neighbour.
+ */
 async function untilIdle(pids: number[]): Promise<void> {
   const cpuSeconds = async (): Promise<number> =>
     (await Promise.all(pids.map(costOf))).reduce((sum, cost) => sum + cost.cpuSeconds, 0)
@@ -156,35 +164,35 @@ async function untilIdle(pids: number[]): Promise<void> {
   }
 }
 
-function getting(nodes: ProcessNode[], target: string): Prepared {
+function prepareDownloads(nodes: ProcessNode[], target: string): Prepared {
   return {
     pids: nodes.map(({ pid }) => pid),
     start: () => nodes.map(async node => (await node.get({ target })).path)
   }
 }
 
-const sharing =
-  (program: string): Crowd =>
+const setUpShare =
+  (program: string): CrowdSetup =>
   async (lan, path, folder, stack) => {
     const [source, ...others] = (await startNodes(lan, folder, stack, program)) as [
       ProcessNode,
       ...ProcessNode[]
     ]
     await source.share(path)
-    return getting(others, await linkOf(source, path))
+    return prepareDownloads(others, await linkOf(source, path))
   }
 
-const sending: Crowd = async (lan, path, folder, stack) => {
+const setUpSend: CrowdSetup = async (lan, path, folder, stack) => {
   const [source, ...others] = (await startNodes(lan, folder, stack)) as [ProcessNode, ...ProcessNode[]]
-  const words = ['send', '--keep', path, '--json', '--data', join(source.folder, 'data')]
+  const args = ['send', '--keep', path, '--json', '--data', join(source.folder, 'data')]
   const send = stack.use(
-    new ProgramRun(words, { prefix: ['ip', 'netns', 'exec', (lan.hosts[0] as LanHost).namespace] })
+    new ProgramRun(args, { prefix: ['ip', 'netns', 'exec', (lan.hosts[0] as LanHost).namespace] })
   )
   const { code } = await send.line<{ code: string }>(({ type }) => type === 'code', 30_000)
-  return getting(others, code)
+  return prepareDownloads(others, code)
 }
 
-const libtorrent: Crowd = async ({ hosts }, path, folder, stack) => {
+const libtorrent: CrowdSetup = async ({ hosts }, path, folder, stack) => {
   const torrent = join(folder, 'content.torrent')
   const start = async (host: LanHost, ...args: string[]): Promise<ReturnType<typeof spawnOn>> => {
     const child = stack.use(spawnOn(host, '/usr/bin/python3', SCRIPT, ...args))

@@ -1,5 +1,5 @@
 /**
- * Programs, counters and nodes on shaped links.
+ * Helpers for running programs and nodes on shaped links, and for measuring their traffic.
  */
 import { type ChildProcessWithoutNullStreams, execFile, spawn } from 'node:child_process'
 import { once } from 'node:events'
@@ -11,7 +11,7 @@ import { eventually, Lan, type LanHost, type ProcessNode, startProcessNode } fro
 
 /** 2 MB/s of TCP payload. */
 export const UPLINK_KBIT = 16_750
-/** The part of an Ethernet frame that is TCP payload. */
+/** The fraction of an Ethernet frame that is TCP payload. */
 export const PAYLOAD = 1448 / 1514
 
 export async function runOn({ namespace }: LanHost, ...command: string[]): Promise<string> {
@@ -33,9 +33,9 @@ export function spawnOn(
   })
 }
 
-/** Bytes on the wire, with all headers. */
-export async function counter(host: LanHost, way: 'tx' | 'rx'): Promise<number> {
-  return Number(await runOn(host, 'cat', `/sys/class/net/eth0/statistics/${way}_bytes`))
+/** Returns the bytes that a host has sent or received, including all headers. */
+export async function counter(host: LanHost, direction: 'tx' | 'rx'): Promise<number> {
+  return Number(await runOn(host, 'cat', `/sys/class/net/eth0/statistics/${direction}_bytes`))
 }
 
 export async function timed(work: () => Promise<unknown>): Promise<number> {
@@ -49,7 +49,7 @@ export async function scratch(): Promise<{ path: string } & AsyncDisposable> {
   return { path, [Symbol.asyncDispose]: () => rm(path, { recursive: true, force: true, maxRetries: 5 }) }
 }
 
-/** Hosts on one switch, each with a limited uplink and CUBIC, the usual congestion control. */
+/** Creates hosts on one switch, each with a limited uplink and CUBIC, the usual congestion control. */
 export async function shapedLan(hosts: number, kbit: number = UPLINK_KBIT): Promise<Lan> {
   const lan = await Lan.create({ hosts })
   for (const host of lan.hosts.keys()) {
@@ -59,7 +59,7 @@ export async function shapedLan(hosts: number, kbit: number = UPLINK_KBIT): Prom
   return lan
 }
 
-/** One node on each host. Resolves when each has a neighbour. */
+/** Starts one node on each host. Resolves when each has a neighbour. */
 export async function startNodes(
   lan: Lan,
   folder: string,

@@ -1,5 +1,5 @@
 /**
- * A club's evening behind one slow uplink: four queued albums, and what has to pass them. Each case has nodes of its own.
+ * Measures how quickly other requests overtake four queued albums on one slow uplink. Each case starts its own nodes.
  */
 import { randomBytes } from 'node:crypto'
 import { access, cp, mkdir, writeFile } from 'node:fs/promises'
@@ -13,28 +13,28 @@ const KBIT = 2_000
 const ALBUMS = ['First', 'Second', 'Third', 'Fourth']
 const TRACKS = 5
 const TRACK_BYTES = 3_000_000
-/** The albums fill the line for this long before anything else is requested, ms. */
+/** The albums saturate the link for this long before anything else is requested, in ms. */
 const HEAD_START_MS = 8_000
 /** 900 kbit/s, in bytes/s. */
 const PLAY_RATE = 112_500
 const PLAY_S = 90
-/** The player reads this far ahead, s. */
+/** The player's read-ahead, in seconds. */
 const BUFFER_S = 2
 const WITHIN = { within: 600_000 }
 
-interface Club {
+interface Fixture {
   /** Ana's uplink is slow. */
   nodes: [ana: ProcessNode, ben: ProcessNode, cleo: ProcessNode]
   benHost: LanHost
-  /** Writes noise below Ana's share. */
+  /** Writes a file of random bytes in Ana's share. */
   write(path: string, bytes: number): Promise<void>
   folder: string
   program: string
-  /** `first` resolves when the first album is complete. */
+  /** Queues the four albums on Ben's node. `first` resolves when the first album is complete. */
   queueAlbums(): Promise<{ first: Promise<unknown> }>
 }
 
-const CASES: Record<string, (club: Club) => Promise<string>> = {
+const CASES: Record<string, (fixture: Fixture) => Promise<string>> = {
   'first album, relative to its own transfer time': async ({ queueAlbums }) => {
     const took = await timed(async () => await (await queueAlbums()).first)
     return (took / ((TRACKS * TRACK_BYTES) / ((KBIT * 1_000 * PAYLOAD) / 8))).toFixed(2)
@@ -48,7 +48,7 @@ const CASES: Record<string, (club: Club) => Promise<string>> = {
   }) => {
     await queueAlbums()
     await wait(HEAD_START_MS)
-    const askedAt = performance.now()
+    const requestedAt = performance.now()
     const data = join(ben.folder, 'data')
     await using player = spawnOn(
       benHost,
@@ -67,7 +67,7 @@ const CASES: Record<string, (club: Club) => Promise<string>> = {
       playedUntil = Math.max(now, playedUntil) + (1_000 * chunk.length) / PLAY_RATE
       await wait(Math.max(0, playedUntil - now - 1_000 * BUFFER_S))
     }
-    return `${((startedAt - askedAt) / 1_000).toFixed(1)} s, ${(silenceMs / 1_000).toFixed(1)} s`
+    return `${((startedAt - requestedAt) / 1_000).toFixed(1)} s, ${(silenceMs / 1_000).toFixed(1)} s`
   },
 
   'file of 500 kB': async ({ nodes: [ana, ben], queueAlbums }) => {
@@ -110,13 +110,13 @@ async function seconds(work: () => Promise<unknown>): Promise<string> {
   return `${(await timed(work)).toFixed(1)} s`
 }
 
-async function measure(run: (club: Club) => Promise<string>, program: string): Promise<string> {
+async function measure(run: (fixture: Fixture) => Promise<string>, program: string): Promise<string> {
   await using stack = new AsyncDisposableStack()
   const { path: folder } = stack.use(await scratch())
   const lan = stack.use(await shapedLan(3))
   await lan.limit(0, KBIT)
   await lan.limit(2, 100_000)
-  const nodes = (await startNodes(lan, folder, stack, program)) as Club['nodes']
+  const nodes = (await startNodes(lan, folder, stack, program)) as Fixture['nodes']
   const [ana, ben] = nodes
   const write = async (path: string, bytes: number): Promise<void> => {
     await mkdir(dirname(join(folder, 'Music', path)), { recursive: true })
@@ -129,7 +129,7 @@ async function measure(run: (club: Club) => Promise<string>, program: string): P
   await write('Notes/old.txt', 100)
   await ana.share(join(folder, 'Music'))
   await linkOf(ana, join(folder, 'Music'))
-  const queueAlbums: Club['queueAlbums'] = async () => {
+  const queueAlbums: Fixture['queueAlbums'] = async () => {
     const gets: Array<Promise<unknown>> = []
     for (const album of ALBUMS) {
       const { promise: isQueued, resolve } = Promise.withResolvers<unknown>()

@@ -1,5 +1,6 @@
 /**
- * One download between two homes, over each kind of path. Every case is a process with namespaces of its own.
+ * Measures one download between two home networks, over each kind of network path. Every case runs in its own process and
+ * namespaces.
  */
 import { execFile } from 'node:child_process'
 import { once } from 'node:events'
@@ -21,8 +22,8 @@ import { counter, linkOf, PAYLOAD, printTable, runOn, scratch, spawnOn, timed } 
 interface Path {
   routers: [RouterKind, RouterKind]
   /** Starts the sender in home 0 and the receiver in home 1, able to find each other. */
-  start(net: HomeNodes, closing: AsyncDisposableStack): Promise<[ProcessNode, ProcessNode]>
-  /** The sender's address at the receiver, after the download. */
+  start(net: HomeNodes, stack: AsyncDisposableStack): Promise<[ProcessNode, ProcessNode]>
+  /** The expected form of the sender's address, as the receiver reports it after the download. */
   address: RegExp
 }
 
@@ -45,10 +46,10 @@ const PATHS: Record<string, Path> = {
     address: /\/p2p-circuit\//
   }
 }
-/** SCTP stays far below a fast line with a long round trip. The file is sized for this rate there, bytes/s. */
+/** SCTP cannot fill a fast link that has a long round trip, so the file for such WebRTC cases is sized for this rate, in bytes/s. */
 const FAR_WEBRTC_RATE = 0.1e6
 const FAR_MS = 200
-/** Slower links take so little CPU time that all their cases run at once. */
+/** Links up to this rate need so little CPU time that all their cases run concurrently. */
 const PARALLEL_KBIT = 2_000
 const OUTAGE_MS = 15_000
 const SERVER = `require('node:http').createServer((_, to) => require('node:fs').createReadStream(process.argv[1]).pipe(to)).listen(4801, () => console.log())`
@@ -62,7 +63,7 @@ interface Case {
 }
 
 interface Outcome {
-  /** Bytes/s. */
+  /** The download rate, in bytes/s. */
   rate: number
   searchS?: number
   recoveryS?: number
@@ -78,19 +79,19 @@ export async function slow(rates: number[], rtts: number[], paths: string[], sec
   ])
   for (const kbit of rates)
     for (const group of kbit <= PARALLEL_KBIT ? [rtts] : rtts.map(rtt => [rtt])) {
-      const lines = group.map(async rttMs => {
+      const rows = group.map(async rttMs => {
         const outcomes: Array<Promise<Outcome>> = []
         for (const path of paths) {
-          outcomes.push(inProcess({ path, kbit, rttMs, seconds }))
+          outcomes.push(measureInChildProcess({ path, kbit, rttMs, seconds }))
           if (kbit > PARALLEL_KBIT) await outcomes.at(-1)
         }
         return { rttMs, outcomes: await Promise.all(outcomes) }
       })
-      for (const { rttMs, outcomes } of await Promise.all(lines)) {
-        const line = bytesPerSecond(kbit)
-        const curl = outcomes[paths.indexOf('curl')]?.rate ?? line
+      for (const { rttMs, outcomes } of await Promise.all(rows)) {
+        const linkRate = bytesPerSecond(kbit)
+        const curl = outcomes[paths.indexOf('curl')]?.rate ?? linkRate
         const cells = outcomes.map(
-          ({ rate, error }, i) => error ?? (rate / (paths[i] === 'curl' ? line : curl)).toFixed(2)
+          ({ rate, error }, i) => error ?? (rate / (paths[i] === 'curl' ? linkRate : curl)).toFixed(2)
         )
         row(kbit, rttMs, ...cells, Math.max(...outcomes.map(({ searchS = 0 }) => searchS)).toFixed(1))
       }
@@ -101,7 +102,7 @@ export async function outage(paths: string[]): Promise<void> {
   const row = printTable(['path', `bytes flow again after an outage of ${OUTAGE_MS / 1_000} s, s`])
   const cases = paths.map(async path => ({
     path,
-    ...(await inProcess({ path, kbit: 2_000, rttMs: 40, seconds: 30, hasOutage: true }))
+    ...(await measureInChildProcess({ path, kbit: 2_000, rttMs: 40, seconds: 30, hasOutage: true }))
   }))
   for (const { path, recoveryS, error } of await Promise.all(cases))
     row(path, error ?? recoveryS?.toFixed(1) ?? '')
@@ -111,11 +112,11 @@ function bytesPerSecond(kbit: number): number {
   return (kbit * 1_000 * PAYLOAD) / 8
 }
 
-async function inProcess(of: Case): Promise<Outcome> {
+async function measureInChildProcess(testCase: Case): Promise<Outcome> {
   const { stdout } = await promisify(execFile)(process.execPath, [
     ...process.execArgv,
     import.meta.filename,
-    JSON.stringify(of)
+    JSON.stringify(testCase)
   ])
   return JSON.parse(stdout)
 }
@@ -128,11 +129,8 @@ async function withRelay(net: HomeNodes, announce: string[] = []): Promise<[Proc
   return [ana, ben]
 }
 
-async function throughDht(
-  net: HomeNodes,
-  closing: AsyncDisposableStack
-): Promise<[ProcessNode, ProcessNode]> {
-  const rendezvous = [closing.use(await startPrivateDht(net.internet.servers[0])).address]
+async function throughDht(net: HomeNodes, stack: AsyncDisposableStack): Promise<[ProcessNode, ProcessNode]> {
+  const rendezvous = [stack.use(await startPrivateDht(net.internet.servers[0])).address]
   const ana = await net.start({ home: 0 }, 'ana', undefined, { rendezvous })
   await ana.group.create('family', { internet: true })
   const ben = await net.start({ home: 1 }, 'ben', undefined, {
@@ -147,10 +145,10 @@ async function throughDht(
 }
 
 async function measure({ path, kbit, rttMs, seconds, hasOutage }: Case): Promise<Outcome> {
-  const way = PATHS[path === 'curl' ? 'tcp' : path]
-  if (way === undefined) throw new Error(`no path ${path}; choose from curl,${Object.keys(PATHS)}`)
+  const setup = PATHS[path === 'curl' ? 'tcp' : path]
+  if (setup === undefined) throw new Error(`no path ${path}; choose from curl,${Object.keys(PATHS)}`)
   await using folder = await scratch()
-  await using net = await HomeNodes.create({ homes: way.routers, servers: 1 })
+  await using net = await HomeNodes.create({ homes: setup.routers, servers: 1 })
   const { internet } = net
   const [sender, receiver] = internet.homes as [LanHost, LanHost]
   await internet.delay(1, rttMs)
@@ -191,8 +189,8 @@ async function measure({ path, kbit, rttMs, seconds, hasOutage }: Case): Promise
       runOn(receiver, 'curl', '-sS', '--noproxy', '*', '-o', copy, 'http://11.2.0.1:4801/')
     )
   }
-  await using closing = new AsyncDisposableStack()
-  const [ana, ben] = await way.start(net, closing)
+  await using stack = new AsyncDisposableStack()
+  const [ana, ben] = await setup.start(net, stack)
   await writeFile(join(folder.path, 'zanzibar.txt'), 'to be found')
   await ana.share(join(folder.path, 'zanzibar.txt'))
   await ana.share(film)
@@ -210,7 +208,7 @@ async function measure({ path, kbit, rttMs, seconds, hasOutage }: Case): Promise
   return await run(async () => {
     await ben.get({ target, output: copy })
     const peer = (await ben.peers()).find(({ peerId }) => peerId === ana.peerId)
-    if (!way.address.test(peer?.address ?? '')) throw new Error(`used ${peer?.address}`)
+    if (!setup.address.test(peer?.address ?? '')) throw new Error(`used ${peer?.address}`)
   }, search)
 }
 

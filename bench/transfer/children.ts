@@ -1,10 +1,10 @@
 /**
- * Processes that are told what to do, and answer, over their channel.
+ * Helpers for child processes that are controlled over their IPC channel.
  */
 import type { ChildProcess } from 'node:child_process'
 import { once } from 'node:events'
 
-/** Lets a process end by itself, so that a profiler in it can write what it saw. */
+/** Disconnects a child process and waits for it to exit by itself, so that a profiler in it can write its output. */
 export async function end(child: ChildProcess): Promise<void> {
   if (child.exitCode !== null || !child.connected) return
   const exit = once(child, 'exit')
@@ -12,7 +12,7 @@ export async function end(child: ChildProcess): Promise<void> {
   await exit
 }
 
-/** What it says next. */
+/** Resolves with the child's next IPC message. Rejects if the child exits first. */
 export async function message<T>(child: ChildProcess): Promise<T> {
   const ended = new AbortController()
   const exit = once(child, 'exit', { signal: ended.signal }).then(([code]) => {

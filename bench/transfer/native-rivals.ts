@@ -1,5 +1,6 @@
 /**
- * Programs in native code: curl from nginx over TLS and then sha256sum, and libtorrent. Nothing is installed for it.
+ * Native programs for comparison: curl from nginx over TLS followed by sha256sum, and libtorrent. Programs that are not installed
+ * are skipped.
  */
 import { type ChildProcess, execFile, spawn } from 'node:child_process'
 import { once } from 'node:events'
@@ -12,48 +13,48 @@ import { freePort } from '../../test/support/free-port.ts'
 import type { NoiseFile } from './noise.ts'
 
 const run = promisify(execFile)
-/** Debian's module is for Debian's Python. */
+/** Debian's python3-libtorrent works only with Debian's own Python. */
 const PYTHON = '/usr/bin/python3'
 const TORRENT = join(import.meta.dirname, 'torrent.py')
 
-/** A program beside ours: `get` fetches the file into a folder, and says how long that took, s. */
+/** A program to compare with. `get` downloads the file into a folder and returns the elapsed time, in seconds. */
 interface Rival extends AsyncDisposable {
   get(folder: string): Promise<number>
 }
 
-interface Offer {
-  /** Says whether it is there. */
+interface RivalSpec {
+  /** A command that succeeds if the program is installed. */
   check: readonly [command: string, ...args: string[]]
   needs: string
   start(file: NoiseFile, folder: string): Promise<Rival>
 }
 
-const OFFERS: Record<string, Offer> = {
+const RIVALS: Record<string, RivalSpec> = {
   nginx: { check: ['nginx', '-v'], needs: 'nginx and curl', start: startNginx },
   libtorrent: { check: [PYTHON, '-c', 'import libtorrent'], needs: 'python3-libtorrent', start: startTorrent }
 }
 
 export async function hasLibtorrent(): Promise<boolean> {
-  return await isInstalled(OFFERS.libtorrent as Offer)
+  return await isInstalled(RIVALS.libtorrent as RivalSpec)
 }
 
-function isInstalled({ check: [command, ...args] }: Offer): Promise<boolean> {
+function isInstalled({ check: [command, ...args] }: RivalSpec): Promise<boolean> {
   return run(command, args).then(
     () => true,
     () => false
   )
 }
 
-/** Those that are installed, by name; says what the others need. */
+/** Starts the installed programs and returns them by name. Prints what to install for the missing ones. */
 export async function startRivals(
   file: NoiseFile,
   folder: string,
   stack: AsyncDisposableStack
 ): Promise<Map<string, Rival>> {
   const rivals = new Map<string, Rival>()
-  for (const [name, offer] of Object.entries(OFFERS)) {
-    if (await isInstalled(offer)) rivals.set(name, stack.use(await offer.start(file, folder)))
-    else console.log(`${name} is left out: install ${offer.needs}`)
+  for (const [name, spec] of Object.entries(RIVALS)) {
+    if (await isInstalled(spec)) rivals.set(name, stack.use(await spec.start(file, folder)))
+    else console.log(`${name} is left out: install ${spec.needs}`)
   }
   return rivals
 }
@@ -78,12 +79,12 @@ async function startNginx(file: NoiseFile, folder: string): Promise<Rival> {
   )
   const child = spawn('nginx', ['-e', `${own}/log`, '-c', `${own}/nginx.conf`], { stdio: 'inherit' })
   const url = `https://127.0.0.1:${port}/source`
-  const answers = (): Promise<boolean> =>
+  const isResponding = (): Promise<boolean> =>
     run('curl', ['-skfI', url]).then(
       () => true,
       () => false
     )
-  await eventually(answers, { within: 10_000, what: 'nginx answers' })
+  await eventually(isResponding, { within: 10_000, what: 'nginx answers' })
   return {
     async get(target) {
       const start = performance.now()
@@ -94,11 +95,11 @@ async function startNginx(file: NoiseFile, folder: string): Promise<Rival> {
       if (!stdout.startsWith(file.sha256)) throw new Error('curl got other bytes')
       return seconds
     },
-    [Symbol.asyncDispose]: () => stopped(child)
+    [Symbol.asyncDispose]: () => stop(child)
   }
 }
 
-/** @param file - or a folder */
+/** Starts a libtorrent seed. @param file - the file or folder to seed */
 export async function startTorrent(file: Pick<NoiseFile, 'path'>): Promise<Rival> {
   const child = spawn(PYTHON, [TORRENT, 'seed', file.path], { stdio: ['pipe', 'pipe', 'inherit'] })
   const [port] = (await once(createInterface(child.stdout), 'line', {
@@ -106,13 +107,13 @@ export async function startTorrent(file: Pick<NoiseFile, 'path'>): Promise<Rival
   })) as [string]
   const torrent = `${file.path}.torrent`
   return {
-    // It checks each piece, and is done when it has written all.
+    // libtorrent verifies each piece, and finishes when it has written all pieces.
     get: async target => Number((await run(PYTHON, [TORRENT, 'get', target, torrent, port])).stdout),
-    [Symbol.asyncDispose]: () => stopped(child)
+    [Symbol.asyncDispose]: () => stop(child)
   }
 }
 
-async function stopped(child: ChildProcess): Promise<void> {
+async function stop(child: ChildProcess): Promise<void> {
   const exit = once(child, 'exit')
   child.kill()
   await exit

@@ -1,6 +1,7 @@
 /**
- * One file with whole programs: `p2pnode get` as people type it, from one source and from four, against programs in native code and
- * a bare js-libp2p stream. p2pnode and the bare stream have synced the file when they are done; the others have only written it.
+ * Measures one file's transfer end to end: the `p2pnode get` command, from one source and from four, compared with native
+ * programs and a bare js-libp2p stream. The times of p2pnode and the bare stream include syncing the file to disk; those of the
+ * native programs do not.
  */
 import { execFile } from 'node:child_process'
 import { mkdtemp, rm } from 'node:fs/promises'
@@ -16,8 +17,8 @@ import { type NoiseFile, noiseFile } from './noise.ts'
 import { interleaved, median, transferBetween } from './peers.ts'
 import type { Scenario } from './scenario.ts'
 
-/** Fetches the file into a folder. @returns seconds */
-type Way = (target: string) => Promise<number>
+/** Downloads the file into a folder. @returns the elapsed time, in seconds */
+type Variant = (target: string) => Promise<number>
 
 export const native: Scenario = async ({ folder, sizeMiB = 1024, runs, window, only, against }) => {
   const file = await noiseFile(join(folder, 'source'), sizeMiB)
@@ -27,37 +28,41 @@ export const native: Scenario = async ({ folder, sizeMiB = 1024, runs, window, o
     swarms.set(name, await Swarm.start(join(folder, name), file, 1, stack, program))
   if (only?.includes('four') ?? true)
     swarms.set('four', await Swarm.start(join(folder, 'four'), file, 4, stack))
-  const ways = new Map<string, Way>([...swarms].map(([name, swarm]) => [name, target => swarm.get(target)]))
-  ways.set('bare', async () => (await transferBetween('bare', file, { window, folder })).seconds)
-  for (const [name, rival] of await startRivals(file, folder, stack)) ways.set(name, rival.get)
-  const names = [...ways.keys()].filter(name => only?.includes(name) ?? true)
+  const variants = new Map<string, Variant>(
+    [...swarms].map(([name, swarm]) => [name, target => swarm.get(target)])
+  )
+  variants.set('bare', async () => (await transferBetween('bare', file, { window, folder })).seconds)
+  for (const [name, rival] of await startRivals(file, folder, stack)) variants.set(name, rival.get)
+  const names = [...variants.keys()].filter(name => only?.includes(name) ?? true)
   const samples = await interleaved(names, runs, async name => {
     const target = await mkdtemp(join(folder, 'get-'))
-    // What the one before has left for the disk to do is not this one's.
+    // Flushes the previous run's pending disk writes, so that they do not slow this run.
     await promisify(execFile)('sync', ['-f', target])
-    const seconds = await (ways.get(name) as Way)(target)
+    const seconds = await (variants.get(name) as Variant)(target)
     await rm(target, { recursive: true })
     return seconds
   })
   const ours = median(samples.get('p2pnode') ?? [])
-  for (const [way, list] of samples) {
+  for (const [variant, list] of samples) {
     const seconds = median(list)
     const runsText = list.map(each => each.toFixed(2)).join(' ')
-    console.log(`${way}: ${seconds.toFixed(2)} s, ratio ${(seconds / ours).toFixed(2)} (runs: ${runsText})`)
+    console.log(
+      `${variant}: ${seconds.toFixed(2)} s, ratio ${(seconds / ours).toFixed(2)} (runs: ${runsText})`
+    )
   }
   for (const [name, swarm] of swarms) console.log(`${name}: ${swarm.costs()}`)
 }
 
 /** Some nodes that share the file, and one that fetches it. */
 class Swarm {
-  readonly #getter: ProcessNode
+  readonly #downloader: ProcessNode
   readonly #seeds: ProcessNode[]
   readonly #file: NoiseFile & { cid: string }
   readonly #costs: Array<{ getter: number; seeds: number; peakMiB: number }> = []
   #idleMiB: number | undefined
 
-  private constructor(getter: ProcessNode, seeds: ProcessNode[], file: NoiseFile & { cid: string }) {
-    this.#getter = getter
+  private constructor(downloader: ProcessNode, seeds: ProcessNode[], file: NoiseFile & { cid: string }) {
+    this.#downloader = downloader
     this.#seeds = seeds
     this.#file = file
   }
@@ -73,20 +78,20 @@ class Swarm {
     for (let i = 0; i < count; i++)
       seeds.push(stack.use(await quietNode(folder, `seed${i}`, { shares: [file.path], program })))
     const [cid = ''] = await Promise.all(seeds.map(hashedCid))
-    const getter = stack.use(
+    const downloader = stack.use(
       await quietNode(folder, 'getter', { bootstrap: seeds.map(({ address }) => address), program })
     )
-    await knows(getter, count)
-    return new Swarm(getter, seeds, { ...file, cid })
+    await knows(downloader, count)
+    return new Swarm(downloader, seeds, { ...file, cid })
   }
 
   async get(target: string): Promise<number> {
-    const meter = await Meter.start(this.#getter)
+    const meter = await Meter.start(this.#downloader)
     const seedMeters = await Promise.all(this.#seeds.map(Meter.start))
     this.#idleMiB ??= meter.idleMiB
     const output = join(target, 'file')
     const start = performance.now()
-    await typedGet(this.#getter, this.#file.cid, output)
+    await typedGet(this.#downloader, this.#file.cid, output)
     const seconds = (performance.now() - start) / 1_000
     const { cpuSeconds, peakMiB } = await meter.read()
     const seeds = (await Promise.all(seedMeters.map(each => each.read()))).reduce(

@@ -1,5 +1,5 @@
 /**
- * Whole nodes as processes.
+ * Helpers for running full nodes as child processes.
  */
 import { execFile } from 'node:child_process'
 import { mkdir } from 'node:fs/promises'
@@ -15,11 +15,11 @@ export interface QuietOptions {
   bootstrap?: string[]
   shares?: string[]
   rates?: Partial<TransferRates>
-  /** Default: that of this checkout. */
+  /** The path of the p2pnode executable. Defaults to the one in this checkout. */
   program?: string | undefined
 }
 
-/** A node that dials nobody but `bootstrap` and shares nothing that it fetched. */
+/** Starts a node that dials only its `bootstrap` peers and does not reshare its downloads. */
 export async function quietNode(
   folder: string,
   name: string,
@@ -35,7 +35,7 @@ export async function quietNode(
   })
 }
 
-/** Runs `p2pnode get` as a shell does, so that the start of the command counts in full. */
+/** Runs `p2pnode get` as a new process, so that the measurement includes the command's startup. */
 export async function typedGet({ folder, run }: ProcessNode, target: string, output: string): Promise<void> {
   await promisify(execFile)(process.execPath, [
     run.program,
@@ -48,7 +48,7 @@ export async function typedGet({ folder, run }: ProcessNode, target: string, out
   ])
 }
 
-/** The cid of what the node shares, as soon as it is hashed. */
+/** Waits until the node's first share is hashed, and returns its cid. */
 export async function hashedCid(node: ProcessNode): Promise<string> {
   const hashed = async (): Promise<string | false> => {
     const [share] = await node.shares()

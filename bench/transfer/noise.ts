@@ -1,5 +1,5 @@
 /**
- * Files for transfers.
+ * Generates files of random bytes for the transfer benchmarks.
  */
 import { createHash, randomBytes } from 'node:crypto'
 import { mkdir, open, writeFile } from 'node:fs/promises'
@@ -8,14 +8,14 @@ import { BLOCK_BYTES } from '../../src/wire/limits.ts'
 
 export interface NoiseFile {
   path: string
-  /** Bytes. */
+  /** The size, in bytes. */
   size: number
   sha256: string
 }
 
 export const MIB = 1024 * 1024
 
-/** A file of which no two blocks are alike, on disk. */
+/** Writes a file in which no two blocks are equal, and syncs it to disk. */
 export async function noiseFile(path: string, mebibytes: number): Promise<NoiseFile> {
   const file = await open(path, 'wx')
   const hash = createHash('sha256')
@@ -30,7 +30,7 @@ export async function noiseFile(path: string, mebibytes: number): Promise<NoiseF
   return { path, size: mebibytes * BLOCK_BYTES, sha256: hash.digest('hex') }
 }
 
-/** So many files of so many bytes in one folder. */
+/** Writes `files` distinct files of `bytes` bytes each into `folder`. */
 export async function noiseFolder(folder: string, files: number, bytes: number): Promise<void> {
   await mkdir(folder, { recursive: true })
   const content = randomBytes(bytes)

@@ -1,6 +1,6 @@
 /**
- * One side of a transfer that is nothing else, in a process of its own: `seed` or `get`, by our protocol or over a bare
- * stream. Talks with the process that started it over its channel.
+ * A child process that runs only one side of a transfer, `seed` or `get`, over p2pnode's protocol or a bare stream. Communicates
+ * with its parent over IPC.
  */
 
 import { createHash } from 'node:crypto'
@@ -28,15 +28,18 @@ import { Uploads } from '../../src/node/upload/uploads.ts'
 import type { ServedFile } from '../../src/swarm/index.ts'
 import { BLOCK_BYTES } from '../../src/wire/limits.ts'
 
-/** How often the event loop is looked at, ms. */
+/** The sampling interval of the event-loop delay, in ms. */
 const DELAY_STEP_MS = 5
 const BARE_PROTOCOL = '/bench/bare'
 const clock = systemClock
 
-/** `ours`: TLS on the socket's handle; `stock`: our protocol over the library's TLS; `bare`: a plain stream over that. */
+/**
+ * `ours` is p2pnode's protocol with TLS directly on the socket's handle, `stock` is the same protocol over libp2p's TLS, and
+ * `bare` is a plain stream over libp2p's TLS.
+ */
 export type Way = 'ours' | 'stock' | 'bare'
 
-/** What a getter is told to do, and what it says when it has done it. */
+/** The download that the parent process requests. The child responds with a `Report`. */
 export interface Job {
   addresses: string[]
   root: string
@@ -48,11 +51,15 @@ export interface Report {
   sha256: string
   cpuSeconds: number
   rssMiB: number
-  /** How late timers came meanwhile, ms: 99 of 100 were quicker. */
+  /** The 99th percentile of the event-loop delay during the transfer, in ms. */
   loopP99Ms: number
 }
 
-async function host(way: Way, address: string, windowBytes: number | undefined): Promise<Libp2p> {
+async function createHost(
+  transferVariant: Way,
+  address: string,
+  windowBytes: number | undefined
+): Promise<Libp2p> {
   const streamOptions =
     windowBytes === undefined
       ? {}
@@ -60,7 +67,7 @@ async function host(way: Way, address: string, windowBytes: number | undefined):
   return createLibp2p({
     addresses: { listen: [`/ip4/${address}/tcp/0`] },
     transports: [tcp()],
-    connectionEncrypters: [way === 'ours' ? directTls() : tls()],
+    connectionEncrypters: [transferVariant === 'ours' ? directTls() : tls()],
     streamMuxers: [yamux({ streamOptions })]
   })
 }
@@ -95,7 +102,7 @@ async function seedOurs(node: Libp2p, path: string): Promise<string> {
   return manifest.root
 }
 
-/** As quick as a plain stream can be: 1 MiB sends, each when the last one has drained. */
+/** Serves the file as fast as a plain stream allows: in 1 MiB writes, each after the previous one has drained. */
 async function seedBare(node: Libp2p, path: string): Promise<string> {
   const onStream = async (stream: Stream): Promise<void> => {
     for await (const chunk of createReadStream(path, { highWaterMark: BLOCK_BYTES })) {
@@ -144,7 +151,7 @@ async function getOurs(node: Libp2p, job: Job, peer: string): Promise<string> {
   return path
 }
 
-/** Written by position out of a staging buffer of 1 MiB while it is hashed as a whole; then flushed. */
+/** Downloads over a plain stream while hashing it, writes it through a 1 MiB staging buffer, and syncs the file. */
 async function getBare(
   node: Libp2p,
   job: Job,
@@ -197,13 +204,13 @@ function usage(): { cpuSeconds: number; rssMiB: number } {
 }
 
 type Arguments = ['seed' | 'get', Way, string, string, string]
-const [role, way, address, windowText, path] = process.argv.slice(2) as Arguments
+const [role, variant, address, windowText, path] = process.argv.slice(2) as Arguments
 const windowBytes = windowText === 'default' ? undefined : Number(windowText) * 1024 * 1024
-const node = await host(way, address, windowBytes)
+const node = await createHost(variant, address, windowBytes)
 let startCpu = 0
 
 if (role === 'seed') {
-  const root = await (way === 'bare' ? seedBare(node, path) : seedOurs(node, path))
+  const root = await (variant === 'bare' ? seedBare(node, path) : seedOurs(node, path))
   startCpu = usage().cpuSeconds
   process.send?.({ addresses: node.getMultiaddrs().map(String), root })
 }
@@ -220,7 +227,7 @@ process.on('message', async (job: Job | 'usage') => {
   delays.enable()
   const start = performance.now()
   const result =
-    way === 'bare'
+    variant === 'bare'
       ? await getBare(node, job, connection.remotePeer)
       : { path: await getOurs(node, job, connection.remotePeer.toString()), sha256: undefined }
   const seconds = (performance.now() - start) / 1000

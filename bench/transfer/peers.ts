@@ -1,5 +1,5 @@
 /**
- * Runs one transfer between two processes that do nothing else, and tells what it took.
+ * Runs one transfer between two dedicated processes, and reports its time, CPU and memory usage.
  */
 import { type ChildProcess, fork } from 'node:child_process'
 import { mkdtemp, rm } from 'node:fs/promises'
@@ -16,23 +16,23 @@ export interface Sample extends Report {
   seedRssMiB: number
 }
 
-/** @param options.window - of our streams, MiB; a bare stream has the library's */
+/** @param options.window - the stream window of p2pnode's protocol, in MiB; a bare stream uses libp2p's default */
 export async function transferBetween(
-  way: Way,
+  variant: Way,
   file: NoiseFile,
   options: { window: string; folder: string }
 ): Promise<Sample> {
   const target = await mkdtemp(join(options.folder, 'get-'))
-  const window = way === 'bare' ? 'default' : options.window
+  const window = variant === 'bare' ? 'default' : options.window
   const start = (role: string): ChildProcess =>
-    fork(join(import.meta.dirname, 'peer.ts'), [role, way, '127.0.0.1', window, file.path])
+    fork(join(import.meta.dirname, 'peer.ts'), [role, variant, '127.0.0.1', window, file.path])
   const [seed, getter] = [start('seed'), start('get')]
   try {
     const { addresses, root } = await message<{ addresses: string[]; root: string }>(seed)
     const job: Job = { addresses, root, size: file.size, folder: target }
     getter.send(job)
     const report = await message<Report>(getter)
-    if (report.sha256 !== file.sha256) throw new Error(`${way} got other bytes`)
+    if (report.sha256 !== file.sha256) throw new Error(`${variant} got other bytes`)
     seed.send('usage')
     const { cpuSeconds, rssMiB } = await message<Report>(seed)
     return { ...report, seedCpuSeconds: cpuSeconds, seedRssMiB: rssMiB }
@@ -42,17 +42,18 @@ export async function transferBetween(
   }
 }
 
-/** Runs the ways in turn, so that what the machine does meanwhile meets all of them. */
+/** Runs the variants in alternation, so that background load on the machine affects all of them alike. */
 export async function interleaved<W extends string, S>(
-  ways: readonly W[],
+  variants: readonly W[],
   runs: number,
-  run: (way: W) => Promise<S>
+  run: (variant: W) => Promise<S>
 ): Promise<Map<W, S[]>> {
-  const samples = new Map<W, S[]>(ways.map(way => [way, []]))
-  // In a fixed order, each way would always inherit the caches and the disk of the same other way.
+  const samples = new Map<W, S[]>(variants.map(variant => [variant, []]))
+  // In a fixed order, each variant would always inherit the cache and disk state of the same predecessor.
   const random = seededRandom(1)
   for (let i = 0; i < runs; i++)
-    for (const way of sample(ways, ways.length, random)) samples.get(way)?.push(await run(way))
+    for (const variant of sample(variants, variants.length, random))
+      samples.get(variant)?.push(await run(variant))
   return samples
 }
 

@@ -1,15 +1,15 @@
 /**
- * What a scenario of the transfer benchmark is told. It prints what it measured.
+ * The options of a scenario of the transfer benchmark. A scenario prints its own results.
  */
 export interface ScenarioOptions {
-  /** For all files; goes with it. */
+  /** A temporary folder for all files, which is removed after the scenario. */
   folder: string
-  /** Undefined: as the scenario likes. */
+  /** The file size. If undefined, the scenario uses its own default. */
   sizeMiB?: number | undefined
   runs: number
-  /** Of our streams, MiB. */
+  /** The stream window of p2pnode's protocol, in MiB. */
   window: string
-  /** Of the ways that a scenario compares. */
+  /** The variants to run, or the file counts for the `small` scenario. Undefined for the defaults. */
   only?: readonly string[] | undefined
   /** Another checkout to compare with. */
   against?: string | undefined

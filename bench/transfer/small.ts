@@ -1,5 +1,5 @@
 /**
- * Folders of small files, against libtorrent, and against copying them on the same disk with one sync at the end.
+ * Measures transfers of folders of small files, compared with libtorrent and with a copy on the same disk followed by one sync.
  */
 import { execFile } from 'node:child_process'
 import { mkdir, rm } from 'node:fs/promises'
@@ -25,7 +25,7 @@ interface Sample {
 }
 
 /** Copies the folder to `output`. */
-type Way = (output: string) => Promise<Sample>
+type Variant = (output: string) => Promise<Sample>
 
 export const small: Scenario = async ({ folder, runs, only, against }) => {
   const whyNot = whyNoMeter()
@@ -42,10 +42,10 @@ async function measure(folder: string, count: number, runs: number, against?: st
   await mkdir(folder)
   await noiseFolder(source, count, FILE_BYTES)
   await using stack = new AsyncDisposableStack()
-  const ways = new Map<string, Way>()
+  const variants = new Map<string, Variant>()
   for (const [name, program] of programs(against))
-    ways.set(name, await startPair(join(folder, name), source, program, stack))
-  ways.set('copy', async output => ({
+    variants.set(name, await startPair(join(folder, name), source, program, stack))
+  variants.set('copy', async output => ({
     seconds: await timed(async () => {
       await run('cp', ['-r', source, output])
       await run('sync', ['-f', output])
@@ -53,15 +53,15 @@ async function measure(folder: string, count: number, runs: number, against?: st
   }))
   if (await hasLibtorrent()) {
     const torrent = stack.use(await startTorrent({ path: source }))
-    ways.set('libtorrent', async output => ({ seconds: await torrent.get(output) }))
-    ways.set('libtorrent, then sync', async output => ({
+    variants.set('libtorrent', async output => ({ seconds: await torrent.get(output) }))
+    variants.set('libtorrent, then sync', async output => ({
       seconds: (await torrent.get(output)) + (await timed(() => run('sync', ['-f', output])))
     }))
   }
   let number = 0
-  const samples = await interleaved([...ways.keys()], runs, async name => {
+  const samples = await interleaved([...variants.keys()], runs, async name => {
     const output = join(folder, `got${number++}`)
-    const sample = await (ways.get(name) as Way)(output)
+    const sample = await (variants.get(name) as Variant)(output)
     await rm(output, { recursive: true })
     return sample
   })
@@ -74,17 +74,17 @@ async function measure(folder: string, count: number, runs: number, against?: st
     'peak memory of the getter, MiB'
   ])
   for (const [name, all] of samples) {
-    const middle = (of: (sample: Sample) => number | undefined, digits = 2): string => {
+    const medianOf = (of: (sample: Sample) => number | undefined, digits = 2): string => {
       const values = all.flatMap(sample => of(sample) ?? [])
       return values.length === 0 ? '' : median(values).toFixed(digits)
     }
     row(
       name,
-      middle(({ seconds }) => seconds),
+      medianOf(({ seconds }) => seconds),
       all.map(({ seconds }) => seconds.toFixed(2)).join(', '),
-      middle(({ getter }) => getter?.cpuSeconds),
-      middle(({ seed }) => seed?.cpuSeconds),
-      middle(({ getter }) => getter?.peakMiB, 0)
+      medianOf(({ getter }) => getter?.cpuSeconds),
+      medianOf(({ seed }) => seed?.cpuSeconds),
+      medianOf(({ getter }) => getter?.peakMiB, 0)
     )
   }
 }
@@ -94,7 +94,7 @@ async function startPair(
   source: string,
   program: string,
   stack: AsyncDisposableStack
-): Promise<Way> {
+): Promise<Variant> {
   const seed = stack.use(await quietNode(folder, 'seed', { shares: [source], program }))
   const target = `p2p:${await hashedCid(seed)}?p=${encodeURIComponent(seed.address)}`
   const getter = stack.use(await quietNode(folder, 'getter', { bootstrap: [seed.address], program }))

@@ -24,7 +24,7 @@ const MAX_BYTES = 256 * 1024 * 1024
 const CHECKSUM_BYTES = 32
 const FORMAT = 1
 
-/** The paths and cids that a share has published. Compressed, so that a million fit. */
+/** The paths and cids that a share has published, compressed so that a million of them fit in a backup. */
 const PUBLISHED = z.codec(z.string(), z.array(z.tuple([z.string(), z.string()])), {
   decode: text =>
     JSON.parse(gunzipSync(Buffer.from(text, 'base64'), { maxOutputLength: 2 * MAX_BYTES }).toString()),

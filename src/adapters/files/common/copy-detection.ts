@@ -1,8 +1,8 @@
 /**
  * Detects that the whole data folder was copied, as when it is restored from a backup. A marker file records its write time and
- * its own identity (inode and birth time); a copy of it is created or written later. A new owner or mode changes only the ctime,
- * which is the only evidence on disks without birth times. Each marking creates a new file, so that an earlier marker does not
- * match even if it is copied in place.
+ * its own identity (inode and birth time); a copy of it is created or written later. A change of owner or mode alters only the
+ * ctime, but on disks without birth times the ctime is the only evidence of a copy. The marker is recreated each time that it is
+ * written, so that an earlier marker does not match even if it is copied over the current one.
  */
 import { mkdirSync, readFileSync, rmSync, type Stats, statSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'

@@ -9,7 +9,7 @@ import { writeAtomically } from '../../os/atomic-write.ts'
 import { diskError, isMissing } from './disk-error.ts'
 import { makeFolder } from './sync-folder.ts'
 
-/** Nodes in base64, by cid. */
+/** Base64-encoded directory nodes, by cid. */
 const SAVED = z.array(z.tuple([z.string(), z.array(z.string())]))
 
 export class JsonFolderStore implements FolderStore {

@@ -1,5 +1,6 @@
 /**
- * `group.json`. Unlike other state, a damaged one is never replaced: the node would start in the open network.
+ * Stores `group.json`. Unlike other state files, a damaged one is never reset, because the node would then start in the open
+ * network.
  */
 import { readFile } from 'node:fs/promises'
 import * as z from 'zod'

@@ -103,7 +103,8 @@ export class JournaledList<Item extends object> {
     const batch = structuredClone(pending)
     const spare = batch.values().some(item => item === null) ? this.#spare : undefined
     try {
-      // A short list has a journal only after the disk was full. Merge it first, so that other changes do not use up its space.
+      // A short list has a journal only after the disk was full. Merges it first, so that other changes do not use up the spare
+      // block.
       const isShort = this.#listBytes < SHORT_LIST_BYTES
       if (this.#journalBytes > (isShort ? 0 : this.#listBytes)) await this.#rewrite(this.#items)
       if (this.#journalBytes === 0 && this.#listBytes < SHORT_LIST_BYTES)

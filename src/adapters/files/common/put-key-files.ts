@@ -1,5 +1,6 @@
 /**
- * Keys of encrypted puts: `put-keys/`. Each key has its own file, which is never rewritten, so a damaged file loses only one key.
+ * Stores the keys of files encrypted by the `put` command, in `put-keys/`. Each key has its own file, which is never rewritten,
+ * so a damaged file loses only one key.
  */
 
 import { mkdir, readFile } from 'node:fs/promises'

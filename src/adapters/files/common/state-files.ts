@@ -1,6 +1,6 @@
 /**
- * Node state stored in small JSON files: its values, its wants, the rows of its last search and the sequence number of its last
- * head.
+ * Node state stored in small JSON files: the node's values for aggregate queries, its wants, the result rows of its last search,
+ * and the sequence number of its last catalog head.
  */
 
 import { mkdir, readFile, writeFile } from 'node:fs/promises'
@@ -64,7 +64,7 @@ export class JsonFile<Value> {
     }
   }
 
-  /** A file that was lost is recreated empty, and so counts as damaged. */
+  /** Reads the file. If it is missing although its loss marker exists, recreates it empty, so that it counts as damaged. */
   async #read(): Promise<string | undefined> {
     const isExpected = (this.#lossMarker?.expectedBytes() ?? 0) > 0
     try {
@@ -255,8 +255,8 @@ export class JsonRowStore extends JsonFile<SavedRow[]> implements RowStore {
 }
 
 /**
- * The `seq` of the last head or folder version, or 0 if there was none. It is stored so that a clock set back does not make new
- * ones look old.
+ * The `seq` of the last catalog head or folder version, or 0 if there was none. It is stored so that new heads and versions do
+ * not look outdated after the clock is set back.
  */
 export class SeqFile extends JsonFile<number> {
   constructor(path: string, options?: StateFileOptions) {

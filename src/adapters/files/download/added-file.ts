@@ -1,5 +1,5 @@
 /**
- * Writes files that arrive as a stream of unknown origin and, often, of unknown length.
+ * Writes uploaded files, which arrive as a stream, often of unknown length.
  */
 
 import { randomBytes } from 'node:crypto'

@@ -26,7 +26,7 @@ const EXCLUDE_ALL =
   '# Added by p2pnode: these files are shared one by one, never with a folder above them.\n*\n'
 
 export function addedFolders(disks: MountedDisks): AddedFolders {
-  // Moves into a folder are serialised, so that two drops cannot take the same name.
+  // Moves into a folder are serialised, so that two uploads cannot take the same name.
   const moves = new TaskLanes(1)
   const writingIn = async <T>(folder: string, work: () => Promise<T>): Promise<T> => {
     try {

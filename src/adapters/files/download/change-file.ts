@@ -31,8 +31,8 @@ export function applyChange(change: keyof ChangeFunctions, args: readonly unknow
 /**
  * Renames `from` over `target`, and moves the old file to the trash.
  *
- * @returns the new path of `from`, which is beside `target` if the old file was edited during the step. Undefined if it was
- *   edited earlier, in which case nothing is changed
+ * @returns the new path of `from`, which is a numbered name next to `target` if the old file was edited during the step.
+ *   Undefined if the old file was edited earlier, in which case nothing is changed
  */
 export function replace(from: string, target: string, old: OldFile): string | undefined {
   const exchange = fileSwapperIn(dirname(from))
@@ -72,7 +72,7 @@ function putInTrash(target: string, old: OldFile): 'linked' | 'moved' | 'changed
     renameSync(target, old.trashed)
     return 'moved'
   } catch (error) {
-    // `link` also fails like this when another file is renamed over `target` during the call.
+    // `link` also reports a missing file when another file is renamed over `target` during the call.
     if (isMissing(error) && statsAt(dirname(old.trashed)) !== undefined) return 'changed'
     throw error
   }

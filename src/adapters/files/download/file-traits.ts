@@ -1,7 +1,7 @@
 /**
- * Carries a file's modification time and executable bit from its source's disk to the local one. The source is untrusted, so a
- * future date is ignored, and only a file that starts like a program is made executable. Memory cards mark every picture as
- * executable, and desktops trust an executable launcher.
+ * Applies a file's modification time and executable bit, as reported by its source, to the downloaded file. The source is
+ * untrusted, so a future date is ignored, and only a file with a program's magic number is made executable. Memory cards mark
+ * every picture as executable, and desktops trust an executable launcher.
  */
 import type { FileTraits } from '../../../wire/file-message.ts'
 import { errorCode } from '../common/disk-error.ts'
@@ -43,7 +43,7 @@ export function traitsToSet(
   }
 }
 
-/** FAT and some network disks have no modes, and reject a change. */
+/** Ignores the error from file systems that have no modes, such as FAT and some network disks. */
 export async function ignoreUnsupportedChmod(chmod: Promise<void>): Promise<void> {
   try {
     await chmod

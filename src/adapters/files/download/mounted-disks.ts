@@ -26,7 +26,7 @@ export class MountedDisks {
   #known: Promise<string[]> | undefined
   /**
    * Paths that `recheck` skips: the path that was checked last and, if it does not exist, its folder. Empty if that path is on a
-   * known disk or in a top folder.
+   * remembered disk or inside a `TopFolder`.
    */
   #unwatched: string[] = []
 
@@ -71,7 +71,7 @@ export class MountedDisks {
     if (!this.#unwatched.includes(path)) await this.check(path)
   }
 
-  /** Returns the unmounted mount point or missing top folder that contains `path`, if any. */
+  /** Returns the unmounted mount point or missing shared folder that contains `path`, if any. */
   async #findMissingRoot(path: string): Promise<string | TopFolder | undefined> {
     this.#known ??= this.#list.load().then(disks => disks.map(disk => disk.path))
     const [known, { real, existing }] = await Promise.all([this.#known, resolveExisting(path)])

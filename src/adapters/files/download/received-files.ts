@@ -1,6 +1,6 @@
 /**
- * Writes the files that browsers upload to `receive`. Part files are recorded in the data folder before they are created, so
- * they are found after a crash, in whatever folder.
+ * Writes the files that browsers upload to the `receive` command. Part files are recorded in the data folder before they are
+ * created, so that they can be found after a crash, whichever folder they are in.
  */
 
 import { createHash } from 'node:crypto'
@@ -35,7 +35,7 @@ export class DiskReceivedFiles implements ReceivedFiles {
   readonly #list: JsonList<{ path: string }>
   readonly #writing = new Set<string>()
   readonly #folders = new UploadFolders()
-  /** Serialises placing by case-folded path, so that two identical uploads that finish together are saved once. */
+  /** Serialises the final renames by case-folded path, so that two identical uploads that finish together are saved once. */
   readonly #placing = new TaskLanes<string>(1)
   #recorded: Promise<Set<string>> | undefined
 
@@ -75,7 +75,7 @@ export class DiskReceivedFiles implements ReceivedFiles {
       await checkFreeSpace(folder, file.size ?? 0)
       await this.#record(parts => parts.add(part))
       const digests: Uint8Array[] = []
-      const size = await writePart(part, { ...file, size: file.size, bytes: hashed(file.bytes, digests) })
+      const size = await writePart(part, { ...file, size: file.size, bytes: hashBlocks(file.bytes, digests) })
       const { root } = buildManifest(digests.slice(0, blockCount(size)), size)
       const placed = await this.#placing.run(foldedPath(target), () =>
         this.#place(file, { path: part, size }, root)
@@ -155,7 +155,10 @@ export class DiskReceivedFiles implements ReceivedFiles {
  * Passes the stream through, and appends the digest of each block to `digests`. The last digest covers the remainder, which may
  * be empty.
  */
-async function* hashed(bytes: AsyncIterable<Uint8Array>, digests: Uint8Array[]): AsyncGenerator<Uint8Array> {
+async function* hashBlocks(
+  bytes: AsyncIterable<Uint8Array>,
+  digests: Uint8Array[]
+): AsyncGenerator<Uint8Array> {
   let hash = createHash('sha256')
   let missing = BLOCK_BYTES
   for await (const chunk of bytes) {

@@ -1,5 +1,5 @@
 /**
- * The layout of `<data>/replicas`: each replica in `files/CID/AUTHOR`, and its signed order in `orders/CID.AUTHOR`.
+ * The layout of `<data>/replicas`: each replica in `files/CID/AUTHOR`, and its signed replica order in `orders/CID.AUTHOR`.
  */
 import type { Dirent } from 'node:fs'
 import { readdir, readFile, rm, rmdir } from 'node:fs/promises'
@@ -60,7 +60,7 @@ export class DiskReplicaFolders implements ReplicaFolders {
       await rm(this.#orderPath(key), { force: true })
       await rmdir(dirname(folder))
     } catch (error) {
-      // Another author may have ordered the same cid.
+      // The cid's folder may still hold another author's replica.
       if (!isMissing(error) && errorCode(error) !== 'ENOTEMPTY') throw diskError(error, 'delete', folder)
     }
   }

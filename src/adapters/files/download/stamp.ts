@@ -1,5 +1,6 @@
 /**
- * Checks whether a file is still the one that an update examined. The functions are synchronous, for use in the write worker.
+ * Checks whether a file has changed since a folder update examined it. The functions are synchronous, for use in the write
+ * worker.
  */
 import { hash } from 'node:crypto'
 import { type BigIntStats, closeSync, lstatSync, openSync, readSync, type Stats } from 'node:fs'
@@ -9,10 +10,13 @@ import { stableAttributesOf } from '../../os/disks.ts'
 import { isMissing } from '../common/disk-error.ts'
 import { traitsOf } from './file-traits.ts'
 
-/** The size of the largest file that is read again after a rename. */
+/** The maximum size of a file whose content is verified again after a rename. */
 const MAX_REREAD_BYTES = 4 * BLOCK_BYTES
 
-/** Returns a file's stamp; see `TargetStats.stamp`. `Stats` and `BigIntStats` give the same stamp. */
+/**
+ * Returns a file stamp, which encodes the inode, size, mtime and ctime; see `TargetStats.stamp`. `Stats` and `BigIntStats` give
+ * the same stamp.
+ */
 export function stampOf(stats: Stats | BigIntStats): string {
   const stable = stableAttributesOf(stats)
   const [inode, mtimeMs, ctimeMs] =

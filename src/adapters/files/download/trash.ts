@@ -19,7 +19,7 @@ import { PRIVATE_FOLDER_MODE } from './file-traits.ts'
 import type { WriteThread } from './write-thread.ts'
 
 /** ISO 8601 without colons, which Windows does not allow. */
-const STAMP = /^(\d{4}-\d\d-\d\dT\d\d)(\d\d)(\d\d\.\d{3}Z)$/
+const TIMESTAMP = /^(\d{4}-\d\d-\d\dT\d\d)(\d\d)(\d\d\.\d{3}Z)$/
 
 /** A trash with more files than this is listed at most once in `RELIST_MS`, so that it does not slow every update down. */
 const SMALL_TRASH_FILES = 32
@@ -67,7 +67,7 @@ export class DiskTrash implements Trash {
   async prune(root: string, now: number, currentAt: number): Promise<number> {
     const trash = join(root, TRASH_FOLDER)
     const { at = -Infinity, bytes = 0 } = this.#listed.get(root) ?? {}
-    // Near the limit the sum has to be exact.
+    // Reuses the cached size only well below the limit, because near the limit it has to be exact.
     if (Math.abs(now - at) < RELIST_MS && bytes < MAX_TRASH_BYTES / 2) return bytes
     this.#listed.delete(root)
     try {
@@ -116,7 +116,7 @@ async function listFiles(trash: string): Promise<Array<TrashedFile & { absolute:
   for (const entry of await readdir(trash, { recursive: true, withFileTypes: true })) {
     const absolute = join(entry.parentPath, entry.name)
     const [stamp = '', ...names] = relative(trash, absolute).split(sep)
-    const at = STAMP.test(stamp) ? Date.parse(stamp.replace(STAMP, '$1:$2:$3')) : Number.NaN
+    const at = TIMESTAMP.test(stamp) ? Date.parse(stamp.replace(TIMESTAMP, '$1:$2:$3')) : Number.NaN
     if (entry.isFile() && at > 0)
       files.push({ absolute, path: names.join(sep), at, size: (await lstat(absolute)).size })
   }

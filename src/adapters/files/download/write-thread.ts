@@ -41,7 +41,7 @@ export class WriteThread {
     this.#openFiles = openFiles
   }
 
-  /** Starts the thread ahead of expected work, because starting takes as long as placing a hundred files. */
+  /** Starts the thread ahead of expected work, because starting it takes as long as writing a hundred small files. */
   start(): void {
     this.#threadOf(undefined).start()
   }

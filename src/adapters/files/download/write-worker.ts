@@ -45,7 +45,7 @@ export interface BlockToWrite {
   /** The block's data. Ownership is transferred to the worker. */
   bytes: Uint8Array<ArrayBuffer>
   digest: Uint8Array
-  /** Decrypts the block once it is verified. */
+  /** The key with which the block is decrypted once it is verified. */
   key?: Uint8Array | undefined
 }
 

@@ -1,5 +1,5 @@
 /**
- * The duration and bitrate of a track. The tag parser reads only the start of a file, so it lacks them for Ogg, and
+ * Determines the duration and bitrate of a track. The tag parser reads only the start of a file, so it lacks them for Ogg, and
  * extrapolates them from the first frames of MP3 and raw AAC.
  */
 import type { IFormat } from 'music-metadata'
@@ -10,8 +10,8 @@ const OGG_PAGE_BYTES = 65_307
 const OGG_HEADER_BYTES = 27
 const OPUS_RATE = 48_000
 /**
- * Probe positions, as fractions of the length. An MP3 counts as constant bitrate if it has a run of frames of that bitrate at
- * each.
+ * Probe positions, as fractions of the audio's length. An MP3 counts as constant bitrate if each position has a run of frames
+ * with the bitrate that the parser reported.
  */
 const PROBES = [0.2, 0.4, 0.6, 0.8]
 const PROBE_BYTES = 12_000

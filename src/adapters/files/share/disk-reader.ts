@@ -1,5 +1,5 @@
 /**
- * Reads held files in place, block by block, for as long as they are unchanged.
+ * Reads the files that this node serves from their original location, block by block, for as long as they are unchanged.
  */
 
 import { basename } from 'node:path'
@@ -29,7 +29,7 @@ import { batched } from './read-thread.ts'
 
 /** Interval between checks that the path still names the same file. The open file itself is checked with every block. */
 const PATH_CHECK_MS = 1_000
-/** Files up to this size are requested in groups, which the read thread handles in one message. */
+/** Reads of files up to this size are batched, so that the read thread handles many in one message. */
 const MAX_GROUPED_BYTES = 64 * 1024
 
 const traitsInGroup = batched('traits', traitsOnDisk)
@@ -83,13 +83,13 @@ export class DiskReader implements FileReader, OpenFiles {
     const { cid: root, file } = held
     const name = basename(file.absolute).normalize('NFC')
     let checkedAt = performance.now()
-    const changed = (): ContentError => {
+    const changedError = (): ContentError => {
       this.#handles.drop(file.absolute)
       return new ContentError({ code: 'changed', name })
     }
     const checkPath = async (): Promise<void> => {
       if (performance.now() - checkedAt < PATH_CHECK_MS) return
-      if ((await currentTraits(file)) === undefined) throw changed()
+      if ((await currentTraits(file)) === undefined) throw changedError()
       checkedAt = performance.now()
     }
     const read = async (block: number, into?: Uint8Array): Promise<Uint8Array> => {
@@ -98,7 +98,7 @@ export class DiskReader implements FileReader, OpenFiles {
         const bytes = await (block === 0 && isGrouped(file)
           ? this.#readInGroup(file)
           : this.#read(file, block, into))
-        if (bytes === undefined) throw changed()
+        if (bytes === undefined) throw changedError()
         return bytes
       } catch (error) {
         const failure = readError(error, name)
@@ -132,7 +132,7 @@ export class DiskReader implements FileReader, OpenFiles {
     if (file.size <= BLOCK_BYTES) return []
     const digests = await this.#digestsOf(held)
     const nodes = digests == null ? [] : await runInSlices(innerNodesInSteps(digests, file.size))
-    // Digests of another state of the file are treated as missing.
+    // Digests of another version of the file do not match the cid, and are treated as missing.
     const top = nodes[0]
     if (top == null || cidText('dag-pb', sha256(top)) !== root)
       throw new ContentError({ code: 'changed', name })

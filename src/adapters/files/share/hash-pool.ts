@@ -16,7 +16,7 @@ import { gateOfReal } from '../../os/disks.ts'
 import { describeDiskError } from '../common/disk-error.ts'
 import { newReadThread, type ReadThread, sharedReadThread } from './read-thread.ts'
 
-/** Blocks per unit: about 50 ms of work, which is how long a cancelled unit keeps running. */
+/** The maximum number of blocks in a `HashUnit`: about 50 ms of work, which is how long a cancelled unit keeps running. */
 const UNIT_BLOCKS = 64
 /** The maximum units and blocks per message: enough to make the messaging overhead small compared with the hashing. */
 const MAX_BATCH_UNITS = 64

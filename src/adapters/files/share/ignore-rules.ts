@@ -129,7 +129,10 @@ export function rulesReader(root: string): (folder: string) => Promise<IgnoreRul
 
 /** The ignore rules for the contents of one folder. Its own rules follow those of its ancestors, and the last matching rule wins. */
 export class IgnoreRules {
-  /** The matcher for the owner's rules. Undefined if there are none, because the library caches every path that it has tested. */
+  /**
+   * The matcher for the owner's rules. Not created if there are none, because the `ignore` package caches every path that it has
+   * tested.
+   */
   readonly #ownerRules: Ignore | undefined
 
   /** @param above - the rules of the parent folder; the rules in `files` are added after them */

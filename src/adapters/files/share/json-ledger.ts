@@ -1,6 +1,6 @@
 /**
- * The private ledger of versions up to 0.4.0: `private-files.json`, `private-paths.json`, their journals and loss markers, and
- * the marker of missing records. Reading it does not modify any file.
+ * Reads the private ledger (the record of privately received files) of versions up to 0.4.0: `private-files.json`,
+ * `private-paths.json`, their journals and loss markers, and the marker of missing records. Reading does not modify any file.
  */
 import { existsSync, readFileSync, rmSync, statSync } from 'node:fs'
 import * as z from 'zod'
@@ -103,7 +103,7 @@ export class JsonLedger implements LegacyLedger {
     }
     const journal = `${path}.journal`
     const bytes = readIfPresent(journal) ?? Buffer.alloc(0)
-    // A line without a trailing newline was never confirmed.
+    // A line without a trailing newline is an unfinished write, and does not count.
     if (bytes.lastIndexOf('\n') + 1 < (LossMarker.of(path, '.journal')?.expectedBytes() ?? 0))
       this.#damage.set(journal, new Error(`${journal} is missing or truncated`))
     for (const line of bytes.toString().split('\n').slice(0, -1))

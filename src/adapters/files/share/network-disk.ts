@@ -29,7 +29,7 @@ const MAC_DISKS: ReadonlyMap<string, string> = new Map([
 ])
 /** A line of `mount` output: `SOURCE on FOLDER (TYPE, OPTION, ...)`. */
 const MAC_MOUNT = /^.+? on (\/.*) \(([^()]+)\)$/gm
-/** The folders of the data volume also appear without this prefix. */
+/** The mount point of the macOS data volume, whose folders also appear without this prefix. */
 const MAC_DATA_VOLUME = /^\/System\/Volumes\/Data(?=\/)/
 const MOUNT_TIMEOUT_MS = 3_000
 /** The start of a UNC path. `\\?\C:` and `\\.\` are local. */
@@ -71,7 +71,7 @@ export function isOnNetworkDisk(folder: string): boolean {
   return networkDiskAt(folder, statfsSync(folder).type, statSync(folder).dev) !== undefined
 }
 
-/** `statfs` gives no type on Windows, but the real path on a mapped drive is a UNC path. */
+/** Detects a network disk on Windows, where `statfs` gives no type but the real path on a mapped drive is a UNC path. */
 function windowsDisk(real: string): string | undefined {
   const server = UNC_SERVER.exec(real)?.[1]
   if (server === undefined) return undefined

@@ -7,7 +7,7 @@ import { RequestThread } from '../../os/request-thread.ts'
 import { workerScript } from '../../os/workers.ts'
 import type { CallName, CallRequest, CallResponse } from './read-worker.ts'
 
-/** The minimum number of calls that justifies a message, and the minimum total that justifies starting the thread. */
+/** The minimum number of calls in one tick that justifies a message to the thread, and the minimum total that justifies starting it. */
 const MIN_CALLS = { message: 8, start: 500 }
 
 export type ReadThread = RequestThread<CallRequest, CallResponse<unknown>>

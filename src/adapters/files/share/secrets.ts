@@ -42,9 +42,10 @@ const BY_TEXT: ReadonlyArray<[RegExp, string]> = [
 ]
 /** Binary signatures of secrets: their first bytes, in hex. */
 const BY_BYTES: ReadonlyArray<[RegExp, string]> = [
-  // PKCS #1, #8 and #12 in DER: a sequence that begins with a version. Certificates and public keys begin with a sequence.
+  // PKCS #1, #8 and #12 in DER: a sequence whose first element is a version number. In certificates and public keys, the first
+  // element is another sequence.
   [/^30(?:[0-7].|81..|82.{4})0201(?:00|01|03)(?:02|04|30)/, 'a private key'],
-  // OpenPGP: packet 5, its length, a version.
+  // OpenPGP: a secret-key packet (tag 5), its length, and a version.
   [/^(?:94..|95.{4}|c5[0-b].|c5[cd].{3})0[3-6]/, 'a private key'],
   [/^03d9a29a/, 'a password database']
 ]

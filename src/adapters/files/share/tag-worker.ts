@@ -52,7 +52,7 @@ async function parse(fd: number, { file, mime }: MusicFile): Promise<TagResponse
     return { arrayBuffer: async () => buffer }
   }
   let problem = ''
-  // The content decides the format; the extension only if that fails.
+  // Detects the format from the content first, and from the extension's media type only if that fails.
   for (const type of ['', mime]) {
     try {
       const parsed = await parseBlob({ size: file.size, type, slice } as Blob, { skipCovers: true })
@@ -72,8 +72,8 @@ function tagsOf({ common, native, format }: IAudioMetadata, file: Readable): Mus
     const parts = frames.filter(({ id }) => ids.includes(id)).map(({ value }) => value)
     return parts.length > 0 ? [parts.join('/')] : parsed
   }
-  // Without an ARTIST tag, the parser sets `artist` to the joined names of the ARTISTS tag. A real ARTIST may instead name a band
-  // of those people.
+  // Without an ARTIST tag, the parser sets `artist` to the joined names of the ARTISTS tag. A real ARTIST tag may instead name
+  // the band whose members ARTISTS lists.
   const { artist: credited = '', artists = [] } = common
   const names = [
     ...namesIn(
