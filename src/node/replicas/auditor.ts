@@ -48,7 +48,8 @@ export class Auditor {
 
   beginIfDue({ file, holder }: RemoteReplica, intervalMs: number): void {
     if (!isAuditDue(holder, this.#ports.clock.now(), intervalMs)) return
-    // The node that created a new replica has just had it verified. The other holders only sample it.
+    // If this node is itself a holder, its first audit only samples the replica, because the node that requested the replica has
+    // just had it verified.
     if (file.copy !== undefined && holder.auditedAt === undefined)
       holder.audit = { begunAt: null, step: 'await-rehash' }
     else this.begin({ file, holder })
@@ -126,7 +127,10 @@ export class Auditor {
     this.conclude(replica, 'failed')
   }
 
-  /** Has a damaged replica deleted and sent again, if an intact source exists. A holder that cannot rehash cannot repair it. */
+  /**
+   * Makes a holder delete a damaged replica so that it is sent again, if an intact source exists. This is for a holder that
+   * cannot rehash, and so cannot repair the replica itself.
+   */
   async #refetch({ file, holder }: RemoteReplica): Promise<void> {
     const { self, client, proofs, signal } = this.#ports
     const { cid, author } = file.order

@@ -108,7 +108,7 @@ class ProofWalk {
 
   /** @param options.block - if `cid` is a file, the only block to verify */
   async visit(cid: string, { depth = 0, block }: { depth?: number; block?: number } = {}): Promise<void> {
-    if (depth > MAX_PATH_DEPTH) throw missing(cid)
+    if (depth > MAX_PATH_DEPTH) throw missingError(cid)
     const { codec, digest } = parseCid(cid)
     if (codec === 'raw') return await this.#verifyBlock({ cid, block: 0 }, digest)
     const nodes = await this.#readNodes(cid)
@@ -136,7 +136,7 @@ class ProofWalk {
       verifier.add(Uint8Array.from(node))
     }
     await this.#request({ cid, block: 0 }, signal => this.#session.manifest(cid, onNode, { signal }))
-    if (verifier?.done !== true) throw missing(cid)
+    if (verifier?.done !== true) throw missingError(cid)
     return verifier
   }
 
@@ -158,10 +158,10 @@ class ProofWalk {
     using limit = timeLimit(this.#clock, REQUEST_TIMEOUT_MS, this.#signal)
     const response = await send(limit.signal)
     if (response.kind !== 'refused') return response
-    throw response.reason === 'busy' ? new Error('the peer is busy') : missing(at.cid)
+    throw response.reason === 'busy' ? new Error('the peer is busy') : missingError(at.cid)
   }
 }
 
-function missing(cid: string): ContentError {
+function missingError(cid: string): ContentError {
   return new ContentError({ code: 'vanished', name: cid })
 }

@@ -15,7 +15,7 @@ import type { Proofs } from './ports.ts'
 import type { ReplicaService } from './replica-service.ts'
 
 const CONCURRENT_PATHS = 16
-/** The maximum number of a share's providers from which a proof is requested before a replica is ordered instead. */
+/** The maximum number of a share's providers from which a proof is requested before a replica is requested instead. */
 const MAX_PROVIDERS = 3
 
 export interface HandOverPorts {
@@ -36,12 +36,12 @@ export interface FileAtRisk extends LeftOut {
 export class HandOverPlan {
   /** The reason for each path that a rule or the request excludes. */
   readonly excluded = new Map<string, string>()
-  /** The shares for which no replica could be ordered. */
+  /** The shares for which no replica could be requested. */
   readonly losses: FileAtRisk[] = []
   readonly #ports: HandOverPorts
   /** Paths of the files in each shared folder, by its cid. */
   readonly #contents = new Map<string, string[]>()
-  /** The share versions for which a replica was ordered or another provider was verified. */
+  /** The share versions for which a replica was requested or another provider was verified. */
   readonly #covered: Array<{ original: OriginalFile; provider: PeerKey | undefined }> = []
   /** The names of the encrypted copies of this node's encrypted puts. */
   readonly #encryptedPuts: ReadonlySet<string>
@@ -63,7 +63,7 @@ export class HandOverPlan {
     return this.#contents.get(order.cid)?.length ?? 1
   }
 
-  /** Orders one replica of each public share as a single unit, so that links to its folders keep working. */
+  /** Requests one replica of each public share as a single unit, so that links to its folders keep working. */
   async addShares(deadline: AbortSignal): Promise<void> {
     await forEachLimit(this.#ports.shares.list(), CONCURRENT_PATHS, async share => {
       const { path, name, to } = share
@@ -73,7 +73,7 @@ export class HandOverPlan {
     })
   }
 
-  /** Records the shared content that the existing puts do not cover as excluded. */
+  /** Adds to `excluded` the shared content that the existing puts do not cover. */
   async skipShares(signal: AbortSignal): Promise<void> {
     const { replicas, originals, shares } = this.#ports
     for (const { path, cid, to, files } of shares.list()) {
@@ -95,7 +95,7 @@ export class HandOverPlan {
     }
   }
 
-  /** Orders replicas of a shared folder's files individually, because no holder accepts the entire folder. */
+  /** Requests replicas of a shared folder's files individually, because no holder accepts the entire folder. */
   async split(folder: ReplicatedFile, deadline: AbortSignal): Promise<void> {
     const { replicas, originals } = this.#ports
     const paths = this.#contents.get(folder.order.cid) ?? []

@@ -28,7 +28,7 @@ export async function* handOver(
   using _refusingOffers = replicas.refuseOffers()
   using limit = timeLimit(clock, Math.min(withinMs, FOREVER_MS), signal)
   using grace = timeLimit(clock, Math.min(withinMs + GRACE_MS, FOREVER_MS), signal)
-  // One slow share must not use up the time of all others.
+  // Planning gets half of the time limit, so that one slow share cannot use up the time for all other shares.
   using planning = timeLimit(clock, Math.min(withinMs / 2, FOREVER_MS), signal)
   await replicas.ready(signal)
   const plan = new HandOverPlan(ports)

@@ -43,7 +43,7 @@ export interface HeldReplicasPorts extends ReplicaContext {
   disk: ReplicaFiles
   tombstones: Tombstones
   pledge: StorageQuota
-  /** The authors that this node's owner has listed. They are trusted regardless of which peer offers their files. */
+  /** The authors that this node's owner has listed in `--pledge-for`. They are trusted regardless of which peer offers their files. */
   named: ReadonlySet<PeerKey>
   isBlocked(id: string): boolean
 }
@@ -121,7 +121,7 @@ export class HeldReplicas {
 
   async onKeep(from: PeerKey, item: KeepItem): Promise<KeptItem> {
     const file = this.#replicaOf(item)
-    const isTrusted = file !== undefined && isMember(file, from)
+    const isTrusted = file !== undefined && isAuthorOrHolder(file, from)
     if (isTrusted) {
       this.#renew(file, from, item.renew)
       this.#addHolders(file, item.holders)
@@ -238,14 +238,14 @@ export class HeldReplicas {
     return undefined
   }
 
-  /** Handles an offer of a replica that this node already holds: updates its order, and verifies or resumes it. */
+  /** Handles an offer of a replica that this node already holds: updates the replica order, and verifies or resumes the replica. */
   async #acceptAgain(file: FileWithReplica, from: PeerKey, signed: SignedOrder): Promise<undefined> {
     const { files, clock } = this.#ports
     const { issuedAt = 0, size, name } = signed.order
     // The size and name must not change: the size was counted against the pledge, and the name is used on disk.
     if (issuedAt > (file.order.issuedAt ?? 0) && size === file.order.size && name === file.order.name)
       files.setOrder(signed, clock.now())
-    if (isMember(file, from)) {
+    if (isAuthorOrHolder(file, from)) {
       if (file.copy.hasAll) this.#jobs.rehash(file)
       else this.#resume(file)
     }
@@ -307,7 +307,8 @@ export class HeldReplicas {
   #addHolders(file: ReplicatedFile, others: ReadonlyArray<{ peer: PeerKey }>): void {
     const { files, self, clock } = this.#ports
     for (const { peer } of others) {
-      if (peer === self || isMember(file, peer) || file.holders.length >= 2 * file.order.copies) continue
+      if (peer === self || isAuthorOrHolder(file, peer) || file.holders.length >= 2 * file.order.copies)
+        continue
       addHolder(file, peer, clock.now())
       files.changed(file)
     }
@@ -340,6 +341,6 @@ export class HeldReplicas {
 }
 
 /** Whether a peer is the author of a file or one of its holders. */
-function isMember({ order, holders }: ReplicatedFile, peer: PeerKey): boolean {
+function isAuthorOrHolder({ order, holders }: ReplicatedFile, peer: PeerKey): boolean {
   return peer === order.author || holders.some(holder => holder.peer === peer)
 }

@@ -1,5 +1,5 @@
 /**
- * Polls holders with `keep`. Each peer is polled independently, so a dead one delays no other.
+ * Polls holders with `keep` requests. Each peer is polled independently, so a dead peer does not delay the others.
  */
 import type { PeerKey } from '../../base/ports.ts'
 import {
@@ -19,7 +19,7 @@ import type { ReplicaContext } from './replica-context.ts'
 import type { ReplicaPlacer } from './replica-placer.ts'
 import type { Tombstones } from './tombstones.ts'
 
-/** A transfer or rehash is polled at a tenth of its age, and at least this often, ms. */
+/** The maximum poll interval for a transfer or rehash, in ms. Below this limit, the interval is a tenth of the operation's age. */
 const PROGRESS_MS = 1_000
 /** The delay added per unfinished transfer or rehash, in ms. It keeps the cost of polling independent of their number. */
 const DELAY_PER_REPLICA_MS = 4
@@ -123,7 +123,7 @@ export class HolderPolls {
     return true
   }
 
-  /** Sends the current order to a holder that has an earlier one. @returns false if the peer did not respond */
+  /** Sends the current replica order to a holder that has an earlier one. @returns false if the peer did not respond */
   async #updateOrder({ file, holder }: RemoteReplica): Promise<boolean> {
     const { client, files } = this.#ports
     if (holder.needsOrder !== true || !files.isActive(file)) return true

@@ -1,6 +1,6 @@
 /**
- * Both sides of `list`, with which an author requests its own signed orders and revocations from holders. This rebuilds a lost
- * list from the node's key alone, and discovers holders that were added while the author was offline.
+ * Both sides of the `list` request, with which an author fetches its own signed replica orders and revocations from holders. This
+ * rebuilds a lost replica list from the node's key alone, and discovers holders that were added while the author was offline.
  */
 import type { PeerKey } from '../../base/ports.ts'
 import { setMostRecent } from '../../base/set-most-recent.ts'
@@ -20,7 +20,7 @@ const MAX_LISTED = 2 * MAX_REPLICAS_HELD
 /** The maximum number of holders per file. Further peers that claim to hold the file are ignored. */
 const MAX_HOLDERS = 2 * MAX_COPIES
 
-/** A catalog entry that claims to be a replica of one of this node's puts. Unlike an order, any peer can forge it. */
+/** A catalog entry that claims to be a replica of one of this node's puts. Unlike a signed replica order, any peer can forge it. */
 export interface AnnouncedReplica {
   provider: PeerKey
   entry: Entry
@@ -40,7 +40,7 @@ export class OrderLists {
     await this.#reads.idle()
   }
 
-  /** Returns one page of the orders and revocations by `author` that this node holds. */
+  /** Returns one page of the replica orders and revocations by `author` that this node holds. */
   page(author: PeerKey, after = ''): ListedItem[] {
     const { files, tombstones } = this.#ports
     const orders = files
@@ -76,7 +76,7 @@ export class OrderLists {
     return unknown.length > 0
   }
 
-  /** Returns the announced replicas for which this node has neither an order nor a revocation. */
+  /** Returns the announced replicas for which this node has neither a replica order nor a revocation. */
   unrecovered(): AnnouncedReplica[] {
     const { files, tombstones, self: author } = this.#ports
     return [...this.#announced].flatMap(([cid, replica]) =>
@@ -124,14 +124,14 @@ export class OrderLists {
   async #mergeRevocation({ cid, envelope }: ListedItem): Promise<boolean> {
     const { tombstones, files, self } = this.#ports
     const key = { cid, author: self }
-    if (!isSame(tombstones.get(key), envelope)) await tombstones.receive(envelope)
+    if (!hasEnvelope(tombstones.get(key), envelope)) await tombstones.receive(envelope)
     return (tombstones.get(key) ?? files.get(key)) !== undefined
   }
 
   async #mergeOrder(peer: PeerKey, { cid, envelope }: ListedItem): Promise<boolean> {
     const { tombstones, files, signers, self, clock } = this.#ports
     const known = files.get({ cid, author: self })
-    const order = isSame(known, envelope) ? known?.order : await signers.order.open(envelope)
+    const order = hasEnvelope(known, envelope) ? known?.order : await signers.order.open(envelope)
     if (order?.author !== self || order.cid !== cid) return false
     if (tombstones.isRevoked(order)) {
       await tombstones.sendRevocation(order, peer)
@@ -149,6 +149,6 @@ export class OrderLists {
   }
 }
 
-function isSame(known: { envelope: Uint8Array } | undefined, envelope: Uint8Array): boolean {
+function hasEnvelope(known: { envelope: Uint8Array } | undefined, envelope: Uint8Array): boolean {
   return known !== undefined && Buffer.compare(known.envelope, envelope) === 0
 }

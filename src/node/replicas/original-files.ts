@@ -68,7 +68,7 @@ export class OriginalFiles {
     return entry ? { ...entry, path } : undefined
   }
 
-  /** Whether a path is now shared with other content. */
+  /** Whether the path is now shared with content other than `cid`, and this node no longer serves `cid`. */
   async hasChanged({ cid, path }: Pick<OriginalFile, 'cid' | 'path'>): Promise<boolean> {
     const { own, self } = this.#ports
     return (await own.find(cid, self)) === undefined && ((await this.locate(path))?.cid ?? cid) !== cid

@@ -1,5 +1,5 @@
 /**
- * Issues the orders of this node.
+ * Issues this node's replica orders: signed requests that other nodes store a file.
  */
 import type { Random } from '../../base/ports.ts'
 import { type ReplicatedFile, withOrigin } from '../../replicas/index.ts'
@@ -34,14 +34,17 @@ export class OwnOrders {
     return this.#ports.files.get({ cid, author: this.#ports.self })
   }
 
-  /** Whether an order records that it is the latest version of a path. An order can record only a limited number of paths. */
+  /**
+   * Whether a replica order records that its content is the latest version of a path. An order can record only a limited number
+   * of paths.
+   */
   isLatest({ order }: ReplicatedFile, path: string): boolean {
     const { files, pathIdOf } = this.#ports
     const id = pathIdOf(path)
     return order.origins?.find(({ pathId }) => pathId === id)?.putAt === files.newestPut(order.author, id)
   }
 
-  /** Orders replicas, or replaces the order for this cid. Resolves once the order is durable. @throws NodeError `disk` */
+  /** Issues a replica order, replacing any earlier order for this cid. Resolves once the order is durable. @throws NodeError `disk` */
   async issue(request: OrderRequest): Promise<ReplicatedFile> {
     const { files, signers, tombstones, clock } = this.#ports
     const file = await this.#issuing.run(request.cid, async () => {
@@ -54,7 +57,7 @@ export class OwnOrders {
     return file
   }
 
-  /** Withdraws an order for which no replica was completed. It leaves no tombstone, so replicas of earlier orders remain. */
+  /** Withdraws a replica order for which no replica was completed. It leaves no tombstone, so replicas of earlier orders remain. */
   async cancel(file: ReplicatedFile): Promise<void> {
     const { files, client } = this.#ports
     const { order, holders } = file
@@ -75,7 +78,7 @@ export class OwnOrders {
       files.newestPut(author, pathId)
     )
     const issuedAt = Math.max(Math.floor(clock.now()), superseded + 1)
-    // An order without origins keeps its name when the same content is put under another name.
+    // A replica order without `origins` keeps its name when the same content is put under another name.
     const earlier =
       known?.origins ??
       (known && known.name !== name ? [{ pathId: pathIdOf(cid), name: known.name, putAt: issuedAt }] : [])

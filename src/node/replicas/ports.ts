@@ -31,7 +31,7 @@ export interface ReplicaServer {
   respond(from: PeerKey, request: ReplicaMessage): Promise<ReplicaMessage | undefined>
 }
 
-/** Signs this node's orders, and verifies those of other nodes. */
+/** Signs this node's replica orders or revocations, and verifies those of other nodes. */
 export interface OrderSeal {
   seal(payload: Uint8Array): Promise<Uint8Array>
   /** Returns undefined if the envelope is malformed or its signature is invalid. */

@@ -40,7 +40,7 @@ export class ReplicaEntries implements Collection {
 
   /**
    * Lists one share per author, plus further shares for replicas with the same name. This node's own users get none, because they
-   * list replicas with `replicas`.
+   * list replicas with the `replicas` command.
    */
   listed(viewer: Viewer): ListedShare[] {
     if (viewer === 'owner' || viewer === 'account') return []
@@ -64,7 +64,7 @@ export class ReplicaEntries implements Collection {
 
   /** Announces the intact files of a replica, and its folder if the replica is complete. */
   async set(order: ReplicaOrder, { files, folders, isComplete }: StoredReplica): Promise<void> {
-    // Without the directory nodes, nothing proves that these files belong to the order.
+    // Without the directory nodes, nothing proves that these files belong to the replica order's cid.
     const proven = isComplete || folders.length > 0 ? files : []
     const entries = proven.map(({ cid, path: inside, file }): Entry => {
       const path = announcedPath(order, inside)

@@ -1,5 +1,5 @@
 /**
- * Maintains the ordered number of verified replicas on other nodes: polls and audits the holders, and replaces those that fail.
+ * Maintains the requested number of verified replicas on other nodes: polls and audits the holders, and replaces those that fail.
  */
 import type { PeerKey } from '../../base/ports.ts'
 import {
@@ -99,7 +99,7 @@ export class ReplicaMaintainer {
   }
 
   /**
-   * Re-audits all replicas of `wanted` and orders the missing ones, yielding on progress. It ends when nothing more can be done
+   * Re-audits all replicas of `wanted` and requests the missing ones, yielding on progress. It ends when nothing more can be done
    * for now. By then every verified replica has passed an audit since the call, and its holder has just responded.
    */
   async *ensureReplicated(

@@ -18,7 +18,7 @@ const CONCURRENT_FILES = 4
 /** How long a peer that did not respond to an offer is sent no further offers, in ms. */
 const UNRESPONSIVE_BACKOFF_MS = 10_000
 
-/** The operation for which a user is waiting on a file. On `leave`, this node's replica does not count. */
+/** The command that a user is running while waiting for a file's replicas. For `leave`, this node's own replica does not count. */
 export type PlacementTrigger = 'put' | 'leave'
 
 export class ReplicaPlacer {
@@ -76,7 +76,7 @@ export class ReplicaPlacer {
     return { [Symbol.dispose]: () => void urgencies.splice(urgencies.indexOf(urgency), 1) }
   }
 
-  /** Orders the missing replicas in the background, if this node is responsible for that. */
+  /** Requests the missing replicas in the background, if this node is responsible for that. */
   request(file: ReplicatedFile): void {
     if (!this.#needsHolder(file)) return
     const isQueued = this.#queued.has(file)
@@ -138,7 +138,8 @@ export class ReplicaPlacer {
   #isEligible(file: ReplicatedFile, { peer, group }: HolderCandidate): boolean {
     const { order, copy, holders } = file
     return (
-      // A peer that trusts this node would treat an untrusted peer's replica as this node's own, so it is not offered one.
+      // A replica that was accepted from an untrusted peer is not offered to a trusted peer, which would treat it as this node's
+      // own.
       (copy?.group === undefined || group !== undefined) &&
       peer !== order.author &&
       !holders.some(holder => holder.peer === peer) &&

@@ -130,7 +130,10 @@ export class ReplicaService implements ReplicaServer {
     return this.#stopping.signal
   }
 
-  /** Call before the host starts, so that identify reports the protocol. */
+  /**
+   * Loads the stored state and, on a holder, serves the replica protocol. Call it before the host starts, so that libp2p's
+   * identify reports the protocol.
+   */
   async serve(): Promise<void> {
     await this.files.load()
     await this.#tombstones.load()

@@ -98,7 +98,7 @@ export class ReplicatedFiles {
     return Math.max(0, ...(this.#versions.get(`${author} ${pathId}`)?.values() ?? []))
   }
 
-  /** Adds a file, or replaces the order of a known one. */
+  /** Adds a file, or replaces the replica order of a known file. */
   setOrder({ order, envelope }: Pick<ReplicatedFile, 'order' | 'envelope'>, now: number): ReplicatedFile {
     const file = this.get(order) ?? { order, envelope, holders: [], authorAwayMs: 0, authorHeardAt: now }
     this.#forgetVersions(file)

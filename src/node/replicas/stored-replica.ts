@@ -15,13 +15,13 @@ import { runInSlices } from '../timing/run-in-slices.ts'
 
 const CONCURRENT_HASHES = 16
 
-/** The folders that contain replicas, and the signed order of each. All methods may throw NodeError `disk`. */
+/** The folders that contain replicas, and the signed replica order of each. All methods may throw NodeError `disk`. */
 export interface ReplicaFolders {
   /** Returns the folder that contains one replica and nothing else. */
   pathOf(key: OrderKey): string
   /** Lists a replica's finished files. `path` is relative to the replica, and empty if the replica is a single file. */
   files(key: OrderKey): Promise<Array<{ path: string; absolute: string }>>
-  /** Saves a signed order durably. */
+  /** Saves a signed replica order durably. */
   saveOrder(key: OrderKey, envelope: Uint8Array): Promise<void>
   /** Returns the saved envelopes, unverified, by `replicaId`. */
   orders(): Promise<Map<string, Uint8Array>>

@@ -21,7 +21,10 @@ export interface MonitorPorts extends CheckPorts {
 export type InspectResult = Awaited<ReturnType<ShareScanner['inspect']>>
 
 export interface CopyObserver {
-  /** Whether the observer's local copies are branches of the root, which may also contain any number of unrelated files. */
+  /**
+   * Whether the root is a tree of downloads. The observer's local copies are then branches (paths inside the root), and the root
+   * may also contain any number of unrelated files.
+   */
   readonly isTree?: boolean
   /** Returns the observer's local copies, with their roots resolved to real paths. */
   copies(): LocalCopy[]

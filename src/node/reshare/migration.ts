@@ -29,7 +29,7 @@ export function migrate(share: SavedShare, ports: MigrationPorts): void {
   Object.assign(share, { cids: [], only: only && [] })
 }
 
-/** Fills in the sizes and stamps that the legacy file lists lacked. It uses the hash cache to avoid reading the files. */
+/** Fills in the sizes and file stamps that the legacy file lists lacked. It uses the hash cache to avoid reading the files. */
 export async function completeRows(
   copy: LocalCopy,
   ports: MigrationPorts,

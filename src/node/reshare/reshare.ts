@@ -167,7 +167,7 @@ export class Reshare implements ActiveShare, CopyObserver {
     // A running check could write the earlier rows back.
     await this.#monitor.idle()
     const branches = this.#branchesBelow(new Set([inside]))
-    // Link each branch to an unlisted share id, which marks it as unshared.
+    // Link each branch to a share id that is not in the share list, which marks the branch as unshared.
     for (const { id, root } of branches) placed.write(id, { copy: { share: { id, real: root } } })
     const outer = this.copies().filter(({ root }) => root !== real && containsReal(root, real))
     const parts = outer.filter(({ id, root }) => unsharePart(id, pathInside(root, real), placed))
@@ -202,7 +202,10 @@ export class Reshare implements ActiveShare, CopyObserver {
     await this.entries.close()
   }
 
-  /** Marks the download behind a migrated reshare as unshared. It has a separate local copy, whose updates must stay unshared too. */
+  /**
+   * Marks the download behind a migrated reshare as unshared. That download has a separate local copy, whose updates must stay
+   * unshared too.
+   */
   onRemoved(): void {
     const { placed } = this.#ports
     if (!this.copies().some(({ cid }) => cid === undefined)) return

@@ -58,7 +58,7 @@ export class Reshares {
   }
 
   /**
-   * Shares a finished download. If a reshare takes it, its files are served when this resolves.
+   * Shares a finished download. If the download is added to a reshare, its files are served when this resolves.
    * @throws ContentError `vanished`; NodeError `disk`
    */
   add(download: Reshared, signal: AbortSignal): Promise<void> {
@@ -88,7 +88,7 @@ export class Reshares {
       nodes: needsNodes ? placed.allNodes(copy.id) : undefined
     }
     const overlapsShare = destinations.overlapsRealShare(real)
-    // The index also finds the blocks that other downloads can reuse.
+    // Multi-block files are cached even outside a share, so that other downloads can find and reuse their blocks.
     const cached = fetched.filter(
       ({ wasThere, manifest }) => !wasThere && (overlapsShare || manifest.blocks > 1)
     )

@@ -82,7 +82,7 @@ export class RestrictedCids {
     if (known?.peers.length !== peers.length || known.name !== next.name) this.#unsaved.set(cid, next)
   }
 
-  /** Concurrent callers share a transaction. */
+  /** Saves the unsaved records. Concurrent callers share a transaction. */
   async #save(): Promise<void> {
     if (this.#unsaved.size > 0) this.#saving ??= this.#saveAll()
     await this.#saving

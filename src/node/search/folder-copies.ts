@@ -72,7 +72,7 @@ export function nestedWith(a: FolderHolder): (b: FolderHolder) => boolean {
 
 /**
  * Whether a folder is a copy of a larger one. A small subset counts only if it has a similar name or is on this node, because the
- * larger folder may be a collection.
+ * larger folder may be a compilation of unrelated files.
  */
 function isCopyOf(copy: FolderCopy, larger: FolderCopy, shared: number, common: readonly string[]): boolean {
   if (copy.files !== undefined && copy.files === larger.files && copy.size === larger.size)
@@ -83,7 +83,7 @@ function isCopyOf(copy: FolderCopy, larger: FolderCopy, shared: number, common: 
   return copy.isOwn || a.isSubsetOf(b) || b.isSubsetOf(a) || !a.intersection(b).isSubsetOf(new Set(common))
 }
 
-/** Sorts the copy to download first: the most complete reachable copy with content that this node lacks. */
+/** Sorts the copies so that the best one to download is first: the most complete reachable copy with content that this node lacks. */
 export function bestCopyFirst<Copy extends FolderCopy>(
   copies: readonly Copy[],
   isOwn: IsOwn

@@ -88,7 +88,7 @@ export class ListedRows {
       }
     }
     const recordSearch = (end?: { next?: string | undefined; truncated?: boolean }): void => {
-      // An interrupted later page can be requested again.
+      // Do not record the start of a later page, so that the page can be requested again if it is interrupted.
       if (terminal === UNLISTED || (end === undefined && after !== undefined)) return
       const search = { rows, next: end?.next, isOver: end !== undefined, hasGaps: end?.truncated === true }
       for (const key of [terminal, '']) setMostRecent(this.#searches, key, search, MAX_TERMINALS)

@@ -1,5 +1,5 @@
 /**
- * The network and storage ports for searches and the want list.
+ * The network and storage ports for searches and the want list (saved searches).
  */
 import type { PeerKey } from '../../base/ports.ts'
 import type {

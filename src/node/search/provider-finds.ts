@@ -65,7 +65,7 @@ export class ProviderFinds {
     })
   }
 
-  /** Retries one absent provider, if any is due. It never floods, and the query reveals nothing. */
+  /** Retries one absent provider, if any is due. The query is a decoy, so it reveals nothing, and it is never flooded. */
   async retryAbsent(now: number, signal: AbortSignal): Promise<void> {
     const { catalog, library, random } = this.#ports
     const due = this.absences.takeDue(now)

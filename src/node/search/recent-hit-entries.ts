@@ -4,7 +4,7 @@
 import { setMostRecent } from '../../base/set-most-recent.ts'
 import type { EntryStore, ProviderEntry } from '../../catalog/index.ts'
 
-/** About 5 MB. */
+/** The maximum number of cids, whose entries take about 5 MB. */
 const MAX_CIDS = 10_000
 const MAX_PROVIDERS_PER_CID = 8
 

@@ -92,7 +92,8 @@ export function resultRows(
     .filter(({ group, own }) => own.length > 1 || group.some(({ remote }) => deservesResultRow(remote)))
     .sort((a, b) => b.own.length - a.own.length)
     .flatMap(({ group, own }) => {
-      // A hit names one path per peer, so a second copy of an artist's folder has only its own entry.
+      // A hit names one path per peer, so a second copy of an artist's folder at that peer has no hits except its own folder
+      // entry.
       const sameSizeHeading = own.length === 0 && headings.find(({ size }) => size && size === group[0].size)
       return sameSizeHeading ? [] : folderBranch(group, own, claimed, context)
     })

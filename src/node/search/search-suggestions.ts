@@ -17,7 +17,7 @@ import { sleep } from '../timing/timers.ts'
 import type { LibraryLinks } from './ports.ts'
 import type { CheckedSearch } from './search-request.ts'
 
-/** The maximum number of providers to query. Those with restricted shares come first, then the largest. */
+/** The maximum number of providers to query. Those with restricted shares come first, then those with the most files. */
 const MAX_PROVIDERS = 32
 const WAIT_MS = 1_500
 const MAX_RETRIES = 2

@@ -204,7 +204,7 @@ export class Searches {
 
   async start(signal?: AbortSignal): Promise<void> {
     this.#ended = new AbortController()
-    // The connections close before this service stops, which a running search would blame on its peers.
+    // Abort early, because the connections close before this service stops, and a running search would blame its peers for that.
     signal?.addEventListener('abort', () => this.#ended.abort(stoppingError()), {
       signal: this.#ended.signal
     })

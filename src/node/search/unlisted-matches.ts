@@ -1,6 +1,6 @@
 /**
- * Adds this node's files that are in no catalog to one of its own searches. They are collected in the background, one step ahead
- * of the search, so that neither their number nor a slow disk delays the other results.
+ * Adds this node's files that are in no catalog to one of its own searches. They are collected in the background, one step
+ * (`STEP_MATCHES` matches) ahead of the search, so that neither their number nor a slow disk delays the other results.
  */
 import { setImmediate as yieldToOthers } from 'node:timers/promises'
 import type { Clock } from '../../base/ports.ts'

@@ -1,6 +1,6 @@
 /**
- * Keeps wants up to date with the providers that the catalog cache does not cover, and reports the providers that a want has not
- * been matched against.
+ * Keeps wants (saved searches) up to date with the providers that the catalog cache does not cover, and reports the providers
+ * that a want has not been matched against.
  */
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import type { KnownProvider } from '../../catalog/index.ts'
@@ -24,7 +24,10 @@ export interface WantCoveragePorts {
 
 export class WantCoverage {
   readonly #ports: WantCoveragePorts
-  /** The providers that were uncached at the last check. A provider that is uncached at only one check is probably being pulled. */
+  /**
+   * The providers that were uncached at the last check. If a provider is uncached at only one check, its catalog is probably
+   * being pulled.
+   */
   #uncached = new Set<PeerKey>()
   #cancelTimer: (() => void) | undefined
 

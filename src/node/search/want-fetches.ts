@@ -1,5 +1,5 @@
 /**
- * Downloads the matches of wants, a few at a time, and retries failed downloads later.
+ * Downloads the matches of wants (saved searches), a few at a time, and retries failed downloads later.
  */
 
 import type { Clock } from '../../base/ports.ts'

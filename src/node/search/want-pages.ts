@@ -1,6 +1,6 @@
 /**
- * Matches wants against uncached providers without revealing the queries. It reads the catalog pages of uncached neighbours,
- * retaining only the page hashes, and has other providers confirm the entries that their announcements hint at.
+ * Matches wants (saved searches) against uncached providers without revealing the queries. It reads the catalog pages of uncached
+ * neighbours, retaining only the page hashes, and has other providers confirm the entries that their announcements hint at.
  */
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import type { KnownProvider } from '../../catalog/index.ts'
@@ -12,7 +12,10 @@ import type { ProviderFinds } from './provider-finds.ts'
 
 /** The maximum delay between two reads of one provider, in ms. A large provider announces no more often than this. */
 const MAX_READ_DELAY_MS = 10_000
-/** Unconfirmed cids, of all providers together. Further hints are ignored; the wants report a gap for these providers anyway. */
+/**
+ * The maximum number of unconfirmed cids across all providers. Further hints are ignored; the wants report a gap for these
+ * providers anyway.
+ */
 const MAX_HINTS = 1_000
 
 export interface WantPagesPorts {

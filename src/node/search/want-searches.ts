@@ -1,6 +1,6 @@
 /**
- * Runs searches for the wants that may use the network: once network-wide, and then at each uncached provider that appears or
- * changes.
+ * Runs searches for the wants (saved searches) that may use the network: once network-wide, and then at each uncached provider
+ * that appears or changes.
  */
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import type { KnownProvider } from '../../catalog/index.ts'
@@ -117,7 +117,7 @@ export class WantSearches {
       else {
         // A full page has as many matches as a want retains, and the want reports that gap itself.
         const gaps = event.hits === MAX_MATCHES ? [] : event.gaps
-        // A gap names only its first providers, so any other may be affected.
+        // A gap lists only its first few providers, so any unlisted provider may be affected too.
         const gapOf = (peer: PeerKey) =>
           gaps.find(({ peers, count }) => count > peers.length || peers.some(({ peerId }) => peerId === peer))
             ?.reason

@@ -22,7 +22,6 @@ import { checkQueryText, withoutSecrets } from '../secrets.ts'
 import type { SavedWant, WantStore } from './ports.ts'
 import { WantFetches } from './want-fetches.ts'
 
-/** The maximum number of wants per node. */
 export const MAX_WANTS = 256
 /** The maximum number of matches that a want retains. The oldest is evicted first. */
 export const MAX_MATCHES = 1_000

@@ -213,7 +213,7 @@ export class CodeReceiver {
           for (const each of downloads.withCode())
             if (each.code === code) this.#receipts.track(each.id, lease)
         const remainingMs = progressedAt + timeoutMs - clock.steadyNow()
-        // Retrying is futile if the sender stayed reachable and delivered nothing, because it was not asleep.
+        // Retrying helps only a sender that was asleep, so it is futile if the sender stayed reachable and delivered nothing.
         const isFutile = bytesDone === before.bytesDone && link.outages === before.outages
         if (signal.aborted || !hasFault(error, 'no-source') || isFutile || remainingMs <= 0) throw error
         await link.reconnect(remainingMs, signal)

@@ -207,7 +207,10 @@ export class IncomingOffers implements OffersApi {
   }
 }
 
-/** Waits until a download is saved. Throws if it pauses with an error, so that the sender does not wait for the disk indefinitely. */
+/**
+ * Waits until a download is saved. Throws if it pauses with an error, so that the sender does not wait indefinitely for this
+ * node's disk to recover.
+ */
 async function untilSaved(
   events: AsyncIterable<GetEvent>,
   onProgress: (download: Download) => void

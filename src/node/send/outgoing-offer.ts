@@ -37,7 +37,7 @@ export function checkRecipient(to: RecipientDevice, ports: OutgoingOfferPorts): 
     throw forbidden(`cannot send to ${peerName(to)}: ${obstacle}`, 'recipient-excluded')
 }
 
-/** Repeats the offer until it rejects with the reason why the send has ended or must end. */
+/** Repeats the offer for as long as the send lasts. Always rejects, with the reason why the send has ended or must end. */
 export async function keepOffering(
   sending: SendSession,
   to: RecipientDevice,

@@ -44,8 +44,8 @@ export class Receipts {
   }
 
   /**
-   * Ends the send of a finished download once the link is settled. Until then the code is retained, so that the receipt is resent
-   * after a restart.
+   * Ends the send of a finished download once the sender needs no further receipt. Until then the code is retained, so that the
+   * receipt is resent after a restart.
    */
   async settle(id: string, { link, code }: LinkLease): Promise<void> {
     if (link.isSettled) await this.#ports.downloads.endSend(id, code, senderStopped())

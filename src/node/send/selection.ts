@@ -82,7 +82,7 @@ export async function select(
           `cannot send ${name}: the selection contains more than ${MAX_DIRECTORY_ENTRIES} files and folders`
         )
     }
-    if (!isFound) throw refusal(argument.path, PROBLEMS.missing, 'path-missing')
+    if (!isFound) throw cannotSendError(argument.path, PROBLEMS.missing, 'path-missing')
   })
   leftOut.sort(byPath)
   if (leftOut.length > 0 && !items.some(({ kind }) => kind === 'file')) {
@@ -110,20 +110,20 @@ async function resolveSendable(
   scanner: SendScanner,
   dataFolders: readonly string[]
 ): Promise<string> {
-  if (!isAbsolute(path)) throw refusal(path, 'is not an absolute path', 'relative-path')
+  if (!isAbsolute(path)) throw cannotSendError(path, 'is not an absolute path', 'relative-path')
   const root = await scanner.inspect(path)
   if (typeof root === 'string')
-    throw refusal(path, PROBLEMS[root], root === 'missing' ? 'path-missing' : undefined)
+    throw cannotSendError(path, PROBLEMS[root], root === 'missing' ? 'path-missing' : undefined)
   for (const folder of dataFolders) {
     if (isInside(folder, root.real))
-      throw refusal(path, 'is inside the data folder of this node', 'data-folder')
+      throw cannotSendError(path, 'is inside the data folder of this node', 'data-folder')
     if (isInside(root.real, folder))
-      throw refusal(path, 'contains the data folder of this node', 'data-folder')
+      throw cannotSendError(path, 'contains the data folder of this node', 'data-folder')
   }
   return root.real
 }
 
-function refusal(path: string, problem: string, reason?: Reason): NodeError {
+function cannotSendError(path: string, problem: string, reason?: Reason): NodeError {
   return badInput('path', `cannot send: ${path} ${problem}`, reason)
 }
 

@@ -18,8 +18,8 @@ export const MAX_RESPONDERS = 5
 /** The timeout for each handshake response, in ms. */
 const RESPONSE_TIMEOUT_MS = 5_000
 /**
- * How long a search runs at least after a refusal, measured from its start, in ms. A node that has just started is still
- * connecting to its neighbours, and may find another sender with the same address.
+ * The minimum duration of a search in which a peer has refused the code, in ms. A node that has just started is still connecting
+ * to its neighbours, and may find another sender whose code has the same address.
  */
 const SETTLE_MS = 3_000
 /** The maximum duration of one round of queries to the neighbours and the DHT, in ms. The next round includes new neighbours. */
@@ -75,7 +75,7 @@ export class SenderSearch {
     const remainingMs = (): number =>
       refusal === undefined || refusal === 'busy' ? Number.POSITIVE_INFINITY : settlesAt - clock.steadyNow()
     try {
-      // A node that still has no neighbour after this wait can query the DHT.
+      // The search continues even if no neighbour joins during this wait, because the node can still query the DHT.
       if (neighbours() === 0) await this.#nextJoin(joins.count, SETTLE_MS, searchSignal)
       for (let attempt = 0; remainingMs() > 0; attempt++) {
         const seen = joins.count

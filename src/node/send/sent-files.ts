@@ -106,7 +106,7 @@ export class SentFiles {
     return { cid, name, size: this.size }
   }
 
-  /** Compares each file's size, date and inode with the selected state. @throws FilesChanged */
+  /** Compares each file's size, date and inode with their values when the file was selected. @throws FilesChanged */
   checkUnchanged(): Promise<void> {
     this.#checking ??= this.#checkEach(async ({ file }) => {
       const now = await this.#ports.scanner.metadata(file.absolute)
@@ -155,7 +155,7 @@ export class SentFiles {
     } catch (error) {
       onError(error)
     }
-    throw this.#changed([path])
+    throw this.#abortAsChanged([path])
   }
 
   async #checkEach(isUnchanged: (selected: SelectedFile) => Promise<boolean>): Promise<void> {
@@ -164,10 +164,10 @@ export class SentFiles {
       this.#ended.signal.throwIfAborted()
       if (!(await isUnchanged(selected))) changed.push(selected.path)
     })
-    if (changed.length > 0) throw this.#changed(changed.sort())
+    if (changed.length > 0) throw this.#abortAsChanged(changed.sort())
   }
 
-  #changed(paths: readonly string[]): FilesChanged {
+  #abortAsChanged(paths: readonly string[]): FilesChanged {
     const error = new FilesChanged(paths)
     this.#ended.abort(error)
     return error
@@ -187,7 +187,7 @@ export class SentFiles {
       this.#withCache(file.size, cache => cache.put([hashed]))
       return hashed
     } catch (error) {
-      throw error instanceof ContentError ? this.#changed([path]) : error
+      throw error instanceof ContentError ? this.#abortAsChanged([path]) : error
     }
   }
 
@@ -210,7 +210,10 @@ function isPrivate({ mode }: InventoryItem): boolean {
   return (mode & 0o004) === 0
 }
 
-/** Content is requested by cid, so identical items share their traits: one private item makes all of them private. */
+/**
+ * Returns the file traits for each cid. Content is requested by cid, so identical items share their traits: one private item
+ * makes all of them private.
+ */
 function traitsByCid(
   items: readonly InventoryItem[],
   cidOf: (item: InventoryItem) => string

@@ -1,5 +1,5 @@
 /**
- * Adds a waiting reason to the progress events of a stalled download by code.
+ * Adds a waiting reason to the progress events of a stalled download that was started with a send code.
  */
 
 import type { Clock } from '../../base/ports.ts'
