@@ -18,7 +18,7 @@ export const TEMPORARY_SUFFIX = '.tmp'
  */
 const PAGE_BYTES = 4_096
 
-// Descriptors take about half the CPU time of a `FileHandle`.
+// Uses raw file descriptors, which take about half the CPU time of a `FileHandle`.
 const [openFd, writeFd] = [promisify(open), promisify(writeFile)]
 const syncFd = (fd: number): Promise<void> =>
   new Promise((resolve, reject) => fsync(fd, error => (error ? reject(error) : resolve())))
@@ -47,7 +47,7 @@ export async function writeAtomically(
   } catch (error) {
     // The write error is the one to report, so a failure to delete the temporary file is ignored.
     await unlink(temporary).catch(() => {})
-    // Errors from a file descriptor do not include the path.
+    // Adds the path to the message, because errors from a file descriptor do not include it.
     if (error instanceof Error && !('path' in error)) error.message += ` '${path}'`
     throw error
   }

@@ -14,7 +14,7 @@ const MAX_CALLS = 4
 const TICK_MS = 500
 const PROBE_AFTER_MS = 1_000
 const TIMEOUT_MS = { usual: 8_000, stopping: 2_000, max: 128_000 }
-/** A disk that repeatedly stalls this soon after responding is considered slow, and gets a longer timeout. */
+/** A disk that repeatedly stalls again within this time after recovering is considered slow, and gets a longer timeout. */
 const RELAPSE_MS = 5_000
 
 /** The gates with a waiting or running call. */
@@ -56,7 +56,11 @@ export class DiskGate {
     await this.#outage?.promise
   }
 
-  /** @param call - uses one thread of libuv's pool, and does not itself go through a gate */
+  /**
+   * Runs a file system call once a thread is available, and rejects if the disk stops responding.
+   *
+   * @param call - uses one thread of libuv's pool, and does not itself go through a gate
+   */
   run<T>(call: () => Promise<T>): Promise<T> {
     return this.#unlessHung(
       () =>
@@ -82,7 +86,10 @@ export class DiskGate {
     return promise.finally(() => this.#callers.delete(reject))
   }
 
-  /** A disk gets more than one thread only while most are free, and never the last one. */
+  /**
+   * Starts waiting calls. A disk gets a second thread only while most of the pool is free, and never the pool's last thread,
+   * unless the pool has only one.
+   */
   #startWaiting(): void {
     for (const start of this.#waiting) {
       const limit = this.#threads === 0 ? Math.max(1, THREADS - 1) : THREADS / 4
@@ -150,7 +157,8 @@ export class DiskGate {
   }
 
   #giveUp(): void {
-    // With no running call, other disks have taken all threads, and no response would ever end the outage.
+    // Starts an outage only if a call is running. Otherwise other disks have taken all threads, and no response would ever end
+    // it.
     if (this.#running > 0) this.#outage = Promise.withResolvers()
     this.#waiting.clear()
     for (const reject of this.#callers) reject(this.error)
@@ -162,8 +170,8 @@ export function isHungDisk(error: unknown): boolean {
 }
 
 /**
- * A `catch` handler for calls whose failure means that the file does not exist. Rethrows the error of a hung disk, which does not
- * mean that.
+ * A `catch` handler for calls whose failure means that the file does not exist. Rethrows the error of a hung disk, because the
+ * file may well exist then.
  */
 export function rethrowIfHung(error: unknown): undefined {
   if (isHungDisk(error)) throw error

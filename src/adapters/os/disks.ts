@@ -14,7 +14,7 @@ const RENUMBERING_TYPES = /^(vfat|msdos|exfat|vboxsf|fuse(blk)?(\..+)?)$/
 const SMB_TYPES = /^(cifs|smb3)$/
 /** File systems that keep the ctime only in memory. */
 const FAT_TYPES = /^(vfat|msdos|exfat)$/
-/** Without a mount table, every volume but the system's may be on the network. */
+/** Matches the volume of a path on macOS or Windows. Without a mount table, any volume except the system volume may be a network disk. */
 const VOLUME = /^(\/Volumes\/[^/]+|[ABD-Z]:\\|\\\\[^\\]+\\[^\\]+)/i
 const TABLE_TTL_MS = 1_000
 const FOLDER_TTL_MS = 10_000
@@ -42,8 +42,8 @@ export interface StableAttributes {
 const ALL_STABLE: StableAttributes = { inode: true, ctime: true }
 
 /**
- * Returns the stable attributes of a file. Without a birth time the inode number is not one, because a new file can reuse that of
- * a deleted file.
+ * Returns the stable attributes of a file. Without a birth time the inode number does not count as stable, because a new file can
+ * reuse the number of a deleted file.
  */
 export function stableAttributesOf({
   dev,
@@ -82,7 +82,7 @@ export function gateOfReal(real: string): DiskGate | undefined {
 
 /** The mount point or volume of a path without symlinks. */
 export function mountOf(real: string): string {
-  // The result may be stored, so only calls in the same tick share one read of the mount table.
+  // Rereads the mount table once per event-loop tick, because the caller may persist the result and it must not be stale.
   if (!isTableFresh) {
     tableReadAt = -Infinity
     isTableFresh = true
@@ -155,14 +155,14 @@ function networkMounts(): typeof mounts {
     // There is no mount table, or no file descriptor is free at the moment.
     return mounts
   }
-  // Unlisted devices stay known, so that each causes only one extra read.
+  // Retains the devices that the table does not list, so that each causes only one extra read of the table.
   devices = new Map([...[...devices].filter(([, stable]) => stable === ALL_STABLE), ...listed])
   mountPoints = [...topmost.keys()].sort((a, b) => b.length - a.length)
   const inUse = new Map<string, DiskGate>()
   mounts = []
   for (const [path, device] of topmost) {
     if (device === undefined || path === '/') continue
-    // Bind mounts of one disk share a gate. A later disk may reuse the device number.
+    // Bind mounts of one disk share a gate. The key includes the path, because a later disk may reuse the device number.
     const gate = inUse.get(device) ?? gateFor(`${device} ${path}`, path)
     inUse.set(device, gate)
     mounts.push({ prefix: `${path}/`, gate })

@@ -9,7 +9,8 @@ import { exitByReplacement } from './programs.ts'
 export function abandonDisksOnExit(): void {
   process.once('exit', code => {
     if (!hasPendingCalls()) return
-    // Replacing the process image (execve) keeps the exit code, but blocks until open files are closed.
+    // Replacing the process image (execve) keeps the exit code, but is unavailable on Windows and blocks until open files are
+    // closed. In those cases the process kills itself instead.
     if (process.platform === 'win32' || hasOpenNetworkFile())
       process.removeAllListeners('SIGTERM').kill(process.pid, 'SIGTERM')
     exitByReplacement(code)

@@ -1,5 +1,6 @@
 /**
- * On a machine with plenty of memory, V8 lets garbage grow to several times the live heap before it collects.
+ * Limits heap growth. On a machine with plenty of memory, V8 otherwise lets garbage grow to several times the live heap before it
+ * collects.
  */
 
 /** The active growth limits, in percent. The lowest applies. */
@@ -11,7 +12,7 @@ export function allowHeapLimits(): void {
   isAllowed = true
 }
 
-/** Limits the growth between two collections, until the result is disposed. It never overrides the user's own flag. */
+/** Limits heap growth between two collections, until the result is disposed. Has no effect if the user has set `--heap-growing-percent`. */
 export function limitHeapGrowth(percent = 30): Disposable {
   limits.push(percent)
   apply()

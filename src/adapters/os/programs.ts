@@ -17,9 +17,9 @@ type Options = Pick<childProcess.SpawnOptions, 'env' | 'shell'>
 type Start = (program: string, args: readonly string[], options: Options) => unknown
 
 /** Counterparts of the node:child_process functions; `run` is the promisified `execFile`. The argument list is required. */
-export const spawn = resolving(() => childProcess.spawn)
-export const run = resolving(() => promisify(childProcess.execFile))
-export const runSync = resolving(() => childProcess.execFileSync)
+export const spawn = withAbsolutePath(() => childProcess.spawn)
+export const run = withAbsolutePath(() => promisify(childProcess.execFile))
+export const runSync = withAbsolutePath(() => childProcess.execFileSync)
 
 /**
  * The absolute path of a program: in System32 on Windows, and elsewhere in an absolute folder of PATH. A program that is not
@@ -39,11 +39,11 @@ export function windowsFolder(): string {
   return WINDOWS_ABSOLUTE.test(SystemRoot) ? SystemRoot : 'C:\\Windows'
 }
 
-function resolving<Original>(original: () => Original): Original {
+function withAbsolutePath<Original>(original: () => Original): Original {
   const start: Start = (program, args, options = {}) => {
     if (!Array.isArray(args) || options.shell) throw new TypeError('give a list of arguments, and no shell')
     const { env = process.env } = options
-    // A script such as xdg-open looks up programs itself.
+    // Removes relative entries from the child's PATH too, because a script such as xdg-open looks up programs itself.
     const hasRelative = process.platform !== 'win32' && env.PATH?.split(':').some(it => !posix.isAbsolute(it))
     const safe = hasRelative ? { ...env, PATH: searchFolders(env).join(':') } : env
     return (original() as Start)(programPath(program, env), args, { ...options, env: safe })
@@ -86,7 +86,10 @@ export const HEAP_FLAG = '--max-semi-space-size=8'
 /** Environment for each process that runs a node. Without it, glibc retains free memory for each thread. */
 export const ALLOCATOR = { MALLOC_ARENA_MAX: '2' }
 
-/** Replaces this program with one that exits, which ends all threads without waiting for them. Not on Windows. */
+/**
+ * Replaces the process image with a shell that exits with `code`, which ends all threads without waiting for them. Not available
+ * on Windows.
+ */
 export function exitByReplacement(code: number): void {
   process.execve?.('/bin/sh', ['sh', '-c', `exit ${code}`], {})
 }

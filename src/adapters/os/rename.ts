@@ -1,6 +1,6 @@
 /**
- * Renames that wait for other programs. Windows refuses to rename or replace an open file, and virus scanners and indexers
- * briefly open every new one.
+ * Renames files, retrying while another program has them open. Windows refuses to rename or replace an open file, and virus
+ * scanners and indexers briefly open every new one.
  */
 import { lstatSync, renameSync } from 'node:fs'
 import { rename } from 'node:fs/promises'

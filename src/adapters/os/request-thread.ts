@@ -34,7 +34,6 @@ export class RequestThread<Request, Result, Notice = never> {
     this.#idleMs = idleMs
   }
 
-  /** The number of pending requests. */
   get open(): number {
     return this.#pending.size
   }

@@ -1,6 +1,6 @@
 /**
- * A full disk refuses a new file, but still allows renaming and overwriting an existing one. The downgrade barrier files of a
- * data folder also work when empty, so each can lend its disk block to one small file.
+ * Writes small files on a full disk, which refuses a new file but still allows renaming and overwriting an existing one. The
+ * downgrade barrier files of a data folder also work when empty, so each can give up its disk block to one small file.
  */
 import {
   closeSync,
@@ -16,7 +16,10 @@ import { debuglog } from 'node:util'
 import { TEMPORARY_SUFFIX } from './atomic-write.ts'
 import { renameFileSync } from './rename.ts'
 
-/** A file with this text replaces each old store. Versions up to 0.2.0 ignore `format.json`, but fail on such a file. */
+/**
+ * The text of a downgrade barrier, the file that replaces each legacy store. Versions up to 0.2.0 ignore `format.json`, but fail
+ * on such a file.
+ */
 export const DOWNGRADE_BARRIER = `This data folder needs p2pnode 0.5.0 or newer.
 Do not delete this file: it keeps older versions from publishing private files.
 `

@@ -8,7 +8,10 @@ import { debuglog } from 'node:util'
 /** Returns false if the system refused, and nothing has changed. */
 export type SwapFiles = (a: string, b: string) => boolean
 
-/** Local file systems, by `f_type`. A FUSE driver could ignore the flag and overwrite a file. */
+/**
+ * The local Linux file systems on which files are swapped, by `f_type`. Others are excluded, because a FUSE driver could ignore
+ * the flag and overwrite a file.
+ */
 const FILE_SYSTEMS = {
   btrfs: 0x9123683e,
   ext4: 0xef53,

@@ -47,7 +47,7 @@ export async function open(path: string, flags?: string | number, mode?: number)
       return opening
     })
   } catch (error) {
-    // An abandoned call may still succeed.
+    // A call that timed out may still open the file later, so the file is closed then.
     void Promise.allSettled([opening?.then(file => file.close())])
     throw error
   }

@@ -15,8 +15,8 @@ export function workerScript(name: string, from: ImportMeta): URL {
 }
 
 /**
- * The worker gets none of the host program's flags: `--input-type` would stop it, and `--import` would run foreign code in it.
- * Node reads NODE_OPTIONS again from the worker's environment.
+ * Starts a worker without the host program's flags: `--input-type` would stop it, and `--import` would run foreign code in it.
+ * NODE_OPTIONS is removed too, because Node reads it again from the worker's environment.
  */
 export function startWorker(script: URL): Worker {
   return new Worker(script, {

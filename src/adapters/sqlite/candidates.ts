@@ -18,7 +18,7 @@ export interface CandidateRows {
   last: number | undefined
 }
 
-/** @param wanted - a lower limit on the candidates, for queries that nearly every candidate matches */
+/** @param wanted - reduces the maximum number of candidates, for queries that nearly every candidate matches */
 export function candidates(
   sql: PreparedStatements,
   query: ParsedQuery,
@@ -59,7 +59,7 @@ function candidateIds(
 export function rowsOf(sql: PreparedStatements, cid: string, providers: number): EntryRow[] {
   const bytes = cidToBytes(cid)
   const rows = sql.byCid.all(bytes, MAX_CANDIDATES) as unknown as EntryRow[]
-  // The second query reads every row of the cid, and this node's own store may have a million.
+  // Avoids the second query if possible, because it reads every row of the cid, and this node's own store may have a million.
   if (rows.length < MAX_CANDIDATES || providers === 1) return rows
   const firsts = sql.firstsByCid.all(bytes) as unknown as EntryRow[]
   const ids = new Set(rows.map(([id]) => id))

@@ -30,7 +30,10 @@ import { FileStamp } from './file-stamp.ts'
 const BUSY_MS = 2_000
 /** Interval between attempts to return to the disk. */
 const RETRY_MS = 60_000
-/** Only an exclusive connection can read an existing log without shared memory. */
+/**
+ * Switches to a rollback journal. The lock is temporary: only an exclusive connection can read an existing write-ahead log
+ * without shared memory.
+ */
 const ROLLBACK_JOURNAL =
   'pragma locking_mode = exclusive; pragma journal_mode = truncate; pragma locking_mode = normal'
 
@@ -47,7 +50,7 @@ export interface DatabaseOptions {
   isRebuildable?: boolean | undefined
   /** Whether other connections may use the file, unless the disk is too full for that. */
   isShared?: boolean | undefined
-  /** Whether another connection may write at any time. Each commit inside `writing` must then set a new `application_id`. */
+  /** Whether another connection may write at any time. Each commit under `guardWrite` must then set a new `application_id`. */
   isWrittenUnannounced?: boolean | undefined
   /** With `isShared`: uses a rollback journal instead of the write-ahead log, which needs shared memory. */
   lacksSharedMemory?: boolean | undefined
@@ -77,7 +80,7 @@ export class DatabaseFile implements Disposable {
   #version: unknown
   #writers = 0
   #isVerified = false
-  /** Whether the last comparison failed, so that the next cannot distinguish our changes from external ones. */
+  /** Whether the last comparison of the file stamp threw, so that the next one cannot distinguish our changes from external ones. */
   #isUnsure = false
 
   /** @param path - undefined for a database that exists only in memory */
@@ -133,7 +136,7 @@ export class DatabaseFile implements Disposable {
     return this.#prepared(text, true)
   }
 
-  /** Calls `run`. If the database turns out to be damaged, sets it aside and repeats `run` on a new one. */
+  /** Calls `run`. If the database turns out to be damaged, moves it aside and repeats `run` on a new database. */
   use<Result>(run: () => Result): Result {
     this.verify()
     try {
@@ -171,7 +174,7 @@ export class DatabaseFile implements Disposable {
     setImmediate(() => {
       this.#isVerified = false
     })
-    return this.#compare(false)
+    return this.#checkForExternalChanges(false)
   }
 
   /**
@@ -181,7 +184,7 @@ export class DatabaseFile implements Disposable {
   writing(): Disposable {
     this.#check()
     this.#writers++
-    return { [Symbol.dispose]: () => void (--this.#writers === 0 && this.#compare(true)) }
+    return { [Symbol.dispose]: () => void (--this.#writers === 0 && this.#checkForExternalChanges(true)) }
   }
 
   /**
@@ -190,7 +193,7 @@ export class DatabaseFile implements Disposable {
    * @returns false if another connection prevented it
    */
   checkpoint(): boolean {
-    if (!this.#compare(false) || !this.isOpen) return true
+    if (!this.#checkForExternalChanges(false) || !this.isOpen) return true
     try {
       return this.#pragma('wal_checkpoint(full)')?.busy === 0
     } finally {
@@ -210,8 +213,8 @@ export class DatabaseFile implements Disposable {
 
   #fallBackToMemory(error: unknown): void {
     const { isRebuildable, onProblem } = this.#options
-    // Opening writes only to a file without tables. After any other failure to open, the in-memory copy would lack the file's
-    // records.
+    // Falls back only if the in-memory copy would have all records. Opening writes only to a file without tables, so a full disk
+    // means that the file is empty; after any other failure to open, the file may have records.
     const isCopyComplete = this.isOpen || isDiskFull(error) || !this.exists
     if (!isTransientDiskError(error) || this.#problem !== undefined || !(isCopyComplete || isRebuildable))
       throw error
@@ -262,7 +265,7 @@ export class DatabaseFile implements Disposable {
   }
 
   #check(): void {
-    if (this.#writers > 0 || !this.#compare(false)) return
+    if (this.#writers > 0 || !this.#checkForExternalChanges(false)) return
     try {
       if (performance.now() >= this.#retryAt && !this.#connection?.isTransaction) this.returnToDisk()
     } catch (error) {
@@ -270,8 +273,12 @@ export class DatabaseFile implements Disposable {
     }
   }
 
-  /** @returns false if the files were set aside */
-  #compare(hasWritten: boolean): boolean {
+  /**
+   * Compares the files with their last stamp, and recovers if another program has changed them.
+   *
+   * @returns false if the files were set aside
+   */
+  #checkForExternalChanges(hasWritten: boolean): boolean {
     let change: ReturnType<FileStamp['compare']>
     try {
       change = this.#stamp?.compare(
@@ -297,8 +304,8 @@ export class DatabaseFile implements Disposable {
   }
 
   /**
-   * Whether SQLite may have written to the database file, which in WAL mode only a checkpoint does. A failed checkpoint, e.g. on
-   * a full disk, leaves the log long.
+   * Whether SQLite may have written to the database file, which in WAL mode only a checkpoint does. A long log also counts,
+   * because it indicates a failed checkpoint, e.g. on a full disk.
    */
   #mayHaveCheckpointed(): boolean {
     const { log, checkpointed } = this.#pragma('wal_checkpoint(noop)') ?? {}

@@ -60,7 +60,7 @@ export function isUnusable(error: unknown): boolean {
   return isDamage(error) || codeOf(error) === 1
 }
 
-/** SQLITE_CORRUPT, SQLITE_NOTADB. */
+/** Whether the error is SQLITE_CORRUPT or SQLITE_NOTADB. */
 export function isDamage(error: unknown): boolean {
   return [11, 26].includes(codeOf(error))
 }

@@ -1,9 +1,10 @@
 /**
- * The row ids of the entries that a store has read or written, so that an entry put again with another page is recognised.
+ * The row ids of the entries that a store has read or written, so that an entry is recognised when it is stored again in another
+ * page.
  *
  * The ids are private fields of the entry objects, so other code cannot see them and they are collected with the entries. A
- * `WeakMap` would do the same, but with a million keys it stalls for seconds when it grows, and takes a quarter of the time of
- * filling a store.
+ * `WeakMap` would do the same, but with a million keys it stalls for seconds when it grows, and takes a quarter of the time
+ * needed to fill a store.
  */
 import type { Entry } from '../../wire/entry.ts'
 

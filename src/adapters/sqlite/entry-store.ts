@@ -77,7 +77,7 @@ export class SqliteEntryStore implements KeptStore {
   #droppedCounts = new Map<number, number>()
   /** The changes of the open batch, which are written in one transaction. */
   #batch: Change[] | undefined
-  /** Prefix of cursors. It changes whenever row ids may be reused. */
+  /** The prefix of search cursors. It changes whenever row ids may be reused. */
   #run = ''
 
   /** Unless `isKept` is set, creates an empty database and deletes it at `close`. */

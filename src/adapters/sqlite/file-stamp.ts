@@ -18,7 +18,7 @@ export class FileStamp {
     this.#paths = existsSync(`${path}-wal`)
       ? SUFFIXES.map(suffix => path + suffix).filter(existsSync)
       : [path]
-    // Windows and network disks may update the time long after the write.
+    // Windows and network disks may update the mtime long after the write.
     this.#trustsTimes =
       !isWrittenUnannounced &&
       process.platform !== 'win32' &&
@@ -40,7 +40,8 @@ export class FileStamp {
       if (now === undefined) return 'deleted'
       // On FAT, an empty file may get a new inode number when its first byte is written.
       if (now.ino !== before.ino && before.size > 0n) return 'replaced'
-      // SQLite shortens only the log, and readers also write to the shared memory.
+      // A shorter file is legitimate only for the log, which SQLite truncates. The shared memory's mtime is ignored, because
+      // readers also write to it.
       if (now.size < before.size && (file !== 1 || !isOwnChange(file))) return 'overwritten'
       if (this.#trustsTimes && file !== 2 && now.mtimeNs !== before.mtimeNs && !isOwnChange(file))
         return 'overwritten'

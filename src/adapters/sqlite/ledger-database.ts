@@ -41,7 +41,7 @@ const SCHEMA = `
 const debug = debuglog('p2pnode')
 
 export interface LedgerState {
-  /** Counts the commits, so that an older copy can be recognised. */
+  /** The number of commits, by which a restored older version of the database is recognised. */
   commits: number
   revision: string
   hasRecords: boolean
@@ -69,7 +69,7 @@ export class LedgerDatabase {
     this.#file = new DatabaseFile(inData(data, 'private.db'), {
       migrations: [SCHEMA],
       synchronous: 'full',
-      // Only a commit writes to the disk, so only a commit can find it full.
+      // Disables cache spilling, so that only a commit writes to the disk and can fail on a full disk.
       onOpen: connection => connection.exec('pragma cache_spill = off'),
       onProblem: error => debug('cannot write %s: %s', this.path, error),
       onCorrupt: (path, error) => {
@@ -92,13 +92,13 @@ export class LedgerDatabase {
   open(): void {
     const { path } = this
     this.#wrapErrors('read', () => {
-      // The node was killed while a complete copy from memory replaced the file.
+      // Finishes the replacement if the node was killed while the complete in-memory copy was replacing the file.
       if (!existsSync(path) && existsSync(`${path}-draft`)) {
         deleteDatabase(path)
         renameFileSync(`${path}-draft`, path)
       }
       if (!this.#file.exists) return
-      // SQLite would read the missing end of a page as zeros.
+      // Detects a truncated file, because SQLite would read the missing end of a page as zeros.
       if (statSync(path).size % PAGE_BYTES !== 0 && !existsSync(`${path}-wal`))
         return this.#file.setAside(new Error(`${path} is truncated`))
       try {

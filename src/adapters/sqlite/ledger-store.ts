@@ -24,7 +24,10 @@ import { connect } from './connection.ts'
 import { isBusy, isDamage } from './database.ts'
 import { LedgerDatabase, type LedgerState } from './ledger-database.ts'
 
-/** Retries for reading the ledger of the outside node, which locks it while recording a download. */
+/**
+ * Retry limits for reading the ledger of the outside node (the temporary node for transfers outside a group), which locks it
+ * while recording a download.
+ */
 const OUTSIDE_BUSY = { attempts: 1_200, ms: 50 }
 
 const FILES = 'select inode, born, cid, at, allowed, is_undated from files'
@@ -306,7 +309,8 @@ export class SqliteLedgerStore implements LedgerStore {
 
   arrivalOf(cid: string): number | undefined {
     const [begun] = this.#database.read<[number]>('select number from arrivals where cid = ?', cid)[0] ?? []
-    // Earlier releases recorded no arrivals. Without one, a single file that lacks a birth time leaves the time unknown.
+    // Earlier releases recorded no arrival times. Without a recorded time, any file that lacks a birth time makes the result 0
+    // (unknown).
     const sql = `select min(iif(is_undated or born = '0', ?, cast(born as integer) / 1000000)) from files where cid = ? and cid <> ''`
     const born = this.#database.read<[number | null]>(sql, begun ?? 0, cid)[0]?.[0] ?? begun
     return born && Math.min(born, begun ?? born)
@@ -321,7 +325,7 @@ export class SqliteLedgerStore implements LedgerStore {
   }
 
   disks(): string[] {
-    // Skips from one disk to the next in the index.
+    // Lists the distinct disks by seeking from one to the next in the index, without reading every row.
     const sql = `with recursive found(name) as (
         select min(disk) from places
         union all select (select min(disk) from places where disk > name) from found where name is not null
@@ -354,7 +358,7 @@ export class SqliteLedgerStore implements LedgerStore {
     this.#writeLocation(location, true)
   }
 
-  /** Writes a file location. A lost location keeps its recorded disk, which may be unmounted. */
+  /** Writes a file location. If the file is lost, the row keeps its recorded disk, because that disk may only be unmounted. */
   #writeLocation({ path, id, number, modified, at, isLost, name }: FileLocation, replaces: boolean): void {
     const update = `update set disk = iif(?7, disk, ?2), id = ?3, number = ?4, modified = ?5, at = ?6, is_lost = ?7, name = ?8
       where (disk, id, number, modified, is_lost, name) is not (iif(?7, disk, ?2), ?3, ?4, ?5, ?7, ?8)`

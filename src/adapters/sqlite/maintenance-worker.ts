@@ -1,5 +1,6 @@
 /**
- * The worker thread that maintains databases while other threads use them, one slice of each in rotation.
+ * The worker thread that maintains databases while other threads use them. It runs one short slice of work per database,
+ * round-robin.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parentPort } from 'node:worker_threads'
@@ -76,7 +77,7 @@ function closeDatabase(path: string): void {
   open.delete(path)
   waiting.delete(database)
   try {
-    // Otherwise the last connection to close makes the checkpoint, blocking its own thread.
+    // Checkpoints here, because otherwise the last connection to close would do it and block its own thread.
     database.maintenance.checkpoint()
   } catch {
     // The data then stays in the log, where readers still find it.

@@ -33,7 +33,7 @@ export class Maintenance {
     this.#changes = database.prepare('select total_changes() as n')
   }
 
-  /** Deletes some entries of dropped pages; false when there are none. */
+  /** Deletes one slice of the entries of dropped pages. Returns false if no dropped page is left. */
   sweep(): boolean {
     this.#sweeping ??= this.#next()
     const sweeping = this.#sweeping

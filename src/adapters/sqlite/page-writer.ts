@@ -13,7 +13,7 @@ import type { PreparedStatements } from './statements.ts'
 
 /** Providers without pages are deleted when the provider count reaches this number plus twice the count after the last cleanup. */
 const PROVIDER_SLACK = 1_000
-/** The number of entries whose words are cached. After a shared download, every downloader announces the same paths. */
+/** The number of entries whose index terms are cached. When many peers download the same content, they all announce the same paths. */
 const MAX_RECENT_WORDS = 1_024
 
 export class PageWriter {
@@ -71,7 +71,7 @@ export class PageWriter {
     if (known.size === 0) return { id: fresh, moved: known }
     const rows = this.#sql.pagesOf.all(JSON.stringify([...known])) as unknown as Array<[number, number]>
     for (const [, before] of rows) this.#pages.decrementLive(before)
-    // A page that only grew keeps its number. Otherwise one new file would rewrite up to 256 rows all over the table.
+    // A page that only gained entries keeps its id. Otherwise one new file would rewrite up to 256 rows all over the table.
     const emptied = rows.map(([, before]) => this.#pages.byId(before)).find(page => page?.live === 0)
     const id = emptied?.id ?? fresh
     if (emptied !== undefined) {

@@ -149,7 +149,7 @@ export class SqlitePlacedIndex implements PlacedIndex {
       this.#file.sql(sql).run(number, ...values)
     const next = { ...entry.copy, ...change.copy }
     this.#guarded(() => {
-      using _durable = change.isDurable ? this.#durably() : undefined
+      using _durable = change.isDurable ? this.#withFullSync() : undefined
       inTransaction(this.#file.connection, () => {
         if (change.copy || change.isDurable)
           this.#file.sql('update copies set json = ? where number = ?').run(JSON.stringify(next), number)
@@ -178,14 +178,14 @@ export class SqlitePlacedIndex implements PlacedIndex {
     using _writing = this.#file.writing()
     this.#opened()
     this.#guarded(() => {
-      using _durable = this.#durably()
-      // SQLite syncs its log only for a commit that writes a page.
+      using _durable = this.#withFullSync()
+      // Rewrites `user_version` to force a sync, because SQLite syncs its log only for a commit that writes a page.
       this.#file.connection.exec(`pragma user_version = ${MIGRATIONS.length}`)
     })
     return () => undefined
   })
 
-  #durably(): Disposable {
+  #withFullSync(): Disposable {
     const { connection } = this.#file
     connection.exec('pragma synchronous = full')
     return { [Symbol.dispose]: () => connection.exec('pragma synchronous = normal') }
@@ -335,7 +335,7 @@ export class SqlitePlacedIndex implements PlacedIndex {
 
 function readCopies(connection: DatabaseSync): OpenState['copies'] {
   const copies: OpenState['copies'] = new Map()
-  // `json` makes malformed text an SQLite error, which counts as damage.
+  // SQLite's `json()` turns malformed text into an SQLite error, which counts as damage.
   for (const { number, json } of connection
     .prepare('select number, json(json) as json from copies order by number')
     .all()) {

@@ -1,5 +1,5 @@
 /**
- * `restricted.db`: the cids that other nodes share with this one in private. It is created by the first write.
+ * `restricted.db`: the cids that other nodes share privately with this node. It is created by the first write.
  */
 import { stoppingError } from '../../node/api/errors.ts'
 import type { RestrictedCid, RestrictedCidStore } from '../../node/restricted/ports.ts'
@@ -17,7 +17,7 @@ export class SqliteRestrictedCidStore implements RestrictedCidStore {
 
   /** @param onCorrupt - receives the path to which a damaged file was moved */
   constructor(path: string, onCorrupt?: (path: string, error: unknown) => void) {
-    // A migration would write to existing files, which must stay readable on a full disk.
+    // Creates the schema in `onOpen`, because a migration would write to existing files, which must stay readable on a full disk.
     this.#file = new DatabaseFile(path, {
       migrations: [],
       synchronous: 'full',

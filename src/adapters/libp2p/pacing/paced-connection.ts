@@ -65,7 +65,7 @@ export class PacedConnection implements ConnectionActivity {
   readonly #muxer: YamuxInternals
   readonly #transport: AbstractMessageStream
   readonly #window = new SendWindow()
-  /** Streams that wait for the window. */
+  /** The streams that are blocked until the send window has free space. */
   readonly #waiting = new Set<AbstractStream>()
   #pings = 0
   #pongs = 0
@@ -106,7 +106,10 @@ export class PacedConnection implements ConnectionActivity {
     })
   }
 
-  /** Pings and window updates are sent from timers and microtasks, where nothing would catch an error. */
+  /**
+   * Sends a ping or window update, and aborts the transport if that throws. These frames are also sent from timers and
+   * microtasks, where nothing would catch an error.
+   */
   #sendControlFrame(send: () => void): void {
     if (this.#transport.writeStatus !== 'writable') return
     try {

@@ -55,7 +55,12 @@ export class AddressTests {
     if (observedAddr !== undefined) this.#onDialled(connection, observedAddr)
   }
 
-  /** @param dialled - the address that the peer dialled. Behind NAT, it differs from a mistyped announced address */
+  /**
+   * Records an inbound connection from the Internet as proof that this node's address is reachable.
+   *
+   * @param dialled - the address that the peer dialled. Checking it keeps a mistyped announced address from counting as reachable
+   *   behind NAT
+   */
   #onDialled({ direction, remoteAddr, remotePeer }: Connection, dialled: Multiaddr): void {
     if (
       direction !== 'inbound' ||

@@ -49,7 +49,10 @@ export async function relayEndpointOf(
   return known && { ...known, peer }
 }
 
-/** Returns a peer's network, which it cannot cheaply vary: its IPv4 address or its IPv6 /48. Empty without a direct connection. */
+/**
+ * Returns a peer's network (its IPv4 address or its IPv6 /48), which the peer cannot cheaply change. Empty if there is no direct
+ * connection.
+ */
 export function networkOf(host: Pick<Libp2p, 'getConnections'>, peer: PeerKey): string {
   const address = directConnectionTo(host, peer)?.remoteAddr
   return address === undefined ? '' : networkOfAddress(address)

@@ -183,14 +183,14 @@ export class NatTraversal extends HostService<NatTraversalOptions> {
     return this.#quota === undefined ? [] : quotaWarnings(this.#quota.usage(this.options.clock.now()))
   }
 
-  /** Whether peers can dial this node, as far as it knows. Announced names and WebSockets are not tested. */
+  /** Whether peers can dial this node, as far as it knows. Announced DNS names and WebSocket addresses are assumed to be reachable. */
   isPublic(): boolean {
     const addresses = this.#publicAddresses()
     return addresses.some(isWebSocket) || (addresses.length > 0 && this.#testResult()?.succeeded !== false)
   }
 
   /**
-   * Returns this node's public addresses. Only the WebSocket ones count if it seems firewalled: on a campus, for example, a
+   * Returns this node's public addresses, or only the WebSocket ones if this node seems firewalled: on a campus, for example, a
    * machine may have a public address and still reach relays only by WebSocket.
    */
   #publicAddresses(): Multiaddr[] {
@@ -208,7 +208,10 @@ export class NatTraversal extends HostService<NatTraversalOptions> {
     return (proven ?? (all.every(({ verdict }) => verdict === 'unreachable') ? all[0] : undefined))?.last
   }
 
-  /** Many peers have no IPv6, so only an IPv4 address or a name makes reservations unnecessary. */
+  /**
+   * Whether this node needs relay reservations. Many peers have no IPv6, so only a public IPv4 address or DNS name makes them
+   * unnecessary.
+   */
   #needsRelay(): boolean {
     if (this.#publicAddresses().length === 0) return true
     const verdict = this.#ownAddresses().find(({ isIPv4 }) => isIPv4)?.reachability.verdict
@@ -259,7 +262,7 @@ export class NatTraversal extends HostService<NatTraversalOptions> {
   async #updateStunServer(isWanted: boolean): Promise<void> {
     const [, tcp] = listenAddresses(this.#host as Host)[0]?.getComponents() ?? []
     if (!isWanted || tcp?.name !== 'tcp') this.#stun.stop()
-    // If another program holds the port, the clients continue to use the relay.
+    // If another program holds the UDP port, the relay's clients get no STUN responses and continue to use the relay.
     else await this.#stun.start(Number(tcp.value)).catch(error => this.options.onDebug(error, 'STUN server'))
   }
 }

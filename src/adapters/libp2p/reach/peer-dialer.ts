@@ -33,15 +33,15 @@ import { NoRouteError } from './no-route.ts'
 const MIN_TRANSFER_BYTES = 1024 * 1024
 const CONNECT_TIMEOUT_MS = 15_000
 /**
- * How long to wait for a direct path, in ms. Routers that allow one do so within a second. After that the relay is used while the
- * attempt continues.
+ * How long to wait for a direct path, in ms. If the routers allow one, it opens within a second. After this time the relay is
+ * used while the attempt continues.
  */
 const DIRECT_WAIT_MS = 1_500
 /** The total timeout for all methods of upgrading to a direct connection, in ms. Each method has its own shorter timeout. */
 const UPGRADE_TIMEOUT_MS = 45_000
 /**
- * The time that a file stream on a replaced circuit has to receive its first response, in ms. A download is slow to retry a
- * source that never responded.
+ * The time that a file stream on a replaced circuit gets to receive its first response, in ms. Closing it sooner would stall the
+ * download, which is slow to retry a source that never responded.
  */
 const HANDOVER_MS = 1_500
 /** The delay before a retry after a relay has refused, in ms. */
@@ -67,7 +67,7 @@ export interface PeerDialerOptions {
   dialableAddresses(): Multiaddr[][]
   /** The file transfer protocol, which needs more bytes than a relay grants to peers without quota. */
   bulk: string
-  /** Dials through a DHT. Undefined for a peer that cannot be found there. */
+  /** Dials a peer through the DHT. Returns undefined if the peer cannot be found there. */
   dialViaDht?: ((peer: PeerKey) => Promise<Connection> | undefined) | undefined
   onDebug(error: unknown, what: string): void
 }
@@ -89,8 +89,12 @@ export class PeerDialer {
     const signal = options.signal ?? AbortSignal.timeout(CONNECT_TIMEOUT_MS)
     const peer = String(id)
     let connection: Connection | undefined = await this.#connect(peer, signal)
-    const left = connection.limits?.bytes
-    if (protocols === this.#options.bulk && left !== undefined && left < MIN_TRANSFER_BYTES)
+    const remainingBytes = connection.limits?.bytes
+    if (
+      protocols === this.#options.bulk &&
+      remainingBytes !== undefined &&
+      remainingBytes < MIN_TRANSFER_BYTES
+    )
       connection = await abortable(Promise.resolve(this.#upgrades.get(peer)?.direct), signal)
     if (connection === undefined) throw new NoRouteError('relay-used-up')
     try {
@@ -150,7 +154,10 @@ export class PeerDialer {
         void this.#upgradeOnce(connection)
   }
 
-  /** Arranges for a stalled punched connection to be replaced by a relayed one, whose first use starts a new upgrade attempt. */
+  /**
+   * Registers a redial for a hole-punched TCP connection: if it stalls, a relayed connection replaces it, and the first use of
+   * that starts a new upgrade attempt.
+   */
   onConnection(connection: Connection): void {
     if (isPunched(connection))
       setRedial(connection, signal => this.#dialCircuit(connection.remotePeer, signal))
@@ -184,8 +191,8 @@ export class PeerDialer {
   }
 
   /**
-   * Joins an upgrade in progress, or starts a new one after it if its circuit has closed, e.g. because a quota ran out. Never
-   * rejects.
+   * Upgrades a relayed connection to a direct one, or joins the upgrade in progress. If that upgrade's circuit has closed, e.g.
+   * because a quota ran out, a new upgrade is queued after it. Never rejects.
    */
   #upgradeOnce(relayed: Connection): Promise<Connection | undefined> {
     const { host, clock } = this.#options
@@ -256,7 +263,7 @@ export class PeerDialer {
     signal: AbortSignal
   ): Promise<Connection | undefined> {
     const { host, dialBacks, dialableAddresses, onDebug } = this.#options
-    // The circuit does not show which address family the peer has.
+    // Tries each address family, because a relayed connection does not show which one the peer supports.
     for (const own of dialableAddresses()) {
       const result = await dialBacks
         .requestDialBack(relayed, own, signal)
@@ -315,14 +322,16 @@ export class PeerDialer {
     const relayed = isDirectFirst ? undefined : await this.#dialRelayed(peer, circuitAddresses, signal)
     if (relayed !== undefined) return relayed
     try {
-      // Outbound TCP may be blocked. When dialled together with a WebSocket address, TCP gets only a head start.
+      // Outbound TCP may be blocked, so WebSocket relays are included in the same dial, where the direct addresses get only a
+      // head start.
       const target =
         isDirectFirst && circuitAddresses.some(isWebSocket) ? [...direct, ...circuitAddresses] : id
       return await abortable(this.#dialDetached(target), signal)
     } catch (cause) {
       signal.throwIfAborted()
       if ((cause as Error).name === 'DialDeniedError' || isBusy(cause)) throw cause
-      // Most homes use the same private range, so an address on "our" LAN may belong to another home.
+      // Falls back to the relays. Most homes use the same private range, so a peer whose address seems to be on this LAN may be
+      // in another home.
       const fallback = isDirectFirst ? await this.#dialRelayed(peer, circuitAddresses, signal) : undefined
       if (fallback !== undefined) return fallback
       if ((await directAddresses()).length > 0 || !hasInternetPeer(host)) throw cause

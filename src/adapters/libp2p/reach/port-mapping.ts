@@ -42,7 +42,7 @@ export class PortMapping {
     this.#keeper = new MappingKeeper(onDebug)
   }
 
-  /** Sends a request when one is due, our addresses have changed or the clock was set back. Call it every few seconds. */
+  /** Requests a mapping if a refresh is due, the listen addresses have changed or the clock was set back. Call it every few seconds. */
   update(host: Host, now: number): void {
     const own = listenAddresses(host)
     const key = own.join()
@@ -98,7 +98,7 @@ export class PortMapping {
       addresses?.removePublicAddressMapping(before.home.own, before.home.port, before.ip, before.port)
     if (mapped === undefined) return
     addresses?.addPublicAddressMapping(mapped.home.own, mapped.home.port, mapped.ip, mapped.port)
-    // Confirms the address untested. A dial-back later shows whether it is reachable.
+    // Marks the address as confirmed without testing it. A dial-back later shows whether it is reachable.
     addresses?.confirmObservedAddr(multiaddr(`/ip4/${mapped.ip}/tcp/${mapped.port}`), { ttl: FOREVER_MS })
   }
 }

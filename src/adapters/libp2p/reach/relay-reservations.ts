@@ -31,7 +31,7 @@ import { reserve } from './reserve.ts'
 /** Renewal interval. Relays grant one or two hours; their expiry time is ignored, because their clock may differ from ours. */
 const RENEW_MS = 10 * 60_000
 const RESERVE_TIMEOUT_MS = 5_000
-/** At its connection limit, the library closes connections to untagged peers first. */
+/** The peer store tag for relays that hold a reservation. At its connection limit, libp2p closes connections to untagged peers first. */
 const RELAY_TAG = { 'relay-reservation': { value: 1, ttl: 2 * RENEW_MS } }
 /** The delay before retrying a relay that refused, in ms. */
 const RETRY_MS = 10_000
@@ -45,7 +45,7 @@ const NO_DISCOVERY: TopologyFilter = { has: () => true, add: () => {}, remove: (
 
 type RelayTransport = ReturnType<typeof circuitRelayTransport>
 
-/** A reservation ends with its connection. */
+/** A reservation on a relay. It ends when its connection closes. */
 interface Reservation {
   address: Multiaddr
   connection: Connection
@@ -65,7 +65,7 @@ export class RelayReservations extends HostService<RelayReservationsOptions> {
   /** The connected relays, each with the earliest time at which a reservation may be requested. */
   readonly #candidates = new Map<PeerKey, number>()
   readonly #reservations = new Map<PeerKey, Reservation>()
-  /** A public address of each relay for the transport that we do not use: TCP, or WebSockets. */
+  /** For each connection to a relay, a circuit address over the relay's other transport (TCP or WebSocket). */
   readonly #alternatives = new WeakMap<Connection, Multiaddr>()
   #host: Host | undefined
   #isNeeded = false
@@ -83,7 +83,8 @@ export class RelayReservations extends HostService<RelayReservationsOptions> {
     }
     // The transport checks this for each inbound circuit.
     transport.reservationStore.hasReservation = relay => this.#reservations.has(relay.toString())
-    // Otherwise any peer that relays a connection to this node without a reservation would become its relay.
+    // Disables listening. Otherwise any peer that relays a connection to this node without a reservation would become this node's
+    // relay.
     transport.listenFilter = () => []
     return transport
   }
@@ -161,7 +162,7 @@ export class RelayReservations extends HostService<RelayReservationsOptions> {
 
   async #reserve(): Promise<void> {
     for (const [peer, { address, connection, renewedAt }] of this.#reservations) {
-      // The local clock may have been set back.
+      // Uses the absolute difference, because the local clock may have been set back.
       if (Math.abs(this.options.clock.now() - renewedAt) >= RENEW_MS)
         await this.#request(peer, address, connection)
     }
@@ -172,8 +173,8 @@ export class RelayReservations extends HostService<RelayReservationsOptions> {
       const [address] = connection === undefined ? [] : circuitAddressOf(connection)
       if (address === undefined || this.#reservations.has(peer) || at > this.options.clock.steadyNow())
         continue
-      // A public node still reserves on a relay with a WebSocket, because that relay's WebSocket clients may be unable to dial
-      // it.
+      // A public node still reserves on a relay that has a WebSocket address, because the relay's WebSocket clients may be unable
+      // to dial the node directly.
       const hasWebSocket = isWebSocket(address) || this.#alternatives.has(connection as Connection)
       if (!this.#isNeeded && !hasWebSocket) continue
       if (await this.#request(peer, address, connection as Connection)) this.options.onReservation()

@@ -170,7 +170,7 @@ export class RelayServer {
     circuit.stream = stream
     circuit.usedAt = clock.now()
     const networks = this.#networks(circuit.ends)
-    // A circuit that was admitted without quota is ended by its own limits.
+    // A circuit that was opened after the quota ran out is not aborted here; libp2p ends it at its byte or time limit.
     const hadQuota = quota?.grant(networks, clock.now()).ms === undefined
     const onBytes = (bytes: number): void => {
       circuit.usedAt = clock.now()

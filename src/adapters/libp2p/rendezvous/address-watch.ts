@@ -8,7 +8,7 @@ const WITNESSES = 3
 /** Bounds of the interval between pings of one node, in ms. Most routers keep an idle UDP mapping for 30 s or more. */
 const MAX_PING_INTERVAL_MS = 15_000
 const MIN_PING_INTERVAL_MS = 3_000
-/** A longer gap between two rounds means that the machine was suspended, and its records may have expired. In ms. */
+/** A longer gap between two rounds of pings means that the machine was suspended, and its DHT records may have expired. In ms. */
 const SUSPENDED_MS = 60_000
 
 export type AddressVerdict = 'unchanged' | 'moved' | 'silent' | 'suspended'
@@ -44,7 +44,8 @@ export class AddressWatch {
 
   /** @param now - wall-clock time, which also advances during a suspend */
   classify(pongs: readonly Pong[], now: number): AddressVerdict {
-    // A router with random ports shows each node another port, so a node is compared only with itself.
+    // A router with random ports shows each DHT node a different port, so each reply is compared only with the same node's
+    // previous reply.
     const earlier = new Map(this.#pongs.map(({ from, to }) => [hostPort(from), to]))
     const pairs = pongs.flatMap(({ from, to }) => {
       const before = earlier.get(hostPort(from))

@@ -1,6 +1,6 @@
 /**
- * Decides when a topic is announced again. A node that starts or changes address dials its peers, so an idle node only renews its
- * record. Pure.
+ * Decides when a topic is announced again. A node that starts or changes address dials its peers itself, so an idle node need not
+ * poll for them and only renews its DHT record. Pure.
  */
 import { backoffMs } from '../../../base/backoff.ts'
 

@@ -14,7 +14,7 @@ import { type BareHost, type BareHostOptions, createBareHost } from '../host/hos
 import type { DhtKey, DhtNodeOptions } from './dht-node.ts'
 import { Rendezvous } from './rendezvous.ts'
 
-/** The maximum number of keys dialled under one topic. Only the sender is expected to announce there. */
+/** The maximum number of DHT keys dialled under one topic. Only the sender is expected to announce there. */
 const MAX_KEYS = 16
 /** Maximum backoff between dials of an unresponsive sender, in ms. */
 const MAX_BACKOFF_MS = 15_000
@@ -65,7 +65,7 @@ export class CodeHost implements AsyncDisposable {
     return this.#rendezvous.dht.check(signal)
   }
 
-  /** Dials the keys under the topic, and yields each peer that is connected. Dials continue after `signal` aborts. */
+  /** Dials the DHT keys announced under the topic, and yields each connected peer. Dials continue after `signal` aborts. */
   async *find(signal: AbortSignal): AsyncGenerator<PeerKey> {
     const connected = (): PeerKey[] => this.#host.getPeers().map(String)
     const known = connected()
@@ -124,7 +124,7 @@ export class CodeHost implements AsyncDisposable {
   async #reconnect(peer: PeerKey, signal: AbortSignal): Promise<Connection> {
     const [known] = [...this.#keys].find(([, each]) => each === peer) ?? []
     if (known !== undefined) return await abortable(this.#dial(known), signal)
-    // After a restart, only the sender's PeerId is known.
+    // After this process has restarted, only the sender's PeerId is known, so its DHT key must be looked up again.
     for (;;) {
       const seen = this.changes.count
       await Array.fromAsync(this.find(signal))

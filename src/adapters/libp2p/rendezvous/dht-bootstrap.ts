@@ -13,7 +13,11 @@ const SILENCE_MS = 6_000
 /** Extra time for the remaining nodes to respond after the first reply, in ms. */
 const GRACE_MS = 500
 
-/** @param node - HOST:PORT, or IP@NAME:PORT as the library writes its own nodes */
+/**
+ * Parses the address of a bootstrap node.
+ *
+ * @param node - HOST:PORT, or IP@NAME:PORT, the format of HyperDHT's default bootstrap nodes
+ */
 export function endpointsOf(node: string): DhtEndpoint[] {
   const [hosts = '', port] = node.split(':')
   return hosts.split('@').map(host => ({ host, port: Number(port) }))

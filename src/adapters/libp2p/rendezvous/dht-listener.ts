@@ -33,7 +33,7 @@ export class DhtListener {
   #renewal: NodeJS.Timeout | undefined
   #isStopped = false
 
-  /** @param pingIntervalMs - interval between pings of the relays, which keep the NAT mappings to them open */
+  /** @param pingIntervalMs - interval between pings of the DHT relays; the pings keep the NAT mappings open */
   constructor(dht: HyperDht, pingIntervalMs: number, { onStream, onObstacle }: ListenerEvents) {
     const firewall = (): boolean => {
       if (dht.randomized)
@@ -52,7 +52,7 @@ export class DhtListener {
     })
     this.ready = this.#server
       .listen()
-      .then(() => (this.#isStopped ? this.stop() : this.#slowDown(pingIntervalMs)))
+      .then(() => (this.#isStopped ? this.stop() : this.#lengthenIntervals(pingIntervalMs)))
   }
 
   /** Whether a renewal has failed and left no relays. HyperDHT does not retry it. */
@@ -60,7 +60,7 @@ export class DhtListener {
     return this.#renewal !== undefined && this.#server._announcer?.relays.length === 0
   }
 
-  /** Removes the key from the relays. */
+  /** Removes this node's key from the DHT relays. */
   withdraw(): Promise<void> {
     return this.#server.close()
   }
@@ -77,7 +77,7 @@ export class DhtListener {
   }
 
   /** Lengthens the ping and renewal intervals. HyperDHT pings every 3 s and renews after 100 pings, and has no option for either. */
-  #slowDown(pingIntervalMs: number): void {
+  #lengthenIntervals(pingIntervalMs: number): void {
     const sleeper = this.#server._announcer?._sleeper
     if (sleeper !== undefined) sleeper.pause = sleeper.pause.bind(sleeper, pingIntervalMs)
     this.#renewal = setInterval(() => this.#server.refresh(), RENEW_MS)

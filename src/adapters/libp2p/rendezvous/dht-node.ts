@@ -1,6 +1,6 @@
 /**
- * This node's client of HyperDHT: it announces and looks up topics, and opens streams to keys through routers.
- * It joins the DHT when it is first used, and again with the same key after each change of network.
+ * This node's HyperDHT client: it announces and looks up topics, and opens streams to public keys across NATs. It joins the DHT
+ * when it is first used, and again with the same key after each change of network.
  */
 import { abortable } from '../../../base/abort.ts'
 import { dhtName } from '../../../base/rendezvous-nodes.ts'
@@ -18,15 +18,15 @@ import {
   loadHyperDht
 } from './hyperdht.ts'
 
-/** Limit on the keys of one query. A DHT node returns at most 20 keys, but any number of nodes may respond. */
+/** The maximum number of keys that one query yields. A DHT node returns at most 20 keys, but any number of nodes may respond. */
 const MAX_KEYS = 64
 /** The number of DHT nodes from the previous session that are tried in addition to the bootstrap nodes. */
 const REMEMBERED_NODES = 3
 /** Keep-alive interval, in ms. It is longer than that of the host's own pings, which already keep a connection open. */
 const KEEP_ALIVE_MS = 20_000
 /**
- * Interval between connections through a router with random ports, in ms. HyperDHT's default of 20 s would delay each further
- * member.
+ * Interval between hole punches through a router with random ports, in ms. HyperDHT's default of 20 s would delay the connection
+ * to each further group member.
  */
 const RANDOM_PUNCH_MS = 5_000
 const LOOPBACK = /^(127\.[\d.]+|localhost):/

@@ -29,7 +29,10 @@ export class DhtSession {
   readonly #watch: AddressWatch
   readonly #ended = new AbortController()
   readonly #streams = new Set<DhtStream>()
-  /** Resolves once the first address is known. Bootstrapping decides which of its two sockets HyperDHT uses. */
+  /**
+   * Resolves once the initial public address is known. Bootstrapping must finish first, because it decides which of its two
+   * sockets HyperDHT uses.
+   */
   readonly #ready: Promise<void>
   readonly #pingTimer: NodeJS.Timeout
   #listener: DhtListener | undefined
@@ -139,7 +142,7 @@ export class DhtSession {
     )
     if (verdict !== 'unchanged') throw new Error(`the connection to the DHT was interrupted (${verdict})`)
     if (this.#listener?.hasLostRelays) throw new Error('no DHT node is acting as a relay for this node')
-    // A router that is put in front of a public machine may keep both its address and its port.
+    // Also checks the local address, because a public machine that is moved behind a router may keep its public address and port.
     const localHost = dht.localAddress()?.host
     this.#localHost ??= localHost
     if (!dht.firewalled && localHost !== this.#localHost) throw new Error('the local address has changed')

@@ -1,5 +1,5 @@
 /**
- * Keeps a member connected to the members in other networks, while its group's Internet option is on.
+ * Keeps this node connected to group members in other networks, while the group's Internet option is on.
  */
 import type { Connection, Libp2p } from '@libp2p/interface'
 import { peerIdFromString } from '@libp2p/peer-id'
@@ -130,7 +130,7 @@ export class GroupRendezvous implements AsyncDisposable {
     return reasonOf(this.#rendezvous.failureOf(key)) === 'random-ports'
   }
 
-  /** Closes a connection through the DHT once the same peer has an ordinary one. */
+  /** Closes a peer's DHT connections once it has a connection that is neither hole-punched nor relayed. */
   #preferTcp({ remotePeer }: Connection): void {
     const { host, onDebug } = this.#options
     const open = host.getConnections(remotePeer).filter(({ status }) => status === 'open')

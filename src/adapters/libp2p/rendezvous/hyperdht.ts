@@ -57,7 +57,7 @@ export interface HyperDht {
   readonly bootstrapNodes: DhtEndpoint[]
   /** Whether this node's router uses a different port for each destination. */
   readonly randomized: boolean
-  /** False once the node has been found reachable, even after a change of network. */
+  /** False once the node has been found reachable. It stays false after a change of network. */
   readonly firewalled: boolean
   fullyBootstrapped(): Promise<void>
   localAddress(): DhtEndpoint | null

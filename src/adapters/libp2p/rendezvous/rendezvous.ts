@@ -29,9 +29,9 @@ export interface RendezvousOptions extends DhtNodeOptions {
 }
 
 export interface DialOptions {
-  /** The handshake must prove this identity. */
+  /** The expected peer, which the handshake must authenticate. */
   peer?: PeerKey | undefined
-  /** Upper bound of the backoff after failed dials, during which the last error is thrown again, ms. */
+  /** The maximum backoff after failed dials, in ms. During the backoff, `dial` rethrows the last error. */
   maxBackoffMs: number
 }
 

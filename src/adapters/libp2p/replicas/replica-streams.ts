@@ -29,7 +29,7 @@ const REPLICAS: RequestProtocol<ReplicaMessage> = {
   encode: encodeReplicaMessage,
   decode: decodeReplicaMessage
 }
-/** Adds `list`, which a node that only serves 1.0.0 would count as malformed. */
+/** Version 1.1.0 adds the `list` request, which a node that serves only 1.0.0 would count as malformed. */
 const WITH_LIST: RequestProtocol<ReplicaMessage> = { ...REPLICAS, id: '/p2pnode/replicas/1.1.0' }
 
 export interface ReplicaStreamsOptions {

@@ -27,7 +27,7 @@ export const RESTRICTED: Protocol = {
   maxFrameBytes: MAX_RESTRICTED_FRAME_BYTES
 }
 const IDLE_TIMEOUT_MS = 30_000
-/** How long a disconnected provider is remembered, in ms: the lifetime of a public provider's head. */
+/** How long a disconnected provider is remembered, in ms. It equals the lifetime of a public provider's catalog head. */
 const ABSENT_MS = 90 * 60_000
 const MAX_ABSENT = 256
 
@@ -114,7 +114,7 @@ export class RestrictedStreams extends HostService<RestrictedStreamsOptions> imp
     if (this.#providers.delete(peer)) setMostRecent(this.#absent, peer, performance.now(), MAX_ABSENT)
   }
 
-  /** Prefers the newest connection: after a peer has restarted, an older one can look open for a while. */
+  /** Opens a stream, preferring the newest connection: after a peer has restarted, an older one can look open for a while. */
   #open(peer: PeerKey, signal: AbortSignal): Promise<FrameStream> {
     const newestFirst = { getConnections: (id?: PeerId) => this.options.host.getConnections(id).toReversed() }
     return openStream(newestFirst, peer, RESTRICTED, signal)

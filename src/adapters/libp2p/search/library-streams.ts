@@ -33,7 +33,7 @@ export const LIBRARY: RequestProtocol<LibraryMessage> = {
   timeoutMs: 10_000
 }
 
-/** Concurrent responses per requester. Further requests must be retried. */
+/** The maximum number of concurrent responses per requester. Further requests get a `busy` response and must be retried. */
 const MAX_OPEN_RESPONSES = 4
 const BUSY: LibraryMessage = { type: 'busy', retryMs: 50 }
 

@@ -37,8 +37,8 @@ import { protocolFault, sourceError } from './source-errors.ts'
 export const RESPONSE_TIMEOUT_MS = 15_000
 const TIMEOUT_CHECK_MS = 1_000
 /**
- * Bytes received on the connection between two checks that show that the peer is alive. Our response may be in or behind a large
- * frame.
+ * The number of bytes that the connection must receive between two checks for the peer to count as alive. The awaited response
+ * may be inside or queued behind a large frame.
  */
 const LIVENESS_BYTES = 512
 /** A cancelled response that has been arriving for this long is interrupted by a reset, in ms. A faster one is read and discarded. */
@@ -46,7 +46,7 @@ const SLOW_RESPONSE_MS = 500
 /** Limit on the bytes received for one cancelled request. It exceeds what can legitimately be in flight. */
 const MAX_UNWANTED_BYTES = 32 * BLOCK_BYTES
 
-/** Returns how many bytes of a stream's capacity a block request takes: those of a full block if the length is unknown. */
+/** Returns how many bytes of a stream's capacity a block request takes: the block's length, or `BLOCK_BYTES` if that is unknown. */
 export function costOf(length: number | undefined): number {
   return Math.min(length ?? BLOCK_BYTES, BLOCK_BYTES)
 }
@@ -69,7 +69,7 @@ interface Pending {
   /** Returns how many raw bytes follow a response. Throws if the response does not match this request. */
   lengthAfter(response: FileResponse): number
   onBytes(bytes: number): void
-  /** The beginning of the block, from an earlier attempt. */
+  /** The first bytes of the block, received in an earlier attempt. */
   partial?: Uint8Array | undefined
   onInterrupted?: ((partial: Uint8Array) => void) | undefined
   onRestricted?: (() => void) | undefined
@@ -452,10 +452,10 @@ export class FileChannel {
     try {
       return pending.take(response, bytes)
     } catch (error) {
-      // The error can only be about the received data, because the `onNode` callback verifies each node.
+      // The error can only be about the received data, because the `onNode` callback verifies each DAG node.
       pending.fail(error as Error)
       if (!(error instanceof ContentError) || isSendersFault(error)) throw protocolFault('bad-node')
-      // The node has the requested hash but is not a supported file format, so the peer is not at fault.
+      // The DAG node has the requested hash but is not a supported file format, so the peer is not at fault.
       this.#cancel(response.id)
       return false
     }
@@ -471,7 +471,7 @@ export class FileChannel {
     this.#events.onAlive(bytes)
   }
 
-  /** Forgets the cancelled requests before `id`. Responses arrive in request order, so theirs can no longer arrive. */
+  /** Forgets the cancelled requests before `id`. Responses arrive in request order, so none can still arrive for those requests. */
   #forgetCancelledBefore(id: number): void {
     for (const [earlier, pending] of this.#pending) {
       if (earlier >= id) return

@@ -49,7 +49,7 @@ const CLOSED = new SourceError({ code: 'closed', reason: 'the session was closed
 
 export interface FileClientOptions {
   host: Pick<Libp2p, 'dialProtocol'>
-  /** If false, this node dials only addresses that its user names. */
+  /** If false, this node dials only addresses that its user specified. */
   dial?: boolean
   /** A stream with open requests is aborted after this time without data, in ms. */
   responseTimeoutMs?: number
@@ -145,7 +145,7 @@ class ChannelPool {
       if (channel !== undefined) return await send(channel)
       if (this.#channels.length === 0) {
         await this.ready(signal)
-        // Reopening would loop forever with a peer that resets every stream.
+        // Fails instead of reopening, which would loop forever with a peer that resets every stream.
         if (this.#channels.length === 0)
           throw new SourceError({ code: 'closed', reason: 'the stream was closed before the first request' })
       } else {
@@ -198,7 +198,7 @@ class ChannelPool {
 
   leave(session: Session): void {
     if (!this.sessions.delete(session) || this.sessions.size > 0) return
-    // The dial may still be queued, and would occupy a relay circuit for nothing.
+    // Aborts a pending dial, which may still be queued and would occupy a relay circuit needlessly.
     this.#dialing?.abort(CLOSED)
     this.#opening = undefined
     clearTimeout(this.#idleTimer)
@@ -375,8 +375,9 @@ class Session implements BlockSession {
   }
 
   /**
-   * Chooses the pool for a priority request. A stream's responses arrive in order, so priority blocks avoid only bulk blocks,
-   * which keeps them in order, and listings avoid both kinds.
+   * Chooses the pool for a priority request. A stream's responses arrive in order, so a priority block uses the priority stream
+   * if bulk blocks are pending. It does not bypass other priority blocks, which keeps those in order. A listing uses the pool
+   * with fewer pending bytes.
    */
   #priorityPool(bytes: number): ChannelPool {
     const { bulk, prompt } = this.#pool.load

@@ -30,7 +30,7 @@ import { type RequestedBlock, SendBufferPool } from './send-buffer-pool.ts'
 const IDLE_TIMEOUT_MS = 120_000
 /** Space reserved in front of a block for its header frame, which is about 30 bytes. */
 const HEADROOM_BYTES = 64
-/** A large folder has thousands of small nodes, which are sent and compressed together. */
+/** The size limit of a group of DAG nodes that are sent and compressed together. A large folder has thousands of small nodes. */
 const NODE_GROUP_BYTES = 32 * 1024
 
 export interface SessionPorts {
@@ -50,7 +50,7 @@ interface WantedBlock {
   block: number
   /** The block number in the response: the block's index, or the file's position in a `get-leaves` request. */
   index: number
-  /** Bytes that the client has already. */
+  /** The number of leading bytes of the block that the client already has. */
   skip: number
 }
 
@@ -219,7 +219,7 @@ export class FileServerSession {
     this.#queue.add({ request, cost: 0, prepare })
   }
 
-  /** Undefined if a folder has no shard at `slots`. */
+  /** Returns the DAG nodes for a manifest request. Undefined if a folder has no shard at `slots`. */
   async #nodesOf(file: ServedFile, slots: readonly number[] | undefined): Promise<Uint8Array[] | undefined> {
     if (slots === undefined || file.directoryNode === undefined) return await this.#ports.innerNodes(file)
     const node = await this.#ports.directoryNode(file, slots)
@@ -300,7 +300,7 @@ export class FileServerSession {
         const { restricted, modified, executable } = file
         const traits = { modified, executable, private: file.private }
         const head = header({ type: 'block', id, block: index, length, skip, restricted, ...traits })
-        return joined(head, bytes.subarray(skip), memory)
+        return joinInPlace(head, bytes.subarray(skip), memory)
       } catch (error) {
         return [header({ type: 'refused', id, reason: refusalFor(error), block: index })]
       }
@@ -348,7 +348,7 @@ function header(message: FileResponse): Uint8Array {
  * Returns header and block as one buffer if the block was read into `memory`. A TLS socket would otherwise copy the queued
  * buffers into one before encrypting.
  */
-function joined(head: Uint8Array, bytes: Uint8Array, memory: Uint8Array): Uint8Array[] {
+function joinInPlace(head: Uint8Array, bytes: Uint8Array, memory: Uint8Array): Uint8Array[] {
   const isInPlace = bytes.buffer === memory.buffer && bytes.byteOffset === memory.byteOffset + HEADROOM_BYTES
   if (!isInPlace || head.byteLength > HEADROOM_BYTES) return [head, bytes]
   const start = HEADROOM_BYTES - head.byteLength

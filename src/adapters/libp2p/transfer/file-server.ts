@@ -35,7 +35,7 @@ export interface FileServerOptions {
   /** Returns the peers that have or are downloading a cid, limited to those that may be disclosed to `requester`. */
   knownSources?: (root: string, requester: PeerKey) => Promise<KnownSource[]>
   isBlocked?: (cid: string) => boolean
-  /** Running downloads that other downloaders can follow. */
+  /** The running downloads whose pieces other downloaders can watch over the have protocol. */
   downloads?: FollowedDownloads
 }
 

@@ -13,13 +13,13 @@ import type { FrameStream } from '../streams.ts'
 import { protocolFault } from './source-errors.ts'
 
 export const HAVE_PROTOCOL = '/p2pnode/have/1.0.0'
-/** Enough streams for four folders, each with its running files. */
+/** `maxStreams` allows for four folder downloads, with one stream for each file in progress. */
 export const HAVE: Protocol = { id: HAVE_PROTOCOL, maxStreams: 96, maxFrameBytes: MAX_CONTROL_FRAME_BYTES }
 /** Timeout for the request, the first response and each write, in ms. */
 const TIMEOUT_MS = 15_000
 /** Minimum interval between reports, in ms. Pieces are batched because every piece is reported to every other downloader. */
 const REPORT_GAP_MS = 400
-/** With many followers the interval grows, so that a download sends at most this many reports per second. */
+/** The maximum reports per second for one download. With many watching peers, the interval grows to stay within it. */
 const MAX_REPORTS_PER_S = 16
 
 export interface ReportPorts {

@@ -1,5 +1,6 @@
 /**
- * Caches the inner nodes of recently requested files. Building those of a 4 GiB file takes 20 ms, and any peer may request them.
+ * Caches the inner DAG nodes of recently requested files. Building them takes 20 ms for a 4 GiB file, and any peer may request
+ * them.
  */
 import type { ServedFile } from '../../../swarm/index.ts'
 

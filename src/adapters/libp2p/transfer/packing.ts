@@ -11,13 +11,16 @@ import { frame } from '../streams.ts'
 const MIN_BYTES = 1024
 /** Compression must save at least 5%. */
 const MAX_RATIO = 0.95
-/** Bytes whose entropy is measured first, to recognize media, archives and ciphertext at almost no cost. */
+/** The number of bytes sampled to estimate entropy before compressing, which detects media, archives and ciphertext at almost no cost. */
 const SAMPLE_BYTES = 4 * 1024
 const LEVEL = 5
 /** A window of 2 MiB holds the largest message. */
 const MAX_WINDOW_LOG = 21
 
-/** Compresses complete responses into one `packed` message. Returns undefined if that would not be smaller. */
+/**
+ * Compresses complete responses into one `packed` message. Returns undefined if they are too small or too large, or would not
+ * shrink enough.
+ */
 export async function pack(id: number, parts: readonly Uint8Array[]): Promise<Uint8Array[] | undefined> {
   const unpacked = parts.reduce((sum, { length }) => sum + length, 0)
   if (unpacked < MIN_BYTES || unpacked > MAX_UNPACKED_BYTES) return undefined
@@ -47,7 +50,7 @@ export async function unpack(packed: Uint8Array, unpacked: number): Promise<Uint
   return responses
 }
 
-/** Estimates the entropy from evenly spaced bytes. Small messages are always tried. */
+/** Whether compression is worth trying, judging by the entropy of evenly spaced bytes. Always true for small messages. */
 function mayShrink(parts: readonly Uint8Array[], bytes: number): boolean {
   // The step is odd, so that the samples do not always hit the same byte of fixed-size records.
   const step = Math.floor(bytes / SAMPLE_BYTES) | 1

@@ -2,7 +2,7 @@
  * The pending responses of a file stream, and the single writer that sends them.
  *
  * Responses are sent in order, and the next one is read from disk while the previous one is in flight. So at most one block, or a
- * few small ones, is queued at the socket, and as much again is held in memory.
+ * batch of small ones, is queued at the socket, and one more is held in memory.
  */
 import { setTimeout as wait } from 'node:timers/promises'
 import { abortable } from '../../../base/abort.ts'
@@ -225,10 +225,10 @@ export class ResponseQueue {
         onProgress(chunk[0]?.length ?? 0)
       }
     this.#sending = []
-    for (const response of responses) this.#sent(response)
+    for (const response of responses) this.#onResponseSent(response)
   }
 
-  #sent({ request, onSent }: QueuedResponse): void {
+  #onResponseSent({ request, onSent }: QueuedResponse): void {
     if (request.left === 0) end(request, true)
     if (onSent === undefined) return
     this.#adjustDueBlocks(-1)
@@ -236,7 +236,8 @@ export class ResponseQueue {
   }
 
   async #write(parts: readonly Uint8Array[], onProgress?: (bytes: number) => void): Promise<void> {
-    // On a slow link, one block can take longer than the idle timeout of an upload slot.
+    // Keeps the upload slot active during the write, because on a slow link one block can take longer than the slot's idle
+    // timeout.
     const onBytesSent = (bytes = 0): void => {
       this.#uploads.touch(this.#peer)
       if (bytes > 0) onProgress?.(bytes)

@@ -50,7 +50,7 @@ export class SendBufferPool {
     return blocks
   }
 
-  /** Returns a buffer for a block: the headroom, followed by the block's length. */
+  /** Returns a buffer with space for the headroom, followed by the block. */
   memoryFor(block: RequestedBlock): Buffer {
     const length = this.#headroomBytes + block.bytes
     if (block.bytes < MIN_POOLED_BYTES || block.isCancelled) return Buffer.allocUnsafeSlow(length)

@@ -5,7 +5,7 @@ import {
 } from '../../../wire/aggregate-message.ts'
 import { type FrameStream, isMalformed } from '../streams.ts'
 
-/** Limit of the send queue. A neighbour that accepts 50 concurrent questions returns as many answers. */
+/** Limit of the send queue. It must hold a burst of 50 aggregate queries, or the answers to as many. */
 export const MAX_QUEUED_MESSAGES = 128
 /** Idle time after which the side that opened a stream closes it, in ms. */
 export const IDLE_MS = 60_000
@@ -76,7 +76,7 @@ export class AggregateLink {
     this.#isWriting = true
     try {
       for (let next = this.#queue[0]; next !== undefined; next = this.#queue[0]) {
-        const frames = this.#usable() ?? (await this.#open())
+        const frames = this.#writableStream() ?? (await this.#open())
         if (this.#hasEnded) return
         this.#queue.shift()
         this.#usedAt = this.#options.now()
@@ -89,14 +89,14 @@ export class AggregateLink {
     }
   }
 
-  /** Subtracts the time that a question spent in the queue from its `timeLeftMs`, so that the peer does not use that time again. */
+  /** Subtracts the time that an aggregate query spent in the queue from its `timeLeftMs`, so that the peer's deadline is not extended. */
   #withTimeLeft({ message, at }: Queued): AggregateMessage {
     if (message.type !== 'question') return message
     const timeLeftMs = Math.max(1, Math.floor(message.timeLeftMs - (this.#options.now() - at)))
     return { ...message, timeLeftMs }
   }
 
-  #usable(): FrameStream | undefined {
+  #writableStream(): FrameStream | undefined {
     return [this.#ours, this.#theirs].find(
       frames => frames?.isOpen && frames.stream.writeStatus === 'writable'
     )

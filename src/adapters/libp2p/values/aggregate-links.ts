@@ -1,6 +1,6 @@
 /**
- * Exchanges aggregate questions and answers with neighbours over `/p2pnode/aggregate/1.0.0`. The search links determine which
- * peers are neighbours; messages are neither sent to nor accepted from other peers.
+ * Exchanges aggregate queries and answers with neighbours over `/p2pnode/aggregate/1.0.0`. The search links determine which peers
+ * are neighbours; messages are neither sent to nor accepted from other peers.
  */
 
 import type { Libp2p } from '@libp2p/interface'

@@ -13,10 +13,7 @@ import { MAX_CONTACT_ADDRESSES } from '../../../wire/limits.ts'
 import { ipOf, isDialable, scopeOf, subnetPrefixOf } from '../host/addresses.ts'
 import { acceptedAddresses, parsePeerAddress, scopesFor, withoutPeer } from '../host/reported-addresses.ts'
 
-/**
- * Limit on peers with stored addresses; the least recently reported is evicted. It exceeds the capacity of the server table and
- * the records.
- */
+/** The maximum number of peers with stored addresses. The least recently reported peer is evicted. */
 const MAX_PEERS = 8_192
 /** The maximum number of addresses stored per peer. */
 const MAX_ADDRESSES_PER_PEER = 4
@@ -34,7 +31,7 @@ export class IndexContacts {
     this.#host = host
   }
 
-  /** Adds addresses of a peer in front of its earlier ones, and skips invalid addresses. */
+  /** Prepends addresses to a peer's stored addresses, skipping invalid ones. */
   add(peer: PeerKey, addresses: readonly string[]): void {
     this.#add(
       peer,

@@ -27,7 +27,7 @@ export const INDEX_PROTOCOL = '/p2pnode/index/1.0.0'
 const MAX_STREAMS = 16
 /** Timeout for reading the request of an inbound stream, and for each write, in ms. */
 const REQUEST_TIMEOUT_MS = 5_000
-/** A connection that was dialled for a request is closed after this time without another, ms. */
+/** A connection that was dialled for a request is closed after this time without a further request, in ms. */
 const IDLE_MS = 30_000
 const TICK_MS = 5_000
 const CLOSE_TIMEOUT_MS = 1_000
@@ -88,7 +88,7 @@ export class IndexExchange extends HostService<IndexExchangeInit> implements Ind
     options: { signal: AbortSignal; onSent?: ((bytes: number) => void) | undefined }
   ): Promise<IndexReply> {
     const signal = AbortSignal.any([options.signal, this.stopped])
-    const connection = this.#open(peer) ?? (await this.#dial(peer, signal))
+    const connection = this.#connectionTo(peer) ?? (await this.#dial(peer, signal))
     const stream = await connection.newStream(INDEX_PROTOCOL, {
       signal,
       maxOutboundStreams: MAX_STREAMS,
@@ -114,11 +114,11 @@ export class IndexExchange extends HostService<IndexExchangeInit> implements Ind
 
   /** Dials a peer unless it is connected. The connection is closed when idle, unless it is then needed for another purpose. */
   async reach(peer: PeerKey, signal: AbortSignal): Promise<void> {
-    if (this.#open(peer) === undefined) await this.#dial(peer, signal)
+    if (this.#connectionTo(peer) === undefined) await this.#dial(peer, signal)
   }
 
   isConnected(peer: PeerKey): boolean {
-    return this.#open(peer) !== undefined
+    return this.#connectionTo(peer) !== undefined
   }
 
   canReach(peer: PeerKey): boolean {
@@ -126,7 +126,7 @@ export class IndexExchange extends HostService<IndexExchangeInit> implements Ind
   }
 
   rttMs(peer: PeerKey): number | null {
-    return this.#open(peer)?.rtt ?? null
+    return this.#connectionTo(peer)?.rtt ?? null
   }
 
   groupOf(peer: PeerKey): string | undefined {
@@ -159,7 +159,7 @@ export class IndexExchange extends HostService<IndexExchangeInit> implements Ind
     return peers.map(({ id }) => id.toString())
   }
 
-  /** Loads a peer's addresses from the peer store, where a download would find them. Returns whether the peer can now be reached. */
+  /** Loads a peer's addresses from the peer store, which downloads also use. Returns whether the peer can now be reached. */
   async loadAddresses(peer: PeerKey): Promise<boolean> {
     const id = peerIdFromString(peer)
     if (!(await this.options.host.peerStore.has(id))) return false
@@ -176,7 +176,7 @@ export class IndexExchange extends HostService<IndexExchangeInit> implements Ind
     this.#contacts.add(id.toString(), texts)
   }
 
-  #open(peer: PeerKey): Connection | undefined {
+  #connectionTo(peer: PeerKey): Connection | undefined {
     return directConnection(this.options.host, peer)
   }
 

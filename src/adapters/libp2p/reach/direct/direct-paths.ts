@@ -47,7 +47,7 @@ export interface DirectPathsOptions {
   host: Pick<Libp2p, 'getConnections' | 'peerStore'>
   components: { upgrader: Upgrader; logger: ComponentLogger }
   clock: Pick<Clock, 'now'>
-  /** If false, this node dials only addresses that its user names. */
+  /** If false, this node dials only addresses that its user specified. */
   dial: boolean
   protocols: Protocols
 }
@@ -63,7 +63,7 @@ export function canFindPaths(from: string = import.meta.url): boolean {
     try {
       return createRequire(parent).resolve(name)
     } catch {
-      // Not installed, which `status` reports.
+      // The module is not installed. The `status` command reports that.
       return undefined
     }
   }
@@ -160,7 +160,7 @@ export class DirectPaths extends HostService<DirectPathsOptions> {
   }
 
   async #createAgent(relayed: Connection): Promise<LocalIceAgent> {
-    // A relay answers STUN on the UDP port with the number of its TCP port.
+    // A relay serves STUN over UDP on the same port number as its TCP listener.
     const relay = await relayEndpointOf(this.options.host, relayed)
     const agent = new LocalIceAgent(
       await import('node-datachannel'),

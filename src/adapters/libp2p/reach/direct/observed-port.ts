@@ -1,8 +1,8 @@
 /**
  * Learns the public address of a fresh local TCP port, by connecting from it to a relay and running identify.
  *
- * The connection belongs to a temporary host that has our key and encrypters but serves no protocol. Our own host therefore never
- * puts a stream on it, and the relay, whose identify request fails, changes nothing that it knows about us.
+ * The connection belongs to a temporary host that has this node's key and encrypters but serves no protocol. The main host
+ * therefore never opens a stream on it, and the relay, whose own identify request fails, does not update its record of this node.
  */
 import { identify } from '@libp2p/identify'
 import type { ComponentLogger, PrivateKey, Upgrader } from '@libp2p/interface'
@@ -59,7 +59,7 @@ export async function observePort(
   try {
     await host.unhandle(host.getProtocols())
     const first = await observe(0)
-    // A router that changes the port may still change it in the same way each time.
+    // If the router changed the port, observes it again, because the mapping may still be stable.
     const { endpoint } = first.endpoint.port === first.localPort ? first : await observe(first.localPort)
     return {
       ...first,

@@ -48,7 +48,7 @@ export interface TcpPunchesOptions {
   components: PunchComponents
   policy: Pick<DialPolicy, 'isBlocked'>
   clock: Pick<Clock, 'now'>
-  /** If false, this node dials only addresses that its user names. */
+  /** If false, this node dials only addresses that its user specified. */
   dial: boolean
   protocols: Protocols
 }
@@ -100,7 +100,7 @@ export class TcpPunches extends HostService<TcpPunchesOptions> {
     relayed: Connection,
     signal: AbortSignal
   ): Promise<{ own: ObservedPort; answer: PunchMessage }> {
-    // The stream comes first, so that a peer without the protocol costs no connection to the relay.
+    // Opens the stream first, so that no connection to the relay is wasted on a peer that does not support the protocol.
     const stream = await relayed.newStream(PUNCH.id, { signal, runOnLimitedConnection: true })
     const own = await this.#observe(relayed, signal).catch(error => {
       new FrameStream(stream, PUNCH).abort('no offer')

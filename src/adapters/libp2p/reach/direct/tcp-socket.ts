@@ -13,7 +13,10 @@ import { scopeOfIp } from '../../host/addresses.ts'
 
 /** Connect timeout, long enough for two retransmissions of a SYN. */
 const CONNECT_MS = 5_000
-/** Delay before retrying a refused connection. It is random because routers that refuse admit only SYNs that cross in flight. */
+/**
+ * Bounds of the random delay before retrying a refused connection, in ms. Routers that reject unsolicited SYNs allow the
+ * connection only if the two SYNs cross in flight.
+ */
 const MIN_RETRY_DELAY_MS = 20
 const MAX_RETRY_DELAY_MS = 100
 
@@ -38,7 +41,8 @@ export async function connectFrom(
   logger: ComponentLogger,
   signal: AbortSignal
 ): Promise<SocketConnection> {
-  // The socket is destroyed whenever the signal of its dial aborts, so that signal must end with the dial.
+  // The socket is destroyed whenever its dial's signal aborts, even after connecting, so the dial gets a signal that is disposed
+  // with it.
   using limit = timeLimit(systemClock, CONNECT_MS, signal)
   const upgrader = { upgradeOutbound: async (connection: MultiaddrConnection) => connection }
   // The transport passes options that it does not know to `net.connect`.

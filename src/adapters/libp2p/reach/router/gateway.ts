@@ -30,7 +30,7 @@ export const LEASE_S = 60 * 60
 
 export type MappedProtocol = 'TCP' | 'UDP'
 
-/** What the router granted. */
+/** The external port and lifetime that the router granted. */
 export interface PortLease {
   port: number
   leaseS: number
@@ -39,7 +39,7 @@ export interface PortLease {
 export interface Router {
   /** The external address that the router reports; not validated. */
   ip: string
-  /** Mappings are identified by their internal port, so a new one replaces the previous one. */
+  /** Whether the router identifies mappings by their internal port, so that a new mapping replaces the previous one. */
   replacesMappings: boolean
   /** Maps an external port to the port of this node. @throws RouterRefusal */
   add(protocol: MappedProtocol, port: number, signal: AbortSignal): Promise<PortLease>

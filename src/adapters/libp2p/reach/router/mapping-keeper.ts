@@ -1,5 +1,5 @@
 /**
- * Keeps a port mapped at the router: requests it, renews it, and records why there is none.
+ * Keeps a port mapped at the router: requests and renews the mapping, and records the reason if that fails.
  */
 import { isIPv4 } from 'node:net'
 import type { RouterObstacle } from '../../../../node/reach/reach-view.ts'
@@ -13,9 +13,9 @@ import { findUpnp } from './upnp.ts'
 
 /** Longest interval between requests: a router that restarts loses its mappings, and may get another address. */
 const REFRESH_MS = 10 * 60_000
-/** Shortest interval, whatever lifetime the router grants. */
+/** Shortest interval between requests, regardless of the lifetime that the router grants. */
 const MIN_REFRESH_MS = 5_000
-/** Interval after an unanswered renewal. */
+/** Longest delay before retrying a renewal that got no response. */
 const RETRY_MS = 60_000
 const REQUEST_TIMEOUT_MS = 15_000
 const RELEASE_TIMEOUT_MS = 1_000
@@ -47,7 +47,7 @@ export class MappingKeeper {
   /** @param home - undefined if there is no router to query */
   async refresh(home: Gateway | undefined, now: number, signal: AbortSignal): Promise<void> {
     const before = this.held?.home
-    // The previous gateway's address may belong to any machine on a new network.
+    // Drops the mapping without releasing it, because on a new network the previous gateway's address may belong to any machine.
     if (before?.gateway !== home?.gateway) this.held = undefined
     else if (before?.own !== home?.own || before?.port !== home?.port) await this.release()
     this.dueAt = now + REFRESH_MS
@@ -66,7 +66,7 @@ export class MappingKeeper {
     for (const find of this.held === undefined ? this.#protocols : [this.held.find]) {
       try {
         const { hasUdp, leaseS } = await this.#map(find, home, now, limit.signal)
-        this.dueAt = now + interval(leaseS * 1_000, REFRESH_MS)
+        this.dueAt = now + refreshDelayMs(leaseS * 1_000, REFRESH_MS)
         return hasUdp ? undefined : { kind: 'tcp-only' }
       } catch (error) {
         this.#onDebug(error, 'port mapping')
@@ -77,7 +77,7 @@ export class MappingKeeper {
     }
     if (this.held === undefined) return obstacle
     const leftMs = this.held.expiresAt - now
-    this.dueAt = now + (leftMs > 0 ? interval(leftMs, RETRY_MS) : RETRY_MS)
+    this.dueAt = now + (leftMs > 0 ? refreshDelayMs(leftMs, RETRY_MS) : RETRY_MS)
     // An unanswered renewal does not end the lease.
     if (obstacle === undefined && leftMs > 0) return this.obstacle
     await this.release()
@@ -105,7 +105,10 @@ export class MappingKeeper {
   }
 }
 
-/** Half of the remaining lifetime (RFC 6886, 3.3), within bounds. */
-function interval(leftMs: number, maxMs: number): number {
+/**
+ * Returns the delay until the next request: half of the remaining lifetime (RFC 6886, 3.3), clamped between `MIN_REFRESH_MS` and
+ * `maxMs`.
+ */
+function refreshDelayMs(leftMs: number, maxMs: number): number {
   return Math.max(MIN_REFRESH_MS, Math.min(maxMs, leftMs / 2))
 }

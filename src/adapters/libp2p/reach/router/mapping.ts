@@ -1,11 +1,11 @@
 /**
- * Maps one external port for both TCP and UDP. Peers send STUN requests to the number of a relay's TCP port, so the two must
- * be equal.
+ * Maps one external port for both TCP and UDP. The two must be equal, because peers send STUN requests (UDP) to the port number
+ * of a relay's TCP address.
  */
 import { randomInt } from 'node:crypto'
 import { type MappedProtocol, type PortLease, PortTaken, type Router } from './gateway.ts'
 
-/** External ports to try when others are taken. */
+/** The maximum number of external ports to try if ports are already taken. */
 const MAX_PORTS = 3
 const FIRST_UNPRIVILEGED_PORT = 1_024
 

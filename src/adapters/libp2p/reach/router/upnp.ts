@@ -24,9 +24,8 @@ const DEVICE = 'urn:schemas-upnp-org:device:InternetGatewayDevice:1'
 const MAX_URL_CHARS = 512
 /** Size limit of an HTTP response. A device description is about 5 KiB. */
 const MAX_TEXT_BYTES = 64 * 1024
-/** Timeout of an HTTP request. */
 const HTTP_TIMEOUT_MS = 3_000
-/** WAN services to query. Routers list one for each kind of uplink. */
+/** The maximum number of WAN services to query. Routers list one for each kind of uplink. */
 const MAX_SERVICES = 4
 const PORT_TAKEN = 718
 /** Error codes of a router that supports only permanent mappings. Some routers report that as 402, invalid arguments. */
@@ -73,15 +72,15 @@ export async function findUpnp(
 
 /** Whether a WAN service is disconnected. Such a service may still report its last address. */
 async function isDown(service: Service, signal: AbortSignal): Promise<boolean> {
-  const status = element(await call(service, 'GetStatusInfo', {}, signal), 'NewConnectionStatus')
+  const status = elementText(await soapCall(service, 'GetStatusInfo', {}, signal), 'NewConnectionStatus')
   return status !== undefined && status !== 'Connected' && status !== 'Up'
 }
 
 async function externalIp(service: Service, signal: AbortSignal): Promise<string> {
-  const response = await call(service, 'GetExternalIPAddress', {}, signal)
+  const response = await soapCall(service, 'GetExternalIPAddress', {}, signal)
   const code = errorIn(response)
-  if (code in REASONS) throw refusal(code)
-  return element(response, 'NewExternalIPAddress') ?? ''
+  if (code in REASONS) throw refusalError(code)
+  return elementText(response, 'NewExternalIPAddress') ?? ''
 }
 
 async function add(
@@ -100,7 +99,7 @@ async function add(
       NewPortMappingDescription: 'p2pnode',
       NewLeaseDuration: leaseS
     }
-    return call(service, 'AddPortMapping', values, signal)
+    return soapCall(service, 'AddPortMapping', values, signal)
   }
   let leaseS = LEASE_S
   let response = await request(leaseS)
@@ -110,11 +109,11 @@ async function add(
   }
   // Some routers report a conflict with the mapping that is being renewed.
   if (errorIn(response) === PORT_TAKEN && (await ownerOf(service, home, protocol, port, signal)) === 'self') {
-    await call(service, 'DeletePortMapping', keyOf(protocol, port), signal)
+    await soapCall(service, 'DeletePortMapping', keyOf(protocol, port), signal)
     response = await request(leaseS)
   }
   if (response.includes('AddPortMappingResponse')) return { port, leaseS: LEASE_S }
-  throw refusal(errorIn(response))
+  throw refusalError(errorIn(response))
 }
 
 async function remove(
@@ -126,7 +125,7 @@ async function remove(
 ): Promise<void> {
   // After a restart of the router the port may belong to another device, and many routers would delete its mapping.
   if ((await ownerOf(service, home, protocol, port, signal)) !== 'other')
-    await call(service, 'DeletePortMapping', keyOf(protocol, port), signal)
+    await soapCall(service, 'DeletePortMapping', keyOf(protocol, port), signal)
 }
 
 async function ownerOf(
@@ -136,10 +135,10 @@ async function ownerOf(
   port: number,
   signal: AbortSignal
 ): Promise<'self' | 'other' | 'unknown'> {
-  const entry = await call(service, 'GetSpecificPortMappingEntry', keyOf(protocol, port), signal)
-  const client = element(entry, 'NewInternalClient')
+  const entry = await soapCall(service, 'GetSpecificPortMappingEntry', keyOf(protocol, port), signal)
+  const client = elementText(entry, 'NewInternalClient')
   if (client === undefined) return 'unknown'
-  return client === home.own && Number(element(entry, 'NewInternalPort')) === home.port ? 'self' : 'other'
+  return client === home.own && Number(elementText(entry, 'NewInternalPort')) === home.port ? 'self' : 'other'
 }
 
 function keyOf(protocol: MappedProtocol, port: number): Record<string, string | number> {
@@ -148,10 +147,10 @@ function keyOf(protocol: MappedProtocol, port: number): Record<string, string | 
 
 /** The error code of a response; 0 when it has none. */
 function errorIn(response: string): number {
-  return Number(/^\d{3}$/.exec(element(response, 'errorCode') ?? '')?.[0] ?? 0)
+  return Number(/^\d{3}$/.exec(elementText(response, 'errorCode') ?? '')?.[0] ?? 0)
 }
 
-function refusal(code: number): Error {
+function refusalError(code: number): Error {
   if (code === 0) return new Error('the router sent a malformed response')
   if (code === PORT_TAKEN) return new PortTaken()
   return new RouterRefusal(code in REASONS ? `UPnP error ${code}: ${REASONS[code]}` : `UPnP error ${code}`)
@@ -173,11 +172,11 @@ async function findServices(home: Gateway, signal: AbortSignal): Promise<Service
     signal
   )
   const description = await fetchText(location, {}, signal)
-  const base = urlOf(home, element(description, 'URLBase')) ?? location
+  const base = urlOf(home, elementText(description, 'URLBase')) ?? location
   const services: Service[] = []
   for (const part of description.split('<service>').slice(1)) {
-    const type = element(part, 'serviceType') ?? ''
-    const url = urlOf(home, element(part, 'controlURL'), base)
+    const type = elementText(part, 'serviceType') ?? ''
+    const url = urlOf(home, elementText(part, 'controlURL'), base)
     if (/^urn:schemas-upnp-org:service:WAN(IP|PPP)Connection:\d$/.test(type) && url !== undefined)
       services.push({ type, url })
   }
@@ -190,7 +189,7 @@ function urlOf({ gateway }: Gateway, text: string | undefined, base?: URL): URL 
   return url?.protocol === 'http:' && url.hostname === gateway ? url : undefined
 }
 
-async function call(
+async function soapCall(
   { type, url }: Service,
   action: string,
   values: Record<string, string | number>,
@@ -218,7 +217,7 @@ async function fetchText(url: URL, options: RequestInit, signal: AbortSignal): P
 }
 
 /** Returns the text of the first element with that name that has no namespace prefix and no child elements. */
-function element(xml: string, name: string): string | undefined {
+function elementText(xml: string, name: string): string | undefined {
   const found = new RegExp(`<${name}(?:\\s[^<>]{0,200})?>([^<]{0,${MAX_URL_CHARS}})</`).exec(xml)?.[1]
   return found?.trim().replaceAll('&amp;', '&')
 }
