@@ -180,7 +180,7 @@ function Folder({ at, place, path }: FolderLocation & { at: string }) {
               canPlay={!isAlbum && folder.counts.audio + folder.counts.folders > 0}
             />
           )}
-          <Arrangement
+          <ViewControls
             order={{ sort, order }}
             filter={filter}
             onFilter={setFilter}
@@ -233,7 +233,7 @@ function Folder({ at, place, path }: FolderLocation & { at: string }) {
           rows={rows}
           selection={selection}
           order={{ sort, order }}
-          onOrder={arrange}
+          onOrder={setViewOptions}
           marked={filter}
           hrefOf={hrefOf}
           onOpen={open}
@@ -290,7 +290,7 @@ function useRefresh(pager: Pager, place: string): void {
     const timer = setInterval(() => document.hidden || setOutdated(true), RESTRICTED_REFRESH_MS)
     return () => clearInterval(timer)
   }, [isRestricted])
-  // Further changes do not postpone the refresh.
+  // Schedules one refresh once the listing is outdated. Further changes do not postpone it.
   useEffect(() => {
     if (!isOutdated) return undefined
     const timer = setTimeout(() => {
@@ -314,7 +314,7 @@ function titleOf(place: string): string {
   if (place.startsWith(GROUP_FOLDER)) return albumWords.value.groupFolder
   if (!isPeer(place)) return downloads.value.find(({ id }) => DOWNLOAD + id === place)?.name ?? w.transfers
   if (peers.value.some(({ peerId }) => peerId === place)) return nameOf(place)
-  // A provider of a hit may be several hops away.
+  // A search hit's provider may not be connected, so its nickname is taken from the hits.
   return (
     hits.value.flatMap(hit => hit.providers).find(({ peerId }) => peerId === place)?.nickname || nameOf(place)
   )
@@ -432,11 +432,11 @@ function FolderActions({
   )
 }
 
-function arrange(changed: SortOrder | { view: string }): void {
+function setViewOptions(changed: SortOrder | { view: string }): void {
   navigate('browse', { ...parameters.value, ...changed })
 }
 
-interface ArrangementProps {
+interface ViewControlsProps {
   order: SortOrder
   filter: string
   onFilter(text: string): void
@@ -445,7 +445,7 @@ interface ArrangementProps {
   listLabel: string
 }
 
-function Arrangement({ order, filter, onFilter, isGrid, hasGrid, listLabel }: ArrangementProps) {
+function ViewControls({ order, filter, onFilter, isGrid, hasGrid, listLabel }: ViewControlsProps) {
   const w = words.value
   return (
     <div class="filters">
@@ -458,7 +458,7 @@ function Arrangement({ order, filter, onFilter, isGrid, hasGrid, listLabel }: Ar
                 type="radio"
                 name="view"
                 checked={grid === isGrid}
-                onChange={() => arrange({ view: grid ? 'pictures' : 'list' })}
+                onChange={() => setViewOptions({ view: grid ? 'pictures' : 'list' })}
               />
               <span>{grid ? w.kinds.picture : listLabel}</span>
             </label>
@@ -474,7 +474,7 @@ function Arrangement({ order, filter, onFilter, isGrid, hasGrid, listLabel }: Ar
         autocapitalize="off"
         onInput={({ currentTarget }) => onFilter(currentTarget.value)}
       />
-      <SortMenu kind="folder" order={order} onOrder={arrange} />
+      <SortMenu kind="folder" order={order} onOrder={setViewOptions} />
     </div>
   )
 }

@@ -25,7 +25,7 @@ const ORIENTATION_TRANSFORMS: Readonly<Record<number, readonly [number, number, 
 type Picture = Pick<ListingItem, 'mime' | 'size'> & { target: string }
 
 /**
- * Returns undefined if the file is too large and has no embedded thumbnail.
+ * Makes a JPEG thumbnail of a picture. Returns undefined if the file is too large and has no embedded thumbnail.
  * @throws if the file cannot be fetched or decoded, or `signal` aborts
  */
 export async function makeThumbnail(

@@ -8,7 +8,10 @@ import { type Kind, kindOf } from '../ui/kinds.ts'
 import { type FileListRow, isPeer } from './rows.ts'
 import { fetchThumbnail, type LoadedThumbnail, runQueued, useThumbnail } from './thumbnails.ts'
 
-/** How long a cached cover stays fresh, in ms. A cover may be replaced without changing its folder's size. */
+/**
+ * How long a cached cover stays fresh, in ms. Covers are cached by their folder's size, which may stay the same when a cover is
+ * replaced.
+ */
 const FRESH_MS = 30_000
 const ICONS: Readonly<Record<Kind, string>> = {
   folder: 'M3 7a2 2 0 0 1 2-2h4l2.5 2.5H19a2 2 0 0 1 2 2V17a2 2 0 0 1-2 2H5a2 2 0 0 1-2-2z',

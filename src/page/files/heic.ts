@@ -14,7 +14,7 @@ export function isHeic(mime: string): boolean {
   return /^image\/hei[cf]$/.test(mime)
 }
 
-/** Whether the browser can decode HEIC. Undefined until the probe has finished, when calling components re-render. */
+/** Whether the browser can decode HEIC. Undefined until the probe has finished; components that called this function then re-render. */
 export function showsHeic(): boolean | undefined {
   if (!isProbed) {
     isProbed = true

@@ -105,7 +105,7 @@ export class Pager {
       const query = { ...this.#query, offset: page * PAGE_ITEMS, limit: PAGE_ITEMS }
       const listing = await callApi('GET /listing', { query, signal: request.signal })
       if (request.signal.aborted) return
-      // When the folder has changed, the items of older pages have moved.
+      // If the total has changed, the items of the cached pages have moved, so those pages are dropped.
       const kept = listing.total === this.listing.peek()?.total ? [...this.#pages.peek()] : []
       batch(() => {
         this.#pages.value = new Map([
@@ -173,7 +173,7 @@ export async function locate(
     })
     for (const [i, item] of items.entries())
       if (paths.has(item.path)) found.set(item.path, { item, index: offset + i })
-    // A deletion moves items into the pages that were already read.
+    // A deletion shifts items into the pages that were already read, so the offset moves back by the same amount.
     if (total < known) offset = Math.max(0, offset - (known - total))
     else if (items.length < PAGE_ITEMS) break
     else offset += PAGE_ITEMS

@@ -16,7 +16,7 @@ export interface RowHolder {
 
 export interface FileListRow extends ListingItem {
   key: string
-  /** The location in which `path` can be listed. */
+  /** The location in which `path` can be listed, e.g. a peer id, `shares` or `download:ID`. */
   place: string
   /** The other nodes that have the item. */
   holders: readonly RowHolder[]
@@ -161,7 +161,7 @@ export function without(
 }
 
 /**
- * Returns the folders that must be listed before calling `without`, which would otherwise replace a selected folder with only
+ * Returns the folders that must be listed before calling `withoutRows`, which would otherwise replace a selected folder with only
  * part of its content.
  */
 export function foldersToList(

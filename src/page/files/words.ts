@@ -1,5 +1,5 @@
 /**
- * The texts of albums, in all languages.
+ * The UI strings for group folders and file previews, in all languages.
  */
 import { computed } from '@preact/signals'
 import { language, words } from '../words/words.ts'

@@ -15,7 +15,7 @@ import { inAddress, readTyped } from '../ui/typed.ts'
 import { words } from '../words/words.ts'
 
 const isSearchWanted = signal(false)
-/** The code or link that is being looked up. Home shows it, wherever it was typed. */
+/** The code or link that is being looked up. The Home view shows it, even if it was typed in another view's header. */
 let pasted = ''
 
 addEventListener('keydown', event => {

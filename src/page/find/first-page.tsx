@@ -45,8 +45,8 @@ function Home({ field }: { field: ComponentChildren }) {
   const others = [...peers.value, ...unconnected.filter(({ isOnline }) => isOnline)].sort(
     (a, b) => (b.files ?? 0) - (a.files ?? 0)
   )
-  const drawn = others.slice(0, MAX_AVATARS)
-  const offline = unconnected.filter(({ isOnline }) => !isOnline).slice(0, MAX_AVATARS - drawn.length)
+  const shownPeers = others.slice(0, MAX_AVATARS)
+  const offline = unconnected.filter(({ isOnline }) => !isOnline).slice(0, MAX_AVATARS - shownPeers.length)
   const files = others.reduce((sum, peer) => sum + (peer.files ?? 0), 0)
   // These members' catalogs also have an entry for each member's subfolder, so their file counts overstate what they have added.
   const inAlbums = new Set(
@@ -73,7 +73,7 @@ function Home({ field }: { field: ComponentChildren }) {
                   ? group
                     ? w.group.alone
                     : w.nobodyYet
-                  : summary(drawn.map(shownName), others.length - drawn.length, files)}
+                  : summary(shownPeers.map(shownName), others.length - shownPeers.length, files)}
               </span>{' '}
               {(group || isAdmin.value) && (
                 <>
@@ -97,7 +97,7 @@ function Home({ field }: { field: ComponentChildren }) {
           <WantList />
         </div>
         <ul class="islands">
-          {drawn.map((peer, i) => (
+          {shownPeers.map((peer, i) => (
             <li key={peer.peerId} class={`island-${i}`}>
               <BrowseLink at={peer.peerId}>
                 <PeerAvatar seed={peer.peerId} size={AVATAR_SIZES[i] as number} sea />
@@ -109,9 +109,9 @@ function Home({ field }: { field: ComponentChildren }) {
             </li>
           ))}
           {offline.map((device, i) => (
-            <li key={device.peerId} class={`island-${drawn.length + i} offline`}>
+            <li key={device.peerId} class={`island-${shownPeers.length + i} offline`}>
               <BrowseLink at={device.peerId}>
-                <PeerAvatar seed={device.peerId} size={AVATAR_SIZES[drawn.length + i] as number} sea />
+                <PeerAvatar seed={device.peerId} size={AVATAR_SIZES[shownPeers.length + i] as number} sea />
                 <b>
                   <bdi>{shownName(device)}</bdi>
                 </b>

@@ -112,7 +112,7 @@ export function InviteMember() {
               {close}
             </button>
           </div>
-          {/* Last, because a dialog focuses its first control, and a second Enter must not turn the option on. */}
+          {/* Placed last, because a dialog focuses its first control, and a second Enter must not turn the Internet option on. */}
           {invitation.isLocalOnly && <LocalOnly onReplace={() => replace(invitation)} />}
         </Dialog>
       )}

@@ -1,5 +1,5 @@
 /**
- * Actions that prevent the last replica of a file from being stranded.
+ * Actions that keep a file available when switching networks or removing a member would cut off its last replica.
  */
 import { useState } from 'preact/hooks'
 import { stream } from '../api/client.ts'

@@ -14,7 +14,7 @@ const MAX_SHOWN = 10
 
 interface SwitchProps extends Omit<ConfirmProps, 'run'> {
   run(force: boolean): Promise<void>
-  /** The replicas that the switch would strand. Known in advance only when joining a group. */
+  /** The files whose remaining replicas the switch could cut off from their owner. Known in advance only when joining a group. */
   stranded?: readonly Stranded[]
 }
 

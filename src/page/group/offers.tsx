@@ -1,5 +1,5 @@
 /**
- * Controls for sending files to a device in the group, and for accepting or declining incoming offers.
+ * Controls for sending files to a device in the group, and for accepting or declining incoming transfer offers.
  */
 import type { Offer, OfferSender } from '../../node/api/api.ts'
 import { peerName } from '../../typed/peer-name.ts'

@@ -21,7 +21,7 @@ const confirmation = signal<{ rows: readonly FileListRow[]; answer(isYes: boolea
   undefined
 )
 
-/** Queues the rows, and reports the outcome. One failure does not stop the others. @returns whether all were queued */
+/** Queues downloads of the rows, and reports the outcome. One failure does not stop the others. @returns whether all were queued */
 export async function getAll(wanted: readonly FileListRow[]): Promise<boolean> {
   const w = words.value
   const rows = await Promise.all(wanted.filter(({ target }) => target !== null).map(withTotals))

@@ -32,14 +32,14 @@ interface Props {
 }
 
 export function FileList(props: Props) {
-  const { label, rows, kind, selection, marked = '', onOpen, onDrawn } = props
+  const { label, rows, kind, selection, marked = '', onOpen, onDrawn: onRendered } = props
   const { hrefOf = ({ place, path }) => pathToFolder(place, path) } = props
   const [lines, toggle] = useBranches(rows)
   const [chosen, choose] = useState<VisibleRow>()
   const previewed = chosen && (lines.find(({ key }) => key === chosen.key) ?? chosen).row
-  const onLinesDrawn = useCallback(
-    (from: number, to: number) => onDrawn?.(lines[from]?.index ?? 0, (lines[to - 1]?.index ?? 0) + 1),
-    [lines, onDrawn]
+  const onLinesRendered = useCallback(
+    (from: number, to: number) => onRendered?.(lines[from]?.index ?? 0, (lines[to - 1]?.index ?? 0) + 1),
+    [lines, onRendered]
   )
   const renderLine = (at: number) => {
     const line = lines[at] as VisibleRow
@@ -68,7 +68,7 @@ export function FileList(props: Props) {
         <VirtualList
           total={lines.length}
           label={label}
-          onDrawn={onLinesDrawn}
+          onDrawn={onLinesRendered}
           onKeyDown={event => onKey(event, lines, selection, toggle) && event.preventDefault()}
           keyOf={at => lines[at]?.key ?? at}
         >

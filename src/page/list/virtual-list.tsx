@@ -11,7 +11,7 @@ import { drawnRange } from './drawn-range.ts'
 const ROW_HEIGHT = { wide: 38, narrow: 60 }
 const TILE_WIDTH = 168
 const MIN_COLUMNS = 3
-/** Pages that are scrolled past faster than this are not fetched, ms. */
+/** The delay before `onRendered` is called, in ms, so that pages which are scrolled past quickly are not fetched. */
 const SETTLE_MS = 60
 
 interface Props {
@@ -25,7 +25,15 @@ interface Props {
   children(index: number): ComponentChildren
 }
 
-export function VirtualList({ total, isGrid = false, label, onDrawn, onKeyDown, keyOf, children }: Props) {
+export function VirtualList({
+  total,
+  isGrid = false,
+  label,
+  onDrawn: onRendered,
+  onKeyDown,
+  keyOf,
+  children
+}: Props) {
   const list = useRef<HTMLUListElement>(null)
   const [{ scrolled, width, height }, setView] = useState({ scrolled: 0, width: 0, height: 0 })
   useLayoutEffect(() => {
@@ -51,9 +59,9 @@ export function VirtualList({ total, isGrid = false, label, onDrawn, onKeyDown, 
     isGrid && isMeasured ? Math.floor(width / columns) : ROW_HEIGHT[isWide.value ? 'wide' : 'narrow']
   const [from, to] = drawnRange({ total, columns, rowHeight, scrolled, height, spare: isGrid ? 1 : 8 })
   useEffect(() => {
-    const timer = setTimeout(() => onDrawn(from, to), SETTLE_MS)
+    const timer = setTimeout(() => onRendered(from, to), SETTLE_MS)
     return () => clearTimeout(timer)
-  }, [onDrawn, from, to])
+  }, [onRendered, from, to])
   const style = {
     height: `${Math.ceil(total / columns) * rowHeight}px`,
     paddingTop: `${(from / columns) * rowHeight}px`,

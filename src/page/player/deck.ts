@@ -31,7 +31,7 @@ export class Deck {
 
   /**
    * Follows the playlist until the returned function is called. Effects run synchronously, so the next track starts within the
-   * previous track's `controller` event.
+   * previous track's `ended` event.
    */
   start(): () => void {
     const whileCurrent = (work: (signal: AbortSignal) => void) => {
@@ -157,7 +157,7 @@ function isSourceOffline(each: Track): boolean {
   return isRemote(each) && !isOnline(each.place)
 }
 
-/** Returns a track's URL, retrying while the node is unreachable. @throws the errors of `ticket`, and when `signal` aborts */
+/** Returns a track's URL, retrying while the node is unreachable. @throws the errors of `requestPreviewUrl`, and when `signal` aborts */
 async function urlWithRetry(each: Track, signal: AbortSignal, onOffline?: () => void): Promise<string> {
   for (;;) {
     // A request on a connection that has died may never end.

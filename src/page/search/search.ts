@@ -29,9 +29,9 @@ export const rows = signal<readonly ResultRow[]>([])
 export const startedAt = signal(0)
 export const filter = signal(NO_FILTER)
 export const failure = signal<Explanation>('')
-/** The prefix query whose hits are shown because the words themselves found nothing. */
+/** The prefix query whose hits are shown because the original query found nothing. */
 export const similar = signal('')
-/** Similar queries that have a match, if the words themselves found nothing. */
+/** Similar queries that have a match, if the original query found nothing. */
 export const suggestions = signal<readonly string[]>([])
 /** Whether the user stopped the search, in which case an empty list does not mean that nothing matches. */
 export const isStopped = signal(false)
@@ -129,7 +129,7 @@ async function collect(words: string, options: SearchQuery, signal: AbortSignal)
   const earlier = hits.value.filter(({ row }) => options.after !== undefined && row <= lastRow)
   const byRow = new Map(earlier.map(hit => [hit.row, hit]))
   let timer: ReturnType<typeof setTimeout> | undefined
-  const draw = (): void => {
+  const publishHits = (): void => {
     clearTimeout(timer)
     timer = undefined
     if (!signal.aborted) hits.value = [...byRow.values()]
@@ -149,18 +149,18 @@ async function collect(words: string, options: SearchQuery, signal: AbortSignal)
         completedRows = rows.value
         batch(() => {
           done.value = data
-          draw()
+          publishHits()
         })
         lastRow = [...byRow.keys()].reduce((last, row) => Math.max(last, row), 0)
         if (options.after === undefined) keepFlood({ text: words, ttl: MAX_TTL }, byRow.values(), data)
         return
       }
       byRow.set(data.row, data)
-      timer ??= setTimeout(draw, RENDER_BATCH_MS)
+      timer ??= setTimeout(publishHits, RENDER_BATCH_MS)
     }
     throw new ApiError('offline', '')
   } finally {
-    draw()
+    publishHits()
   }
 }
 

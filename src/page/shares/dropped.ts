@@ -34,10 +34,10 @@ interface Drop {
 
 export const dropStatus = signal<DropStatus | undefined>(undefined)
 
-/** Drops that wait for their audience, oldest first. */
+/** The drops whose audience the user has not chosen yet, oldest first. */
 export const waiting = signal<ReadonlyArray<{ id: number; files: readonly Dropped[] }>>([])
 
-/** The group folder that is open, if this device can add to it. `audience` is a sentence. */
+/** The group folder that is open, if this device can add to it. `audience` is a UI string that says who will see the files. */
 export const dropTarget = signal<{ id: string; name: string; audience: string } | undefined>(undefined)
 
 let lastId = 0
@@ -66,7 +66,7 @@ export function shareDropped(files: readonly Dropped[], to: Audience): void {
 }
 
 export function addDropped(files: readonly Dropped[], { id, name }: { id: string; name: string }): void {
-  // Hidden files are not added, so the files that a `.p2pignore` excludes would be shared.
+  // Refuse a drop with a `.p2pignore`: hidden files are not added, so the files that it excludes would be shared.
   if (files.some(({ file }) => /^\.p2pignore/i.test(file.name)))
     return void showDropError(words.value.dropRefused.ignoreFile)
   const visible = files.filter(({ path }) => !/(^|\/)\./.test(path))

@@ -1,5 +1,5 @@
 /**
- * What the user can do about a share or a group folder whose directory was moved, replaced or lost.
+ * Recovery actions for a share or a group folder whose directory was moved, replaced or lost.
  */
 
 import { useState } from 'preact/hooks'

@@ -11,7 +11,7 @@ import { newestSetter } from '../api/newest.ts'
 const REFRESH_MS = 500
 
 export const replicas = signal<Replicas>({ replicas: [], pledge: null })
-/** The files that the puts started from this page have excluded, by cid. */
+/** The files that were excluded from the replica orders made on this page, by cid. */
 export const leftOut = signal<Readonly<Record<string, readonly LeftOut[]>>>({})
 
 let changesRead: number | undefined
@@ -41,7 +41,7 @@ async function catchUp(): Promise<void> {
   isReading = false
 }
 
-/** Orders replicas of a path. Resolves once the order exists; the node then continues without the page. */
+/** Requests replicas of a path. Resolves once the replica order exists; the node then continues without the page. */
 export async function orderReplicas(path: string): Promise<void> {
   for await (const { data } of stream('POST /replicas', { body: { path } })) {
     leftOut.value = { ...leftOut.value, [data.cid]: data.leftOut ?? [] }

@@ -19,7 +19,7 @@ export function SendPanel() {
   const { value } = sent
   const codeElement = useRef<HTMLParagraphElement>(null)
   const state = useRef<HTMLDivElement>(null)
-  // On a phone, this panel is below the list of shares.
+  // Scrolls the code into view, because on a phone this panel is below the list of shares.
   useEffect(() => {
     const shown = codeElement.current ?? state.current
     shown?.scrollIntoView({ block: 'nearest' })

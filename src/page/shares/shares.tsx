@@ -29,7 +29,7 @@ import { Waiting } from './waiting.tsx'
 
 /** The maximum number of files listed as not shared. */
 const MAX_ERRORS_SHOWN = 20
-/** The path of a share that was made from a drop. */
+/** Matches the path of a share that was made from files dropped on the page. */
 const DROPPED = /[\\/]dropped[\\/][^\\/]+$/
 
 export function MyShares() {
@@ -138,7 +138,7 @@ function ShareRow({ share }: { share: Share }) {
   const isFile = !album && (files === 1 || (files === 0 && state === 'paused')) && labelOf(name) !== ''
   const isMissing = state === 'paused' && share.pending === 0 && !share.reshared
   const isReplaced = !isMissing && share.reason === 'folder-replaced' && !share.kept?.isFetching
-  const mayOrder =
+  const canRequestReplicas =
     cid !== null &&
     share.to === 'all' &&
     !replicas.value.replicas.some(each => each.isOwn && each.cid === cid)
@@ -209,7 +209,7 @@ function ShareRow({ share }: { share: Share }) {
               {w.copyLink}
             </button>
           )}
-          {isAdmin.value && mayOrder && (
+          {isAdmin.value && canRequestReplicas && (
             <button
               type="button"
               class="link"
@@ -268,10 +268,7 @@ function ShareRow({ share }: { share: Share }) {
   )
 }
 
-/**
- * Whether other nodes hold an unencrypted put of the share, or of a path in it. They keep serving it whatever happens to the
- * share.
- */
+/** Whether other nodes hold unencrypted replicas of the share, or of a path in it. They keep serving them whatever happens to the share. */
 function hasPublicReplicas({ cid, path }: Share): boolean {
   return replicas.value.replicas.some(
     put =>

@@ -1,5 +1,5 @@
 /**
- * The files that the published version of a share lacks for now, and why.
+ * Lists the files that are temporarily missing from a share's published version, with the reasons.
  */
 import type { Share } from '../../node/api/api.ts'
 import { callApi, isAdmin } from '../api/client.ts'

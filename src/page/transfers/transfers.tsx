@@ -44,7 +44,7 @@ const Followed = lazy(async () => (await import('../follow/followed.tsx')).Follo
 
 export function Transfers() {
   const w = words.value
-  // A follow reports its own outcome, and retries by itself.
+  // Finished and failed downloads of a follow are hidden, because the follow reports its own outcome and retries by itself.
   const listed = downloads.value.filter(
     transfer => !(['done', 'failed'].includes(transfer.state) && isFollowed(transfer))
   )
@@ -298,7 +298,6 @@ function UploadRow({
 
 function ActionButton({ label, name, onClick }: { label: string; name: string; onClick(): Promise<void> }) {
   return (
-    // If the node refuses the action, the download has changed in the meantime, and the update is in flight.
     <button
       type="button"
       class="link"

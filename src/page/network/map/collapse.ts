@@ -1,23 +1,24 @@
 /**
- * Reduces a trace to as many nodes as the map can show. The remaining nodes collapse into one count per branch and ring. Pure.
+ * Reduces a query trace to as many nodes as the map can show. The remaining nodes collapse into one count per branch and ring.
+ * Pure.
  */
 import type { QueryDelivery } from '../../../base/flood-plan.ts'
 
 export interface CollapsedBranch extends QueryDelivery {
-  /** The number of nodes that this mark represents; 1 for a single node. */
+  /** The number of nodes that this map marker represents; 1 for a single node. */
   count: number
 }
 
 /** The number of rings on the map, one per hop. The last ring also holds all more distant nodes. */
 export const HOP_RINGS = 3
 
-/** Returns the id of a collapsed mark, which cannot collide with a peer id. */
+/** Returns the id of a marker for collapsed nodes, which cannot collide with a peer id. */
 const collapsedId = (peer: string, hops: number): string => `${peer} ${hops}`
 
 /**
- * Returns the marks to draw. Each node appears once, sorted by hops and then by id, so that positions are stable.
+ * Returns the markers to draw. Each node appears once, sorted by hops and then by id, so that positions are stable.
  *
- * @param most - the maximum number of marks if nothing is collapsed
+ * @param most - the maximum number of markers if nothing is collapsed
  * @param mostFolded - the maximum number of individual nodes otherwise, because the counts need more space
  */
 export function collapseTrace(
@@ -55,7 +56,7 @@ export function collapseTrace(
       marks.set(delivery.peer, { ...delivery, count: 1 })
       continue
     }
-    // Nodes are sorted by hops, so the collapsed mark of the previous ring, if any, already exists.
+    // Nodes are sorted by hops, so the collapsed marker of the previous ring, if any, already exists.
     const { above } = shownAncestor(delivery)
     const hops = Math.min(HOP_RINGS, delivery.hops)
     const before = collapsedId(above, hops - 1)

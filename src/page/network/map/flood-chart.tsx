@@ -28,7 +28,7 @@ export function FloodChart({
   const w = mapWords.value
   const { box, size } = useSize()
   useEffect(() => {
-    // The map is one picture to a screen reader; the tables have the same links for the keyboard.
+    // Mouse only: the map is a single image to a screen reader, and the tables offer the same links to keyboard users.
     const browse = ({ target }: MouseEvent): void => {
       const at = (target as Element).closest('[data-peer]')?.getAttribute('data-peer')
       if (at && !isViewer.value) navigate('browse', { at })

@@ -6,8 +6,8 @@ import type { QueryDelivery } from '../../../base/flood-plan.ts'
 import type { AggregateAnswer } from '../../../node/api/api.ts'
 
 /**
- * The hop count of a node whose route is unknown. It is two hops beyond the neighbour that it is drawn near, so no line leads to
- * it.
+ * The hop count given to a node whose route is unknown. It is two more than that of the neighbour that the node is drawn near, so
+ * no line is drawn between them.
  */
 const UNKNOWN_ROUTE_HOPS = 3
 

@@ -1,5 +1,5 @@
 /**
- * The panel beside the map: the query, how far it travelled, and what the marks mean.
+ * The panel beside the map: the query, how far it travelled, and what the symbols mean.
  */
 import type { ComponentChildren } from 'preact'
 import { isViewer } from '../../api/client.ts'
