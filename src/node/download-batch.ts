@@ -55,8 +55,8 @@ export class DownloadBatch {
   }
 
   /**
-   * @throws NodeError `bad-input`, before anything is queued, if the highest row number is not in the last list; `stopping` if
-   *   the node stops
+   * @throws NodeError `bad-input`, before anything is queued, if the highest row number is not in the results of the last search
+   *   or browse; `stopping` if the node stops
    */
   async queue(items: readonly BatchItem[]): Promise<Batch> {
     const replacements = await this.#pinRows(items)
@@ -106,7 +106,7 @@ export class DownloadBatch {
   async #combine(siblings: Siblings | undefined): Promise<void> {
     if (siblings === undefined) return
     const { peer, path, items } = siblings
-    // Other peers may have the files, but only the listing peer can resolve the folder.
+    // Other peers may have the files, but only the peer that listed them can resolve the folder's path.
     if (!this.#ports.isConnected(peer) || this.#slow.has(peer)) return
     using limit = timeLimit(this.#ports.clock, COMBINE_MS, this.#options.signal)
     const { signal } = limit
@@ -129,7 +129,7 @@ export class DownloadBatch {
   /** Starts a download and returns after its first event, which means that it is queued and saved. */
   async #start({ listedBy: _, ...request }: BatchItem, signal = this.#options.signal): Promise<Download> {
     signal.throwIfAborted()
-    // Updates and codes both need a caller that waits for the outcome.
+    // An update of an earlier download and a transfer by code both need a caller that waits for the outcome.
     if (request.update) throw badInput('update', 'an update cannot be part of a batch')
     if (parseTarget(request.target).kind === 'code')
       throw badInput('target', 'a code cannot be part of a batch', 'misplaced-secret')
@@ -151,8 +151,8 @@ function siblingsByFirstItem(items: readonly BatchItem[]): Map<BatchItem | undef
 }
 
 /**
- * Whether an item can be combined with its siblings: a download of its folder must report the path under which the item was
- * selected.
+ * Whether an item can be combined with its siblings into one download of their folder. That download must report the same path as
+ * the one under which the item was selected.
  */
 function mayCombine({ target, parents, listedBy, listedAt = '', ...options }: BatchItem): boolean {
   const [share = ''] = folderOf(listedAt).split('/')

@@ -47,7 +47,7 @@ export class FetchRequests {
       ifShown: request.ifShown,
       mayWait: request.update !== true
     })
-    if (request.names !== undefined && !mayBeFolder(target)) throw namesNeedFolder()
+    if (request.names !== undefined && !mayBeFolder(target)) throw namesNeedFolderError()
     if (options.publicOnly && target.place) target.place.publicOnly = true
     const entriesOf = (peer: string, path: string): AsyncIterable<ListedEntry> =>
       this.#ports.peerFolders.entries(peer, path, { signal: options.signal })
@@ -82,7 +82,7 @@ export class FetchRequests {
         throw badInput('names', 'names cannot be combined with only or update')
       if (names.length === 0 || names.some(name => name.includes('/')))
         throw badInput('names', 'names must be one or more file names, without slashes')
-      if (['code', 'encrypted'].includes(checkedTarget(target).kind)) throw namesNeedFolder()
+      if (['code', 'encrypted'].includes(checkedTarget(target).kind)) throw namesNeedFolderError()
     }
     const { data, downloadsFolder } = this.#ports
     // With `overwrite`, a download into the data folder could replace the node's key.
@@ -103,6 +103,6 @@ function mayBeFolder({ cid, place }: DownloadTarget): boolean {
   return cid === '' || place?.isFolder === true
 }
 
-function namesNeedFolder(): NodeError {
+function namesNeedFolderError(): NodeError {
   return badInput('names', 'names requires a target that is a folder of a peer, such as PEER/PATH')
 }

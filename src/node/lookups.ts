@@ -80,11 +80,12 @@ export class Lookups {
           continue
         }
         if (event.type === 'done') {
-          const absent = query ? absentIn(event) : new Set<PeerKey>()
+          const absent = query ? unreachablePeersIn(event) : new Set<PeerKey>()
           const inspectOptions = { ...options, offline: request.offline, absent }
           const results = view && (await this.#rows([...hits.values()], view, event, inspectOptions))
           if (view && results) rows.replace(view.earlier.last, results)
-          // A grouped list numbers only the folders that it shows, so a mistyped row cannot fetch a whole share.
+          // Grouped results number only the folders that they show, so that a mistyped row number cannot download an entire
+          // share.
           const numbered = request.group || request.rows ? [] : hitFolderRows(hits.values())
           const folders =
             query && !view && (await this.#folders([...hits.values()], query, numbered, inspectOptions))
@@ -201,7 +202,7 @@ function savedHit(hit: Hit): SavedRow {
   return { ...hit, from: shown?.peerId, path: shown?.path ?? hit.path }
 }
 
-function absentIn({ gaps }: SearchDone): Set<string> {
+function unreachablePeersIn({ gaps }: SearchDone): Set<string> {
   return new Set(
     gaps.flatMap(({ reason, peers }) => (reason === 'unreachable' ? peers.map(({ peerId }) => peerId) : []))
   )

@@ -8,10 +8,7 @@ import { type ReachStatus, reachView } from './reach/reach-view.ts'
 import { shareTotals } from './share/share-summary.ts'
 import { brieflyCached } from './timing/briefly-cached.ts'
 
-/**
- * How long the addresses and reachability are cached: querying the OS for addresses takes twenty times as long as the rest of a
- * status.
- */
+/** How long the addresses and reachability are cached: querying the OS for addresses takes twenty times as long as the rest of `status`. */
 const ADDRESS_CACHE_MS = 100
 
 /** A feature's part of `stats` and `status`. */

@@ -13,8 +13,8 @@ import { readSparsely, type SparsePorts } from './listings/sparse-reads.ts'
 /** How long a buffer outlives its last reader, in ms, because a media player reconnects when it seeks. */
 const LINGER_MS = 10_000
 /**
- * A browser closes its request while playback is paused, so the buffers of the latest tracks (previous, current and next) are
- * retained longer.
+ * A browser closes its request while playback is paused, so the buffers of the latest audio tracks (previous, current and next)
+ * are retained longer.
  */
 const TRACK_LINGER_MS = 60 * 60_000
 const LINGERING_TRACKS = 3

@@ -1,5 +1,5 @@
 /**
- * Keeps codes, invitations and the keys of `p2pe:` links out of text that other users or nodes can read.
+ * Keeps transfer codes, invitations and the keys of `p2pe:` links out of text that other users or nodes can read.
  */
 import { codeParts, codesIn, nearestWord } from '../typed/code-text.ts'
 import { withoutInvitations } from '../typed/invitation-text.ts'

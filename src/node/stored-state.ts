@@ -17,7 +17,7 @@ interface Entry {
   scope: Scope
   /** Whether an acknowledged change survives a power failure. */
   durable: boolean
-  /** The entry restricts what peers can access, so its loss is treated as damage. */
+  /** Whether the entry restricts what peers can access, in which case its loss is treated as damage. */
   restricts?: true
 }
 

@@ -57,7 +57,7 @@ interface Nicknames {
 
 export interface TargetPorts {
   resolveFolder: Listings['resolve']
-  /** Returns the content at a path of an offline member, according to the member's kept list. */
+  /** Returns the content at a path of an offline member, according to the member's kept file list. */
   kept?(place: RemotePath): Promise<KeptContent | undefined>
   uniqueName?: PeerFolders['uniqueName']
   self: PeerKey
@@ -108,7 +108,7 @@ export interface ResolveOptions extends Partial<AskOptions> {
 }
 
 export interface Resolved extends DownloadTarget {
-  /** The gaps of the search, if the target was found by name in an incomplete search. */
+  /** The coverage gaps of the search, if the target was found by name in an incomplete search. */
   gaps?: Gap[] | undefined
 }
 
@@ -123,7 +123,7 @@ export function checkedTarget(text: string): Typed {
 }
 
 /** Returns a placeholder target without a cid for an unreachable peer. @throws `error`, unless the download may wait for the peer */
-function unresolved(
+function unresolvedTarget(
   peer: PeerKey,
   typed: string,
   { mayWait }: ResolveOptions,
@@ -244,7 +244,8 @@ export class Targets {
         const { cid, name, restricted, from } = row
         if (cid.includes('/')) return await this.#resolve(cid, options)
         if (from !== undefined) this.#ports.finder.addHints(cid, [from])
-        // The paths of restricted hits are not stored.
+        // The paths of restricted hits are not stored, so every restricted cid other than a raw leaf is assumed to be a share's
+        // root.
         const isShare = restricted
           ? parseCid(cid).codec !== 'raw'
           : this.entriesOf(cid).some(({ path, mime }) => path === name && mime === FOLDER_MIME)
@@ -264,7 +265,7 @@ export class Targets {
       }
       case 'peer':
         return await this.#atPeer(typed.peer, typed.path, options).catch(error =>
-          unresolved(typed.peer, typed.path, options, error)
+          unresolvedTarget(typed.peer, typed.path, options, error)
         )
       case 'words':
         return isCid(typed.text)
@@ -312,10 +313,10 @@ export class Targets {
     const row = typed.kind === 'row' ? await this.#row(typed.text, options) : undefined
     if (row?.cid.includes('/')) return await this.resolvePeerPath(row.cid, options)
     if (typed.kind === 'words' && typed.path !== '' && this.#isSelf(typed.peer))
-      throw this.#noSuchPeer(typed.peer)
+      throw this.#noSuchPeerError(typed.peer)
     const { cid, from } = await this.resolve(text, { ...options, isFolderOfPeer: true }).catch(error => {
       throw typed.kind === 'words' && reasonOf(error) === 'unknown-name'
-        ? this.#noSuchPeer(typed.peer)
+        ? this.#noSuchPeerError(typed.peer)
         : error
     })
     const providerEntry = this.#ports.store
@@ -374,7 +375,7 @@ export class Targets {
     return { ...target, from: peer }
   }
 
-  /** Resolves a path from an offline member's kept list. The member is queried again when it is back online. */
+  /** Resolves a path from an offline member's kept file list. The member is queried again when it is back online. */
   async #fromKeptList(
     peer: PeerKey,
     path: string
@@ -403,7 +404,7 @@ export class Targets {
       return await this.#resolveBySearch(text, options, true).catch(second => {
         if (reasonOf(second) !== 'unknown-name') throw second
         if (isMissing) throw badInput('target', error.message, error)
-        return unresolved(this.peer(peer), path, options, error)
+        return unresolvedTarget(this.peer(peer), path, options, error)
       })
     }
   }
@@ -503,7 +504,7 @@ export class Targets {
     const [first, ...others] = this.#peersNamed(text)
     if (first === undefined) {
       refuseSecrets('peer', text)
-      throw this.#noSuchPeer(text)
+      throw this.#noSuchPeerError(text)
     }
     if (others.length === 0) return first
     const names = distinctNames(
@@ -537,7 +538,7 @@ export class Targets {
     return peersNamed(text, [{ peerId: self, nickname: ownNickname }]).length > 0
   }
 
-  #noSuchPeer(text: string): NodeError {
+  #noSuchPeerError(text: string): NodeError {
     const message = this.#isSelf(text)
       ? `${text} is this node, not a peer; list what it shares with: p2pnode shares`
       : this.#ports.isRemovedFromGroup?.()

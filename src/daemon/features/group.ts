@@ -198,7 +198,7 @@ export function createGroup(base: FeatureBase): Feature & { isChanging(): boolea
       return async () => {
         let restored: RestoredGroup | undefined
         await withdraw().catch(onError)
-        // Planned again, because the node may have stored more until it stopped.
+        // The restore is planned again, because the node may have changed its stored state before it stopped.
         await restart(async () => {
           restored = await (await backups.plan(path, restoring)).apply()
           await settings.reload()

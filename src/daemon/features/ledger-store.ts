@@ -23,8 +23,8 @@ export function ledgerStoreIn(
       await lossMarker.expect(commits)
       if (!isInFormatFile) await storeFormat(data, true)
       isInFormatFile = true
-      // Renew the mark, because earlier backups now lack a commit. A copied data folder keeps its old mark until the user
-      // confirms it.
+      // Rewrite the marker file that identifies the original data folder, because earlier backups now lack a ledger commit. A
+      // copied data folder keeps its old marker until the user confirms the copy.
       if (detectDataFolderCopy(data) === undefined) markOriginal(data)
     },
     detectCopy: () => detectDataFolderCopy(data),

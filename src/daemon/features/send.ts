@@ -1,5 +1,5 @@
 /**
- * Wires sending and receiving with codes.
+ * Wires sending and receiving with transfer codes.
  */
 
 import { rm } from 'node:fs/promises'

@@ -129,8 +129,8 @@ export function createShares({
         shares.scan(id, { signal }).catch(err => log.debug({ err }, 'scan of a disk that has returned'))
   }
   /**
-   * Deletes the legacy catalog database. Its presence shows that the node has run before, so it is retained until the LAN trust
-   * upgrade has been saved.
+   * Deletes the legacy catalog database. LAN trust takes its presence to mean that the node has run before, so it is retained
+   * until LAN trust has saved its upgraded state.
    */
   const endUpgrade = async (): Promise<void> => {
     if (await access.lan.endUpgrade()) deleteDatabase(inData('catalogue.db'))
@@ -178,8 +178,8 @@ export function createShares({
         ledger,
         { start: () => list.load([shares, reshares]), stop: () => shares.stop() }
       ],
-      protocols: [shares.content, reshares].map(offer => ({
-        start: () => void contentSources.add(offer)
+      protocols: [shares.content, reshares].map(source => ({
+        start: () => void contentSources.add(source)
       })),
       work: [
         { start: () => list.start(), stop: () => shares.stop() },
