@@ -52,7 +52,7 @@ describe('catalogs of real nodes', () => {
     )
   })
 
-  it('list a provider that is too large to cache at a late joiner, without pulling its pages', async () => {
+  it('report a provider that is too large to cache to a late joiner, without pulling its pages', async () => {
     await using ana = await startCatalogNode('ana')
     await using bob = await startCatalogNode('bob', { maxProviderEntries: 10 })
     await using cleo = await startCatalogNode('cleo')

@@ -13,7 +13,7 @@ import { SendNodes } from '../network/send-nodes.ts'
 const SOON = { within: 30_000 }
 const { signal } = new AbortController()
 
-describe('The features of a node', () => {
+describe('A node assembled from features', () => {
   let nodes: SendNodes
   const optionsOf = (name: string, neighbour?: RunningNode) =>
     parseOptions({
@@ -37,7 +37,7 @@ describe('The features of a node', () => {
   })
   afterEach(() => nodes[Symbol.asyncDispose]())
 
-  it('discover, announce, flood and fetch with only the core, shares and downloads', async () => {
+  it('discovers, announces, floods and fetches with only the core, shares and downloads features', async () => {
     await using ana = await startCore('ana')
     await using ben = await startCore('ben', ana)
     await using cy = await startCore('cy', ben)
@@ -49,7 +49,7 @@ describe('The features of a node', () => {
     await assert.rejects(ben.node.replicas.list(), { code: 'conflict' })
   })
 
-  it('supply every method of a full node', async () => {
+  it('has a feature that supplies each API method, if it is a full node', async () => {
     const { running, runs } = await startNode(optionsOf('ana'))
     await using _running = running
     const unsupplied = METHODS.filter(
@@ -58,7 +58,7 @@ describe('The features of a node', () => {
     assert.deepEqual(unsupplied, [])
   })
 
-  it('list the shares of a temporary node, and neither scan nor serve them', async () => {
+  it('lists its shares but neither scans nor serves them, if it is a temporary node', async () => {
     const path = await nodes.write('lake.jpg', 'a lake')
     const full = await nodes.start('ana')
     await full.node.share(path)

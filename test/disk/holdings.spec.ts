@@ -77,7 +77,7 @@ describe('Holdings', () => {
     await assert.rejects(served.read(3), RangeError)
   })
 
-  it('serves the traits of a send that overlaps a restricted share', async () => {
+  it('reports the private flag of a sent file that a restricted share also holds', async () => {
     await using folder = await temporaryFolder()
     const { root: cid } = manifestOf(Buffer.from('x'))
     const file = await currentMetadata(await folder.write('a', 'x'))

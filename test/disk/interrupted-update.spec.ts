@@ -61,7 +61,7 @@ describe('An update that follows a killed update', () => {
   })
 
   for (const origin of ['public', 'local'] as const)
-    it(`moves a file that a ${origin} version has placed, and keeps its origin`, async () => {
+    it(`moves a file that the killed update has placed, and keeps its ${origin} origin`, async () => {
       leaveKilledUpdate({ a: 'v2' })
       net.placed.write('copy', { copy: { origin } })
       const { record, copy, ports, row } = nextRun()

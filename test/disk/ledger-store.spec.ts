@@ -149,7 +149,7 @@ describe('The database of the private ledger', () => {
     assert.deepEqual(await jsonFiles(), [])
   })
 
-  it('adopts the JSON files of the outside node once, and does not delete them', async () => {
+  it('imports the JSON files of the node for transfers outside the group once, and does not delete them', async () => {
     await reopen(() => writeTree(join(data, 'outside'), JSON_LEDGER))
     await store.adoptOutside(AbortSignal.timeout(30_000))
     const { revision } = store
@@ -159,7 +159,7 @@ describe('The database of the private ledger', () => {
     assert.equal((await jsonFiles()).length, 6)
   })
 
-  it('adopts the records of an outside node that is running and writing', async () => {
+  it('imports the records of the node for transfers outside the group while that node is writing', async () => {
     const program = `
       const store = (await import('${STORE}')).ledgerStoreIn(process.argv[1], () => {})
       await store.open()

@@ -81,7 +81,7 @@ describe('Listing the file index', () => {
     assert.equal(readAll([share], { path: '', depth: 'all' }).length, 217)
   })
 
-  it('keeps the totals and names of a folder current', async () => {
+  it('updates the listing and totals of a folder when a file is removed', async () => {
     const share = await shareOf(
       'Music',
       Array.from({ length: 300 }, (_, i) => `a/${i}`)

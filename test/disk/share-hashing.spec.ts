@@ -10,7 +10,7 @@ import { cidOf, onlyShare, ShareFixture } from './share-fixture.ts'
 const unpaused = { pause: () => {}, resume: () => {} }
 
 describe('Hashing of shared files', () => {
-  it('hashes only the ends of a renamed file, and nothing in a renamed folder', async () => {
+  it('rehashes at most two blocks of a renamed file, and nothing in a renamed folder', async () => {
     await using net = await ShareFixture.start()
     await net.folder.write('s/a', Buffer.alloc(8 * BLOCK_BYTES, 1))
     await net.folder.write('s/one/big', Buffer.alloc(BLOCK_BYTES + 1))

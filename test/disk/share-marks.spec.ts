@@ -112,7 +112,7 @@ describe('A share with unavailable published paths', () => {
     assert.deepEqual([marks(), net.paths.length, onlyShare(net).waiting], [[], 4, undefined])
   })
 
-  it('marks the files missing from a replaced top folder, until each is restored or the owner confirms', async () => {
+  it('marks the files missing from a replaced top folder as unavailable, until each is restored or the owner confirms', async () => {
     await share({ a: '1', b: '2', 'sub/c': '3' })
     await restart(async () => {
       await rm(root, { recursive: true })
@@ -173,7 +173,7 @@ describe('A share with unavailable published paths', () => {
     assert.deepEqual([marks(), onlyShare(net).waiting?.[0]?.why], [['film'], 'hashing'])
   })
 
-  it('marks unreadable and withheld paths across a restart, and no others', async () => {
+  it('marks only unreadable and withheld paths as unavailable, also after a restart', async () => {
     await share({ 'sub/locked': 'a', plan: 'b', ignored: 'c', deleted: 'd', kept: 'e' })
     failFor('locked', 'unknown')
     for (const name of ['plan', 'letter']) {
@@ -193,7 +193,7 @@ describe('A share with unavailable published paths', () => {
     assert.deepEqual(marks(), ['sub/locked'])
   })
 
-  it('marks paths that were replaced by an unshareable symlink or a named pipe', async function () {
+  it('marks paths as unavailable if an unshareable symlink or a named pipe has replaced them', async function () {
     requires(this, 'POSIX file names')
     await share({ broken: 'a', 'folder/b': 'b', hidden: 'c', pipe: 'd', kept: 'e', '.store': 'f' })
     const names = ['broken', 'folder', 'hidden', 'pipe']
@@ -220,7 +220,7 @@ describe('A share with unavailable published paths', () => {
     assert.deepEqual(marks(), ['locked'])
   })
 
-  it('marks a missing disk until it is remounted or forgotten', async () => {
+  it('marks a missing disk as unavailable until it is remounted or forgotten', async () => {
     disks = ['a/usb']
     await share({ 'a/usb/one': '1', 'a/usb/sub/two': '2', kept: 'b' })
     const [mount, elsewhere] = [join(root, 'a/usb'), net.folder.join('usb')]
@@ -265,7 +265,7 @@ describe('A share with unavailable published paths', () => {
     assert.deepEqual([net.paths.length, onlyShare(net).remarks], [3, []])
   })
 
-  it('is not confirmed if its disk was unmounted since its last scan', async () => {
+  it('keeps its warning after a confirmation if its disk was unmounted since the last scan', async () => {
     disks = ['usb']
     await share({ 'usb/one': '1' })
     await restart(() => net.folder.write('data/private-files.damaged', ''))
@@ -283,7 +283,7 @@ describe('A share with unavailable published paths', () => {
     assert.match(onlyShare(net).errors[0]!.message, /empty directory/)
   })
 
-  it('stores a change without rewriting the other paths', async () => {
+  it('stores a change to one published path without rewriting the other paths', async () => {
     const file = net.folder.join('other/published.db')
     const store = new SqlitePublishedStore(file)
     const bytes = async (): Promise<number> => {

@@ -72,7 +72,7 @@ describe('Private downloads in a share', () => {
     assert.deepEqual(await shared(), ['album/own'])
   })
 
-  it('are released per file or folder, and only in that share', async () => {
+  it('can be published per file or folder with withPrivate, and only in that share', async () => {
     const id = await share({ to: ['friend'] })
     for (const name of ['a', 'sub/b', 'c']) await receive(join(root, name), `received ${name}`)
     assert.equal(await share({ withPrivate: true }, join(root, 'a')), id)
@@ -133,7 +133,7 @@ describe('Private downloads in a share', () => {
     assert.deepEqual(net.ledger.warnings(), [])
   })
 
-  it('are listed by a confirmation given during the first scan, and until then are attributed to the damaged ledger', async () => {
+  it('are reported as withheld because the ledger is damaged, and as published by a confirmation during the first scan', async () => {
     await share()
     await receive(join(root, 'passport'), 'passport')
     await net.scan()
@@ -285,7 +285,7 @@ describe('Private downloads in a share', () => {
     assert.equal(net.ledger.classify({ id: 'album' }, { ...edited, cid: cidOf('next, edited') }), 'private')
   })
 
-  it('are imported once from the record of their share', async () => {
+  it('are imported once from the legacy list of withheld paths in shares.json', async () => {
     await share()
     await restart(async () => {
       const [saved] = await stored('shares.json')

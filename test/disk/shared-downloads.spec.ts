@@ -68,7 +68,7 @@ describe('Resharing a finished download', () => {
     assert.deepEqual(net.paths, [])
   })
 
-  it('is left to an enclosing share, whether that was created before or after the download', async () => {
+  it('creates no separate share inside an enclosing share, whether that was created before or after the download', async () => {
     await using net = await ShareFixture.start()
     const path = await net.folder.write('downloads/a', Buffer.alloc(5))
     await net.downloaded(path, zeroManifest(5))
@@ -83,7 +83,7 @@ describe('Resharing a finished download', () => {
     assert.deepEqual([net.paths, net.pool.bytesHashed], [['downloads/a', 'downloads/b'], bytesHashed])
   })
 
-  it('adds only downloaded files to a downloaded folder, even after a restart', async () => {
+  it('shares only the downloaded files of a downloaded folder, even after a restart', async () => {
     const before = await ShareFixture.start()
     const file = async (path: string, size: number) => {
       const placed = await before.folder.write(`downloads/f/${path}`, Buffer.alloc(size))

@@ -14,7 +14,7 @@ const GATE = resolve(import.meta.dirname, '../../.ci/run')
 const TOOLS = ['awk', 'bash', 'dirname', 'grep', 'mktemp', 'rm', 'tee', 'timeout']
 const hasTimeout = spawnSync('timeout', ['--kill-after=1', '60', 'true']).status === 0
 
-describe(`the gate${hasTimeout ? '' : ' [skipped: needs GNU timeout]'}`, function () {
+describe(`the CI script${hasTimeout ? '' : ' [skipped: needs GNU timeout]'}`, function () {
   if (!hasTimeout) this.pending = true
   requires(this, 'a POSIX shell')
   let folder: string
@@ -50,7 +50,7 @@ describe(`the gate${hasTimeout ? '' : ' [skipped: needs GNU timeout]'}`, functio
     return stdout.trimEnd().split('\n')
   }
 
-  it('installs missing tools as root on Debian, and accepts skips that have other reasons', async () => {
+  it('installs missing tools as root on Debian, and passes if tests are skipped for other reasons', async () => {
     await command('id', 'echo 0')
     await command('apt-get', 'exit 0')
     const lines = await gate()

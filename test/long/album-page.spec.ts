@@ -284,7 +284,7 @@ describe(`albums in the page${chromium === undefined ? ' [skipped: no chromium i
       ['an album', 251],
       ['a new share', 241]
     ] as const)
-      it(`resumes a drop into ${into} after all connections broke`, async () => {
+      it(`resumes the upload of a file dropped into ${into} after all connections broke`, async () => {
         // Half of the file exceeds the socket buffers, so the node has read some of it before the connections break.
         const size = 48_000_000
         const sockets = new Set<Socket>()

@@ -36,7 +36,7 @@ describe(`managing folders in the web page${chromium === undefined ? ' [skipped:
   })
   afterEach(() => assert.deepEqual(net?.faults ?? [], []))
 
-  it("keeps the viewer and the selection on the same files as the album changes, and deletes only the user's own files", async () => {
+  it("keeps the photo viewer and the selection on the same files as the album changes, and deletes only the user's own files", async () => {
     const { ana, atAna, atBen } = await net.family()
     const save = async (day: number, seed = day): Promise<void> => {
       await writeFiles(net.root, { next: picture(seed) })

@@ -65,7 +65,7 @@ describe('replica audits', () => {
     assert.deepEqual(await readFile(ben.held('rotten.txt')[0] as string), await readFile(rotten))
   })
 
-  it('do not count an offline holder after a restart, and recover from a damaged list at the holder', async () => {
+  it('do not count an offline holder after a restart, and recover from a damaged replicas.json at the holder', async () => {
     const ben = await net.start('ben', HOLDER)
     let ana = await net.start('ana')
     const path = await net.write('thesis.txt')

@@ -117,7 +117,7 @@ describe('restoring and dropping replicas', () => {
     assert.match(err, /is offline; it deletes its copy when it reconnects/)
   })
 
-  it('propagates a drop between holders and into a recovered list, until the file is put again', async () => {
+  it('propagates a dropped put between holders and to an author that lost its disk, until the file is put again', async () => {
     const holder = { ...HOLDER, replicaTimes: { ...FAST.replicaTimes, repairAfterMs: 5_000 } }
     let ben = await net.start('ben', holder)
     const cem = await net.start('cem', holder)

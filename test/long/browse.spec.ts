@@ -66,7 +66,7 @@ describe(`browsing in the page${chromium === undefined ? ' [skipped: no chromium
   const saved = (path: string): Promise<string[]> =>
     readdir(join(own.folder, 'downloads', path)).catch(() => [])
 
-  it('shows the main actions without scrolling on a laptop, if nothing is new', async () => {
+  it('shows the main actions without scrolling on a laptop, if no new folders are listed', async () => {
     await using page = await openPage(browser, musician, faults)
     for (const name of [
       'Find',

@@ -131,7 +131,7 @@ describe(`a class behind routers${ifRouters}`, () => {
   })
 
   if (IS_SOAK)
-    it('leaves neighbour slots for other addresses, and moves refused nodes to a second public node @alone', async () => {
+    it('cannot take all neighbour slots of a public node from one address, and its refused nodes connect to a second public node @alone', async () => {
       await using net = await HomeNodes.create({ homes: ['plain', 'plain', 'random-ports'], servers: 2 })
       const server = await net.start({ server: 0 }, 'server')
       await using crowd = await startClass(net, server, MAX_PUBLIC_NEIGHBOURS + 8, false)

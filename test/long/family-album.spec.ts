@@ -223,7 +223,7 @@ describe(`a family album${chromium === undefined ? ' [skipped: no chromium in PA
     assert.deepEqual(faults, [])
   })
 
-  it('has an inbox, remedies for an unshared subfolder and an expired address, and a graph of incoming traffic', async function () {
+  it('works as an inbox, recovers from an unshared subfolder and an expired upload address, and shows a graph of incoming traffic', async function () {
     if (chromium === undefined) return this.skip()
     await using resources = new AsyncDisposableStack()
     const pages = await GroupPages.start(chromium, resources)

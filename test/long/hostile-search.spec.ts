@@ -242,7 +242,7 @@ describe('a search link with a hostile peer', () => {
     assert.ok(await siege.isNeighbour(host))
   })
 
-  it('keeps four streams per connection that send no hello, and resets any more', async () => {
+  it('is reset if its connection already has four streams that have sent no hello', async () => {
     const host = await siege.attacker()
     const connection = host.host.getConnections()[0]
     const streams = []

@@ -115,7 +115,7 @@ describe(`homes without a public node${whyNoHomes ? ` (skipped: ${whyNoHomes})` 
     )
   })
 
-  it('report the obstacle when both routers use random ports', async () => {
+  it('report that they cannot connect because both routers use random ports', async () => {
     await using homes = await internetHomes('random-ports', 'random-ports')
     const file = join(homes.folder, 'a.txt')
     await writeFile(file, 'a')

@@ -120,7 +120,7 @@ describe(`homes behind routers${ifRouters}`, () => {
     assert.notEqual((await ana.status()).reach.test?.succeeded, true)
   })
 
-  it('keep trying a download until the source has a reservation', async () => {
+  it('keep retrying a download until the source has a relay reservation', async () => {
     await using net = await HomeNodes.create({ homes: ['plain', 'plain'], servers: 1 })
     const server = await net.start({ server: 0 }, 'server')
     const [ana, ben] = await Promise.all([
@@ -150,7 +150,7 @@ describe(`homes behind routers${ifRouters}`, () => {
     [0, /ana has garden.mov, but that node and yours are both behind routers/],
     [2_000_000, /ana has garden.mov, but the relay between you has used up its daily quota/]
   ] as const) {
-    it(`report the obstacle when a relay allows ${relay} bytes, and can still search`, async () => {
+    it(`report why a download fails when the relay quota is ${relay} bytes, and can still search`, async () => {
       await using net = await HomeNodes.create({ homes: ['plain', 'random-ports'], servers: 1 })
       const server = await net.start({ server: 0 }, 'server', undefined, { relay })
       const ana = await net.start({ home: 0 }, 'ana', server)

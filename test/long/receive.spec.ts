@@ -75,7 +75,7 @@ describe('p2pnode receive', function () {
     assert.deepEqual(await readdir(folder), [])
   })
 
-  it("has the partial file left by kill -9 deleted at the node's next start", async () => {
+  it('leaves a partial file after kill -9, which the node deletes at its next start', async () => {
     const { receiving, url } = await receive()
     beginUpload(uploadUrl(url, 'film.mp4'))
     await hasFiles(1)

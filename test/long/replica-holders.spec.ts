@@ -118,7 +118,7 @@ describe('replicated files', () => {
     for (const cid of [...replicatedCids].slice(0, 5)) await others[0]?.get({ target: cid })
   })
 
-  it('reach a new holder before its reservation expires, even if the holder it should fetch from is dead', async () => {
+  it('reach a new holder before its space reservation expires, even if the holder it should fetch from is dead', async () => {
     // With the default polling interval, the author has not yet noticed that the holder is dead.
     const node = { pledge: PLEDGE, replicaTimes: { reserveMs: 20_000 } }
     const net = test.use(await Testnet.start({ nodes: 2, node }))

@@ -155,7 +155,7 @@ describe(`the web UIs of three nodes${chromium === undefined ? ' [skipped: no ch
     assert.equal(await cancel.count(), 0)
   })
 
-  it('order replicas, show their holders, and let a holder delete its replica', async () => {
+  it('request replicas, show their holders, and let a holder delete its replica', async () => {
     const path = join(requester.folder, 'thesis.pdf')
     await writeFile(path, 'three years')
     await requester.share(path)

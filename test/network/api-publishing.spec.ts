@@ -93,7 +93,7 @@ describe('publishing through the API', () => {
     }
   })
 
-  it('shares each dropped item separately, without secrets or earlier drops of the same name', async () => {
+  it('shares each dropped item separately, without secrets or the files of an earlier upload of the same name', async () => {
     await drop(['trip/old.txt'], 'all')
     await withdrawAll()
     assert.equal((await drop(['.p2pignore', 'trip/draft.txt'], 'all')).status, 400)
@@ -109,7 +109,7 @@ describe('publishing through the API', () => {
     )
   })
 
-  it('keeps a restricted drop out of public shares', async () => {
+  it('keeps dropped files with a restricted audience out of public shares', async () => {
     await rm((await drop(['scan.txt'], 'all')).json.paths[0])
     assert.equal((await drop(['scan.txt'], [ben.peerId])).status, 200)
     assert.deepEqual(await announced(), [])
@@ -120,7 +120,7 @@ describe('publishing through the API', () => {
     assert.ok(!(await announced()).includes('tax.txt'))
   })
 
-  it('does not publish a withdrawn or restricted drop when a parent folder is shared', async () => {
+  it('does not publish dropped files that are withdrawn or restricted, even if a parent folder is shared', async () => {
     const { downloads } = ana.node.status()
     await drop(['salary.txt', 'clinic/scan.txt'], 'lan')
     await withdrawAll()
@@ -138,14 +138,14 @@ describe('publishing through the API', () => {
     )
   })
 
-  it('does not store files that it excludes from a drop, except ignore files', async () => {
+  it('does not store dropped files that it excludes from sharing, except ignore files', async () => {
     const files = ['main.c', '.env', '.git/config', 'keys/id_rsa', '.p2pignore'].map(name => `app/${name}`)
     const { json } = await drop(files, 'all')
     const kept = await readdir(json.paths[0], { recursive: true })
     assert.deepEqual(kept.sort(), ['.p2pignore', 'keys', 'main.c'])
   })
 
-  it('reports the files of a restricted drop that are already public', async () => {
+  it('reports which files dropped for a restricted audience are already public', async () => {
     await drop(['menu.txt', 'cafe/map.txt'], 'all')
     // A public drop returns before its files are hashed.
     await until(async () => (await announced()).join() === 'map.txt,menu.txt')

@@ -84,7 +84,7 @@ describe('Files never reach an unintended audience', () => {
     assert.deepEqual(await publishedNames(), ['menu.txt'])
   })
 
-  it('when the separate node for non-members has received them', async () => {
+  it('when the node for transfers outside the group has received them', async () => {
     await copyFile(
       await receive(await nodes.start('outside', [], { data: inData('outside') })),
       join(papers, 'copy.txt')

@@ -65,7 +65,7 @@ describe('leave', () => {
     ])
   })
 
-  it('trusts another provider only with a proof, and replicates single files of a folder that fits on no holder', async function () {
+  it('counts another provider only if its file is verified, and replicates single files of a folder that fits on no holder', async function () {
     requires(this, 'POSIX tools')
     const ben = await net.start('ben', { pledge: { ...HOLDER.pledge, size: 100 } })
     const ana = await net.start('ana')

@@ -88,7 +88,7 @@ describe('put', () => {
     assert.deepEqual(await versions(monday, tuesday), [false, false])
   })
 
-  it('verifies an existing replica again before it reports safe', async function () {
+  it('verifies an existing replica again before it reports the file as safe', async function () {
     requires(this, 'POSIX tools')
     const path = await net.write('again.txt')
     await ana.backUp(path)

@@ -26,7 +26,7 @@ describe(`a DHT client that has only just started${ifDht}`, () => {
     await assert.doesNotReject(client.check(signal))
   })
 
-  it("sets the library's ping interval, and stops its pings, through its private members", async () => {
+  it("sets the ping interval of hyperdht and stops its pings, using that library's private members", async () => {
     const HyperDht = loadHyperDht()
     const client = new HyperDht({
       bootstrap: [dht.address],

@@ -115,7 +115,7 @@ describe('a batch of downloads', () => {
     assert.deepEqual(await saved(), ['2.txt'])
   })
 
-  it('queues nothing if the list lacks the highest row', async () => {
+  it('queues nothing if a row range extends beyond the last listed row', async () => {
     await share(ana, 'Music', JAZZ)
     await browse(ben.api, 'Music/Queen/Jazz')
     const { code, err } = await ben.cli('get', '1-99')
@@ -258,7 +258,7 @@ describe('a batch of downloads', () => {
       assert.deepEqual(await saved(), JAZZ)
     })
 
-    it('keeps them apart from an unrelated folder, and lets a single file join them', async () => {
+    it('saves them separately from an unrelated folder, and saves a later single file in the same directory', async () => {
       await share(ana, 'Music', JAZZ)
       await share(await net.start('cleo'), 'Songs', ['Queen/Jazz/other.txt'])
       await ben.get({ target: 'cleo/Songs/Queen/Jazz', parents: true })

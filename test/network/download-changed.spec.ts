@@ -82,7 +82,7 @@ describe('A folder that changes during its download', () => {
     ])
   })
 
-  it('reports no trash if it replaced nothing', async () => {
+  it('reports no trash folder if the download replaced no file', async () => {
     await using net = await BackupNodes.create()
     const { ana, ben, id } = await beginBarn(net, ['1.txt'])
     await change(net, ana, { 'Barn/long.bin': 'short' })

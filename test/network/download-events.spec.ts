@@ -4,7 +4,7 @@ import type { DownloadRequest } from '../../src/node/download/download-record.ts
 import { content, served, startGetter, startSeed } from './transfer-hosts.ts'
 
 describe('download events', () => {
-  it('reproduce the list when downloads are paused, superseded, pruned and cancelled', async () => {
+  it('let a listener reconstruct the download list as downloads are paused, superseded, pruned and cancelled', async () => {
     await using seed = await startSeed([1, 2, 3].map(version => served(content(100, version))))
     const shown = new Map<string, Download>()
     await using getter = await startGetter([seed], {

@@ -128,7 +128,7 @@ describe('A folder download that overlaps an earlier download', () => {
     assert.deepEqual(await net.read('ben/downloads/Music'), MERGED)
   })
 
-  it('stays apart from an unrelated folder with subfolders, and from another rip with the same scans', async () => {
+  it('is saved separately from an unrelated folder with subfolders, and from another rip with the same cover scans', async () => {
     await using net = await BackupNodes.create()
     const withScans = (rip: string) => ({ ...tracks(rip, 'Rare'), 'Rare/Scans/front.txt': 'scan' })
     const { ben, cleo } = await startPeers(

@@ -232,7 +232,7 @@ describe('The download queue', function () {
     ])
   })
 
-  it('merges folders with matching content but not unrelated folders of the same name, and reuses each directory after a clear', async () => {
+  it('merges folders with matching content but not unrelated folders of the same name, and reuses each directory after `downloads clear`', async () => {
     await using net = await BackupNodes.create()
     const [ana, ben, cleo] = [await net.start('ana'), await net.start('ben'), await net.start('cleo')]
     await share(net, ana, 'Music', [

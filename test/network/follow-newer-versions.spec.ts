@@ -76,7 +76,7 @@ describe('A follow that is fetching a large file', () => {
     assert.equal(dan.node.downloads()[0]?.bytesDone, 0)
   })
 
-  it('serves no part that is unshared or restricted during an update or a first download', async () => {
+  it('serves none of its running download once a file or subfolder is unshared or restricted, in an update or a first download', async () => {
     const cai = await nodes.start('cai', [ana, ben], SLOW)
     const first = await cai.node.follows.add({ target: (await ana.node.link(folder)).plainLink })
     await eventually(() => (cai.node.downloads()[0]?.bytesDone ?? 0) > BLOCK_BYTES, SOON)

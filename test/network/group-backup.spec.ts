@@ -76,7 +76,7 @@ describe('a founder on a new machine', function () {
     )
   })
 
-  it('moves a share by the most specific mapping', async () => {
+  it('relocates a restored share by the most specific path mapping', async () => {
     const photos = await sharePhotos()
     await ana.node.group.backup(file)
     const to = join(nodes.folder, 'Pictures')
@@ -194,7 +194,7 @@ describe('a founder on a new machine', function () {
       assert.equal((await ben.node.group.join((await node.group.invite('again')).link)).isReached, true)
     })
 
-  it('can be restored into a data folder from which the node cannot start', async () => {
+  it('can restore its backup into a data folder from which the node cannot start', async () => {
     await ana.node.group.backup(file)
     await ana.stop()
     await writeFile(join(dataOf('ana'), 'group.json'), '{')

@@ -118,7 +118,7 @@ describe('a group folder', function () {
     await eventually(() => readFile(join(atCarla.path!, 'ben/hill.jpg')), { within: 30_000 })
   })
 
-  it('keeps duplicate and hostile member names apart, and moves files saved outside the own subfolder', async () => {
+  it("gives duplicate and hostile member names distinct subfolders, and moves stray files into this member's subfolder", async () => {
     await using net = await SendNodes.create()
     const { ana, member } = await family(net)
     const { path, own } = await ana.node.groupFolders.create('../Holiday')
@@ -233,7 +233,7 @@ describe('a group folder', function () {
     await eventually(async () => assert.equal((await folderOf(ben)).problem?.reason, 'inbox-closed'))
   })
 
-  it('reports a missing own subfolder, and deletes no files at other members when it is joined again', async () => {
+  it("reports that this member's subfolder is missing, and deletes no files at other members when it is joined again", async () => {
     await using net = await SendNodes.create()
     const { ana, member } = await family(net)
     const ben = await member('ben')
@@ -340,7 +340,7 @@ describe('a group folder', function () {
     ['downloads/Holiday', 'ben', false],
     ['Pictures/Summer', 'ana', true]
   ] as const)
-    it(`continues on a new device named ${name}, with ${copy ?? 'no copy'}${isMarked ? '' : ', unmarked'}`, async () => {
+    it(`continues on a new device named ${name}, with ${copy ?? 'no copy'}${isMarked ? '' : ', without its hidden files'}`, async () => {
       await using net = await SendNodes.create()
       const { ana } = await family(net)
       const invited = { dial: true, join: (await ana.node.group.invite('ben')).link }

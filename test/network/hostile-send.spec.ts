@@ -84,7 +84,7 @@ describe('a transfer code among hostile peers', function () {
     assert.equal(tags, 1)
   })
 
-  it('is reported as busy while unfinished handshakes hold all its attempts', async () => {
+  it('is reported as busy while unfinished handshakes use up all allowed guesses', async () => {
     await using nodes = await SendNodes.create()
     await using hosts = new AsyncDisposableStack()
     const ann = await nodes.start('ann', [], TCP)

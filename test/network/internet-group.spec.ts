@@ -143,7 +143,7 @@ describe(`a group with the Internet option${ifDht}`, () => {
     await untilConnected(carla, ana)
   })
 
-  it('lets a member that was disconnected by `off` look up the group again', async () => {
+  it('lets a member look up the group again after the option was switched off and on', async () => {
     await using net = await SendNodes.create()
     const ana = await dht.start(net, 'ana', { rendezvous: [] })
     const choice = { rendezvous: [dht.address] }

@@ -134,7 +134,7 @@ describe('A library that is too large to cache', function () {
       )
     })
 
-    it('resolves names and cids, and keeps the rows of earlier pages', async () => {
+    it('lets a peer download by name, by cid and by a row of an earlier result page', async () => {
       const neighbour = net.node(2)
       await assert.rejects(neighbour.get({ target: 'cover.jpg' }), /2 different files are named/)
       const { cid } = await owner.link(join(owner.folder, 'music', 'nocturne.txt'))
@@ -177,7 +177,7 @@ describe('A library that is too large to cache', function () {
     assert.equal((await (await net.restart(0)).wants())[0]?.network, true)
   })
 
-  it('is reported as a gap of a saved search until its restricted files are matched', async () => {
+  it('is reported as a coverage gap of a saved search until its restricted files are matched', async () => {
     await using net = await start({ nodes: 2 })
     await share(net.node(1), names(3, 'secret'), 'private', [net.node(0).peerId])
     await eventually(async () => (await net.node(0).search('secret')).hits.length === 3, SOON)
@@ -196,7 +196,7 @@ describe('A library that is too large to cache', function () {
     )
   })
 
-  it('is reported as a gap while the neighbour on its route is unresponsive, and searched again when the neighbour recovers', async () => {
+  it('is reported as a coverage gap while the neighbour on its route is unresponsive, and searched again when the neighbour recovers', async () => {
     await using net = await start({ nodes: 3 })
     const requester = net.node(0)
     await net.shareFile(0, 'own waltz.txt')

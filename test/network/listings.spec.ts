@@ -189,7 +189,7 @@ describe('Folders of a peer', function () {
     )
   })
 
-  it('are refused when two shares have the same name', async () => {
+  it('are not downloaded by name when two shares have that name', async () => {
     await mkdir(join(folder, 'other/Music'), { recursive: true })
     await writeFile(join(folder, 'other/Music/x'), 'x')
     const { id } = await ana.node.share(join(folder, 'other/Music'))

@@ -94,7 +94,7 @@ describe('the new folders of peers', function () {
     [10, 20],
     [240, 9]
   ] as const)
-    it(`take less than 16 KB with names of ${length} characters`, async () => {
+    it(`are listed in less than 16 KB with names of ${length} characters`, async () => {
       await add(
         ...Array.from({ length: 60 }, (_, i) => `Music/${`${String(i).padEnd(length, 'x')}/`.repeat(3)}1.mp3`)
       )

@@ -121,7 +121,7 @@ describe('A local copy of a folder', () => {
     assert.deepEqual(sharedFileCounts(), [])
   })
 
-  it('reports a pause that could not be saved', async () => {
+  it('reports an error if its download is paused but that state cannot be saved', async () => {
     const target = await link()
     await ana.stop()
     await assert.rejects(Array.fromAsync(ben.node.get({ target, timeoutMs: 1 }, never)))

@@ -121,7 +121,7 @@ describe('A restarted node', function () {
     )
   })
 
-  it('ends its events and frees the data folder when it leaves, also during a restart', async () => {
+  it('ends its event stream and unlocks the data folder when it leaves, also during a restart', async () => {
     const { node } = await start()
     const events = Array.fromAsync(node.events({ signal: new AbortController().signal }))
     await Promise.all([node.restart(), node.leave()])

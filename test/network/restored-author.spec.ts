@@ -61,7 +61,7 @@ describe('An album whose member restores a backup', function () {
   afterEach(() => nodes[Symbol.asyncDispose]())
 
   for (const kind of ['group backup', 'copy of the data folder'])
-    it(`keeps the newer files after a ${kind}, through later versions, until they are discarded`, async () => {
+    it(`keeps the newer files after a ${kind} is restored, through later versions, until they are discarded`, async () => {
       await ben.node.group.backup(at('group.key'))
       await ben.stop()
       await replace('ben', 'stick')
@@ -176,7 +176,7 @@ describe('An album whose member restores a backup', function () {
     assert.equal(ownShare('new/downloads/Trip/new'), undefined)
   })
 
-  it('lists the work in a copied inbox as not shared on a device with a new invitation', async () => {
+  it('lists the files in a copied inbox as not shared on a device with a new invitation', async () => {
     await ana.node.groupFolders.create('Essays', { inbox: true })
     await eventually(() => ben.node.groupFolders.join('Essays'))
     await ben.stop()

@@ -200,7 +200,7 @@ describe('Safeguards', () => {
       )
     })
 
-  it('serve no names of a restricted part of a followed folder', async () => {
+  it('do not leave a restricted subfolder of a followed folder shared with everyone', async () => {
     await follow(['open/a', 'secret/b'])
     const { out, err } = await run(ben, 'share', '--wait', '--to', 'ana', net.path(`${COPY}/secret`))
     assert.doesNotMatch(out, /also shared with everyone/)
@@ -233,7 +233,7 @@ describe('Safeguards', () => {
     )
   })
 
-  it('keep the history of a renamed share, and warn of an unrelated folder', async () => {
+  it('keep followers updating after a share is renamed, and warn if it is moved to an unrelated folder', async () => {
     await follow(['a', 'b', 'c'])
     move('Photos', 'Renamed')
     remove('Renamed/a')
@@ -291,7 +291,7 @@ describe('Safeguards', () => {
     assert.partialDeepStrictEqual(ben.api.status().warningDetails, [{ reason: 'files-withheld' }])
   })
 
-  it('ignore a chmod in the data folder, and confirm a copied data folder share by share', async () => {
+  it('ignore a chmod in the data folder, and withhold new files after that folder is copied, until each share is confirmed', async () => {
     for (const root of ['ana/downloads/A', 'ana/downloads/B', 'Photos']) await share(root, ['old', 'x', 'y'])
     await ana.kill()
     // Longer than the tolerance for coarse timestamps.

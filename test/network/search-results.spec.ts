@@ -245,7 +245,7 @@ describe('Search results', function () {
     ])
   })
 
-  it('exclude ancestors that piped output hides from a row range, but not from a list of row numbers', async () => {
+  it('skip parent folders that piped output did not show when a row range is downloaded, unless their rows are named explicitly', async () => {
     await using net = await BackupNodes.create()
     const [ana, ben] = [await net.start('ana'), await net.start('ben')]
     await share(net, ana, 'Music', [...tracks(3, 'Singer/Album'), 'Band/other.txt'])

@@ -86,7 +86,7 @@ describe('the delivery of a send', () => {
     assert.deepEqual(await listing(path), await listing(folder))
   })
 
-  it('numbers arguments with the same name', async () => {
+  it('adds a number to the name of a file if another argument has the same name', async () => {
     const files = ['a/x.txt', 'b/x.txt', 'x (2).txt']
     const folder = await tree('twins', files)
     const sent = await send(

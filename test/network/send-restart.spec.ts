@@ -46,14 +46,14 @@ describe('A restart during a send', function () {
     await eventually(async () => !(await readFile(record, 'utf8')).includes(sent.code))
   })
 
-  it('reports a partial result and disconnects, so that the send can end', async () => {
+  it('lets the receiver report a partial result and disconnect, so that the send can end', async () => {
     await nodes.write('both/a', 'a')
     const sent = await send(ana, [dirname(await nodes.write('both/b', 'b'))])
     await restartWhenSaved(sent.code, ['a'])
     await receiverOf(sent, ({ problem, isThere }) => problem?.includes('did not save every file') && !isThere)
   })
 
-  it('of the sender fails a download that has not reported any progress yet', async () => {
+  it('fails a download that has not reported any progress yet, if the sender restarts', async () => {
     const sent = await send(ana, [await nodes.write('note', 'note')])
     using undo = new DisposableStack()
     const { get } = Downloads.prototype
@@ -70,7 +70,7 @@ describe('A restart during a send', function () {
   })
 
   for (const isOffline of [false, true])
-    it(`of the sender fails the download of a receiver that is ${isOffline ? 'offline' : 'online'}; a new code resumes it`, async () => {
+    it(`fails the download of a receiver that is ${isOffline ? 'offline' : 'online'} if the sender restarts; a new code resumes it`, async () => {
       const path = await nodes.write('film', randomBytes(24 * 1024 * 1024))
       const sent = await send(ana, [path])
       const failing = assert.rejects(getSent(ben, sent.code))

@@ -6,7 +6,7 @@ const NODES = 12
 describe('A sweep among real nodes', function () {
   this.timeout(120_000)
 
-  it('finds a file with at most one query per feeder to each node beyond two hops, and without reports', async () => {
+  it('finds a file with at most one query per feeder to each node beyond two hops, and without report messages', async () => {
     await using net = await Testnet.start({
       nodes: NODES,
       // Nodes 2 and up are all linked. The first two hops end at node 2.

@@ -124,7 +124,7 @@ describe('the links of a Testnet', () => {
     await assert.rejects(net.heal(), /has been stopped/)
   })
 
-  it('are healed after a partition that was not awaited', async () => {
+  it('are restored by heal() even if partition() was not awaited', async () => {
     const net = test.use(await Testnet.start({ nodes: 3 }))
     await Promise.all([net.partition([0], [1, 2]), net.heal()])
     await net.node(0).connect(net.node(1).address)

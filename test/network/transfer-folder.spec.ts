@@ -250,7 +250,7 @@ describe('a folder download', () => {
     await assertSame(join(getter.folder, 'files', tree.cid), all)
   })
 
-  it('keeps its size when it resumes and no source has one of its large files', async () => {
+  it('still reports its full size when it resumes and no source has one of its large files', async () => {
     const files = { 'small.bin': content(1_000, 1), 'large.bin': content(3_000_000, 2) }
     const folder = folderOf(files)
     const gate = new BlockGate(1)

@@ -160,7 +160,7 @@ describe('typed and pasted targets', () => {
     assert.equal((await command(['link', '-'])).code, 'usage')
   })
 
-  it('are found by a name that resembles a secret', async () => {
+  it('are resolved as file names even if they resemble a secret', async () => {
     const path = join(folder, 'banana-waffle')
     await mkdir(join(path, 'coconut'), { recursive: true })
     await writeFile(join(path, 'coconut', 'fox'), 'recipe')
@@ -201,7 +201,7 @@ describe('typed and pasted targets', () => {
     for (const name of names) assert.match((await ana.command('browse', name)).err, /shares no files|get ROW/)
   })
 
-  it('are recognised as an invitation', async () => {
+  it('are recognised as an invitation if they contain one, which `get` refuses', async () => {
     for (const text of textsOf('invitation')) {
       assert.equal(
         (await ben.client.request('POST /group/preview', { body: { link: text } })).name,

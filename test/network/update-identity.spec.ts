@@ -64,7 +64,7 @@ describe('The download that an update replaces', function () {
     })
 
   for (const target of [peerPath, link, cid, row])
-    it(`is the same file, by ${target.name}`, async () => {
+    it(`is the same file, fetched and updated by ${target.name}`, async () => {
       for (const path of [ALPHA, BETA]) await get(await target(`${path}/list`))
       await publish({ [`${ALPHA}/list`]: 'a2' })
       await get(await target(`${ALPHA}/list`), { update: true })

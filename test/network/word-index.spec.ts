@@ -145,7 +145,7 @@ describe('the word index of real nodes', function () {
     }
   })
 
-  it('is trusted when its holders have no records, so that no flood follows', async () => {
+  it('ends a search without a flood when its holders have no matching records', async () => {
     const { hits, done } = await far().search('unheard-of')
     assert.deepEqual(hits, [])
     assert.deepEqual(

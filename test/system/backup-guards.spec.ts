@@ -136,7 +136,7 @@ describe('replica guards', () => {
     assert.equal(drops, 1)
   })
 
-  it('discard a replica that is larger than the size in its order', async () => {
+  it('discard a replica that is larger than the size in its replica order', async () => {
     const ben = await net.start('ben', HOLDER)
     for (const file of [content(5_000), content(1_100_000)]) {
       const author = test.use(await scriptedPeer(ben, served(file)))

@@ -197,7 +197,7 @@ describe(`a club's page${chromium === undefined ? ' [skipped: no chromium in PAT
     await button(page, 'Clear').click()
   })
 
-  it('queues three albums, moves one forward, and saves each under its artist', async () => {
+  it('queues three albums, moves one to the front of the queue, and saves each under its artist', async () => {
     for (const i of [1, 2, 3, 4])
       await post(ben, '/downloads', { target: `${cleo.peerId}/Music/Films/${i}.bin` })
     await searchFor(page, 'greatest hits')

@@ -41,7 +41,7 @@ describe('on a desktop', function () {
     assert.equal(await readFile(join(desktop.data, 'format.json'), 'utf8'), '{"format":5}\n')
   })
 
-  it('the launcher and an upgrade give the node the proxy of its service', async () => {
+  it('the launcher and an upgrade start the node with the proxy settings of its systemd service', async () => {
     const folder = join(desktop.home, '.config/systemd/user')
     await mkdir(folder, { recursive: true })
     await writeFile(join(desktop.home, 'bin/systemctl'), '#!/bin/sh\n', { mode: 0o755 })

@@ -29,10 +29,10 @@ function limitFileSize(bytes: number): Disposable {
   return { [Symbol.dispose]: () => void prlimit(`--fsize=${before}:`) }
 }
 
-describe(`A real disk gives the reason${whyNot === undefined ? '' : ` [skipped: ${whyNot}]`}`, function () {
+describe(`On a real disk, the error reason${whyNot === undefined ? '' : ` [skipped: ${whyNot}]`}`, function () {
   this.pending = whyNot !== undefined
 
-  it("for a full disk in the doctor report and in the sender's error", async () => {
+  it('is disk-low in the doctor report and recipient-disk-full at the sender when the disk is full', async () => {
     await using stack = new AsyncDisposableStack()
     const { disk, ana, ben, film } = await start(stack)
     await disk.fill()
@@ -45,14 +45,14 @@ describe(`A real disk gives the reason${whyNot === undefined ? '' : ` [skipped: 
     await assert.rejects(sent.ended, { reason: 'recipient-disk-full' })
   })
 
-  it('disk-read-only when the disk is read-only', async () => {
+  it('is disk-read-only when the disk is read-only', async () => {
     await using stack = new AsyncDisposableStack()
     const { disk, ana, ben, film } = await start(stack)
     await disk.readOnly()
     await assert.rejects(getSent(ben, (await send(ana, [film])).code), { reason: 'disk-read-only' })
   })
 
-  it('file-too-large when a file exceeds the size limit', async () => {
+  it('is file-too-large when a file exceeds the size limit', async () => {
     await using stack = new AsyncDisposableStack()
     const { ana, ben, film } = await start(stack)
     stack.use(limitFileSize(8 * MIB))

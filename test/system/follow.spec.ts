@@ -136,7 +136,7 @@ describe('A followed folder', function () {
   })
 
   for (const answer of ['confirm', 'decline'] as const)
-    it(`counts the deletions of successive versions together, across a restart, until ${answer}`, async () => {
+    it(`counts the deletions of successive versions together, across a restart, until the user chooses to ${answer}`, async () => {
       await follow(Object.fromEntries(Array.from({ length: 30 }, (_, i) => [`part${i % 3}/${i}`, `${i}`])))
       await rename(join(original, 'part0'), join(nodes.folder, 'part0'))
       await becomes()
@@ -240,7 +240,7 @@ describe('A followed folder', function () {
     await assert.rejects(ben.node.follows.resolve({ path: 'c.txt', keep: 'mine' }), /has no conflict/)
   })
 
-  it('lists an edited conflict file as an extra file by the time it is up to date', async () => {
+  it('lists an edited conflict file as an extra file by the time the follow is up to date', async () => {
     await follow({ 'a.txt': 'a' })
     await writeTree(localCopy, { 'a.txt': 'mine' })
     await writeTree(original, { 'a.txt': 'second' })
@@ -334,7 +334,7 @@ describe('A followed folder', function () {
     await becomes({ [decomposed]: 'changed', ['café/new.txt'.normalize('NFD')]: 'new' })
   })
 
-  it('does not let the author claim a file that the user added later', async () => {
+  it('keeps a file that the user added, even if the author adds and then deletes an identical file', async () => {
     await follow({ 'a.txt': 'a' })
     await writeTree(localCopy, { 'own.txt': 'own' })
     await utimes(join(localCopy, 'own.txt'), 1e9, 1e9)

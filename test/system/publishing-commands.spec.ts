@@ -119,7 +119,7 @@ describe('Publishing from the command line', function () {
     assert.match(withoutFile.printed.err, /files[/\\]a is still shared/)
   })
 
-  it('warns about an unlisted share at the first start with a config file', async () => {
+  it('warns at the first start with a config file that a share missing from that file is still shared', async () => {
     const earlier = await nodes.start(user)
     await earlier.node.share(await nodes.write('papers', 'papers'))
     await earlier.stop()
@@ -151,7 +151,7 @@ describe('Publishing from the command line', function () {
     assert.deepEqual(await sharedNames(), ['diary.txt', 'holiday.jpg'])
   })
 
-  it('fetches a share that is restricted to the PeerId of a stopped node', async () => {
+  it("fetches a share that is restricted to this node's PeerId, although this node is stopped", async () => {
     const stopped = await nodes.start(user)
     await stopped.stop()
     const { path } = await other.node.share(await nodes.write('letter', 'dear you'), { to: [stopped.peerId] })

@@ -42,7 +42,7 @@ describe('send, get and cat with a code and no running node', function () {
     await incoming.ended
   })
 
-  it('confirm a printed file only after the pipe has accepted it, and leave no local copy', async function () {
+  it('confirm receipt of a file written to stdout only after the pipe has accepted it, and leave no local copy', async function () {
     requires(this, 'a POSIX shell')
     const { nodes, hub, run } = commands
     const sent = await send(hub, [await nodes.write('note', 'dear bob')])

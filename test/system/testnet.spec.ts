@@ -30,7 +30,7 @@ describe('Testnet', () => {
     })
   }
 
-  it('replaces a partition, hides files shared before it, and reconnects a node that was stopped during heal', async () => {
+  it('replaces one partition with another, hides files across it, and reconnects a node that was stopped during heal()', async () => {
     const net = test.use(await Testnet.start({ nodes: 3, node: { dial: true } }))
     const sizes = (): Promise<number[]> =>
       Promise.all(net.nodes.map(async node => (await node.status()).neighbours))
@@ -111,7 +111,7 @@ describe('eventually', () => {
     assert.equal(await eventually(() => ++calls > 1 && calls), 2)
   })
 
-  it('quotes a check that has no description', async () => {
+  it('quotes the source code of a failing check that has no description', async () => {
     await assert.rejects(
       eventually(() => Math.PI > 4, { within: 0 }),
       /expected \(\) => Math.PI > 4 within 0 ms; last result: the check returned false/

@@ -66,7 +66,7 @@ describe('a new version of a download', () => {
     })
   })
 
-  it('replaces and removes what the author changed, keeps it in the trash, and reports it', async () => {
+  it('replaces and removes the files that the author changed, keeps the old files in the trash, and reports the changes', async () => {
     await ben.get({ target: await publish('album', { same: 'same', changed: 'old', 'sub/gone': 'gone' }) })
     await net.write('ben/downloads/album/mine', 'mine')
     const next = await publish('album', { same: 'same', changed: 'new', added: 'added' })
@@ -127,7 +127,7 @@ describe('a new version of a download', () => {
     assert.match(err, /so far: 1 replaced, 1 removed; the old files are in .*\.p2pnode-trash/)
   })
 
-  it('compares the number of deletions with the files that are actually on disk', async () => {
+  it('counts only the files that are still on disk when it checks for a large deletion', async () => {
     const files = Array.from({ length: 50 }, (_, i) => [`part${Math.floor(i / 20)}/${i}`, `${i}`] as const)
     await ben.get({ target: await publish('album', Object.fromEntries(files)) })
     await rm(net.path('ben/downloads/album/part0'), { recursive: true })

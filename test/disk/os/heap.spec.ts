@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process'
 const HEAP = new URL('../../../src/adapters/os/heap.ts', import.meta.url)
 
 describe('limitHeapGrowth', () => {
-  it('changes the flags of V8 only after the command has allowed it', () => {
+  it('changes the flags of V8 only after allowHeapLimits has been called', () => {
     const script = `
       import { cachedDataVersionTag } from 'node:v8'
       import * as heap from '${HEAP}'

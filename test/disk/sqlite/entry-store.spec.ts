@@ -258,7 +258,7 @@ describe('SqliteEntryStore', () => {
     assert.equal(store.pageSummaries('ana').length, 0)
   })
 
-  it('returns to the disk a minute after the error, with all entries stored meanwhile', () => {
+  it('switches from memory back to disk a minute after a write error, with all entries stored meanwhile', () => {
     const store = open()
     store.putPage('ana', '01', [entry('red apple')])
     const blocker = lock()

@@ -11,7 +11,7 @@ const ADDRESS = 'file:prefixes?mode=memory&cache=shared'
 describe('Prefix queries in SQLite', function () {
   this.timeout(60_000)
 
-  it('never make the index merge a very common prefix, and still return exactly the matches', async () => {
+  it('never pass a very common prefix to the full-text index, and still return exactly the matches', async () => {
     const all = entries(MAX_OCCURRENCES + 10).map((entry, i) => ({
       ...entry,
       path: ['other', 'travel', 'tracks', 'traж'][i] ?? `track img${i}`

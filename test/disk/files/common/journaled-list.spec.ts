@@ -20,7 +20,7 @@ describe('JournaledList', () => {
     return { folder, path, journal: `${path}.journal`, list, ids }
   }
 
-  it('saves updates of a long list without rewriting it, and merges them on request', async () => {
+  it('saves updates of a long list without rewriting it, and merges the journal into the list on compact()', async () => {
     const { folder, path, journal, list, ids } = await longList()
     const before = await readFile(path, 'utf8')
     await list.update([item('new')], ['old'])

@@ -96,7 +96,7 @@ describe('A file that the user saves between any two system calls of an update',
       assert.deepEqual(contents(folder), expected)
     })
 
-  it('keeps its name if another file has just been moved there', async () => {
+  it('is not lost if it is saved at the destination of a move that is still in progress', async () => {
     for (const how of SAVES) {
       await using folder = await temporaryFolder()
       const [path, expected] = await examined(folder)

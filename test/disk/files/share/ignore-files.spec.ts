@@ -92,7 +92,7 @@ describe('Ignore files', () => {
     'is larger than 1 MiB': Buffer.alloc(1024 ** 2 + 1, 'x')
   }
   for (const [how, bytes] of Object.entries(unreadable)) {
-    it(`block the whole folder, and report an error, if the ignore file ${how}`, async () => {
+    it(`exclude the whole folder, and cause an error, if the ignore file ${how}`, async () => {
       await using folder = await temporaryFolder()
       await folder.write('a')
       await folder.write('.p2pignore', bytes)
@@ -132,7 +132,7 @@ describe('Ignore files', () => {
     assert.deepEqual(await shared(folder), [])
   })
 
-  it('block only their own folder when they are unreadable', async () => {
+  it('exclude only their own folder when they are unreadable', async () => {
     await using folder = await temporaryFolder()
     for (const name of ['a/x', 'b/y', 'b/sub/z']) await folder.write(name)
     await folder.write('b/.p2pignore', Buffer.from([0x61, 0x62, 0]))
