@@ -12,7 +12,7 @@ import type { World } from './world.ts'
 export interface ServerLoad {
   /** The number of records that the server stores. */
   records: number
-  /** The fraction of the records within the per-word limits that fit in the server's store. */
+  /** The fraction of the submitted records (after the per-word limits) that fit in the server's store. */
   accepted: number
   /** The number of distinct providers of the stored records. */
   providers: number

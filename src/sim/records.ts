@@ -97,7 +97,7 @@ export class Records {
       if (providers.length > 0) hits.push({ item: file, providers })
       if (hits.length === MAX_FOUND) break
     }
-    // If a word has too many records, some are always refused.
+    // If more records are published under a word than its limit allows, every holder refuses some.
     const hasRefused = stats.offered > HOLDER_LIMITS.perKey || this.loadOf(node).accepted < 1
     return { hits, full: hasRefused || hits.length === MAX_FOUND }
   }
@@ -126,7 +126,7 @@ export class Records {
   #isPublishedUnder(provider: number, key: number, { words, offered }: KeyStats, file: number): boolean {
     if (!words.every(word => this.#published.has(provider, word, file))) return false
     if (words.length === 1) return this.#isAccepted(provider, key, offered, file)
-    // A file is published under a pair only if both words refused records of its provider.
+    // A file is published under a pair only if the holders of both words refused records of its provider.
     return words.every(word => {
       const name = `${word} ${provider}`
       if (!this.#refusals.has(name)) this.#refusals.set(name, this.#wasRefused(provider, word))
@@ -138,7 +138,7 @@ export class Records {
     return uniform(this.#seed ^ file, key, provider) * offered < HOLDER_LIMITS.perKey
   }
 
-  /** Whether a word refused any file of a provider, which then publishes all its files with that word under pairs. */
+  /** Whether the holders of a word refused any file of a provider, which then publishes all its files with that word under pairs. */
   #wasRefused(provider: number, word: number): boolean {
     const key = this.#keySpace.keyOf([word])
     const { offered } = this.#statsOf(key, [word])
@@ -154,7 +154,7 @@ export class Records {
     const name = `${key} ${provider}`
     let holders = this.#holders.get(name)
     if (holders === undefined) {
-      holders = new Map([...this.#survivors(key, near, provider)].reverse())
+      holders = new Map([...this.#survivingHolders(key, near, provider)].reverse())
       this.#holders.set(name, holders)
     }
     return holders
@@ -164,7 +164,7 @@ export class Records {
    * Yields the online holders of the recent publications. A holder displaced by a nearer server keeps its records until they
    * expire.
    */
-  *#survivors(
+  *#survivingHolders(
     key: number,
     near: readonly number[],
     provider: number
@@ -173,11 +173,12 @@ export class Records {
     for (let refresh = 0; refresh < RECORD_LIFE_REFRESHES; refresh++) {
       const agoMs = lastMs + refresh * this.#churn.refreshMs
       if (agoMs > this.#churn.ageMs(provider)) return
-      for (const server of this.#survivorsSince(agoMs, refresh, key, near, provider)) yield [server, agoMs]
+      for (const server of this.#survivingHoldersSince(agoMs, refresh, key, near, provider))
+        yield [server, agoMs]
     }
   }
 
-  *#survivorsSince(
+  *#survivingHoldersSince(
     agoMs: number,
     refresh: number,
     key: number,

@@ -82,13 +82,13 @@ export interface ClassReport {
   successInterval: [low: number, high: number] | null
   /** The fraction of queries that showed their target file. Null if no query had a target. */
   targetFound: number | null
-  /** The expected `targetFound` of a perfect search. A page cannot hold all matches of some queries. */
+  /** The expected `targetFound` of a perfect search. It can be below 1, because the matches of some queries do not fit on one page. */
   targetFoundAtBest: number | null
   /** The number of queries whose matches fit on one page, and the fraction of them that showed their target. */
   withinPage: { queries: number; targetFound: number | null }
   /** The fraction of queries that showed every match, or a full page of matches. */
   allFound: number | null
-  /** The number of queries that missed a match without reporting a gap. */
+  /** The number of queries that missed a match without reporting a coverage gap. */
   silentMisses: number
   /** The mean number of messages per query, across the network. */
   messages: number

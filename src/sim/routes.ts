@@ -46,7 +46,7 @@ export class Routes {
         churn.ageMs(provider),
         uniform(this.#world.saltedSeed('routers'), provider, 3) * DHT_SELF_QUERY_MS
       )
-    // A relay that joined after the addresses were recorded replaces one that has left.
+    // Only a relay that was already online when the addresses were recorded is listed in them.
     return this.#nat.reservationsOf(provider).find(relay => churn.ageMs(relay) >= ageMs)
   }
 

@@ -42,8 +42,8 @@ export interface SimProgress {
 /** The number of top rows that a user is assumed to read. */
 const SHOWN_ROWS = 10
 /**
- * The default number of flood queries per class, up to a ttl of `FEW_HOPS`. Larger floods reach every node and always cost the
- * same, so they need fewer.
+ * The default number of flood queries per class, for a ttl of up to `FEW_HOPS`. Floods with a higher ttl reach every node and
+ * always cost the same, so fewer samples are needed.
  */
 const FLOOD_QUERIES = 20
 const FEW_HOPS = 3

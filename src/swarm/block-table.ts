@@ -88,7 +88,7 @@ export class BlockTable {
     if (!this.isDone(block)) this.#taken.add(block)
   }
 
-  /** Counts a block that a partial source has obtained (`by` 1), or turns out not to have (-1). */
+  /** Updates the availability count of a block that a partial source has obtained (`by` 1), or turns out not to have (-1). */
   countCopy(block: number, by: 1 | -1): void {
     this.#copies ??= new Uint8Array(this.size)
     this.#copies[block] = Math.min(255, Math.max(0, (this.#copies[block] as number) + by))

@@ -29,7 +29,10 @@ export const MAX_SILENCE_MS = 30_000
 export const SILENCE_BYTES = 256 * 1024
 /** A gap this long between two ticks is a local stall (sleep, a busy disk), so no source times out because of it, in ms. */
 export const LOCAL_STALL_MS = 2_000
-/** How long the end game waits before requesting a block again if its source is silent or has an unknown rate, in ms. */
+/**
+ * How long the end game (when every block has been requested) waits before requesting a block from a second source, if the first
+ * is silent or has an unknown rate, in ms.
+ */
 export const END_GAME_TIMEOUT_MS = 1_000
 /** The maximum number of sources from which the same block is requested in the end game. */
 export const MAX_END_GAME_SOURCES = 2
@@ -42,23 +45,26 @@ export const MAX_BUSY_RETRY_MS = 15_000
 
 /** The delay before blocks that other peers have are requested again from a source that refused with `taken`, in ms. */
 export const TAKEN_RETRY_MS = 500
-/** A new source is treated as part of a crowd for this long, while other downloaders are still being found, ms. */
+/** For this long, a new source is assumed to have many concurrent downloaders, because they are still being discovered, in ms. */
 export const CROWD_FORMING_MS = 2_000
-/** An uploader admits as many blocks of one file for a crowd as its uplink can send in this time, in ms. */
+/** With many concurrent downloaders, an uploader admits as many blocks of one file as its uplink can send in this time, in ms. */
 export const CROWD_BACKLOG_MS = 1_000
 /** A block that takes longer than this to send no longer delays blocks for other peers, in ms. */
 export const SLOW_RECEIVER_MS = 5_000
-/** A refused peer is expected to retry within this time, ms. */
+/** The time for which an uplink counts as contended after it refused a peer, which is expected to retry by then, in ms. */
 export const CONTENTION_MS = 2_000
 /** The number of blocks for which an uploader remembers the first receiver. */
 export const MAX_FIRST_COPIES = 16_384
 
-/** The number of a reader's next blocks that are requested before all others, and from a second source if the first is slow. */
+/**
+ * The number of blocks at a streaming reader's position that are requested before all others, and from a second source if the
+ * first is slow.
+ */
 export const URGENT_BLOCKS = 2
 /** The number of blocks ahead of each reader whose requests are not cancelled when a reader seeks. */
 export const READ_AHEAD_BLOCKS = 8
 
-/** The limits of one pick: the candidate blocks compared to find the rarest, and the blocks examined. */
+/** The limits on choosing one block to request: the candidate blocks compared to find the rarest, and the blocks examined. */
 export const PICK_CANDIDATES = 256
 export const PICK_STEPS = 65_536
 

@@ -1,7 +1,7 @@
 /**
- * Makes a slow uplink send the blocks of a file to a crowd of downloaders one at a time. A downloader can forward a block only
- * once it is complete, so eight blocks sharing the uplink would leave their receivers' uplinks idle eight times as long (decision
- * 29).
+ * Makes a slow uplink send the blocks of a file one at a time when it has many concurrent downloaders. A downloader can forward a
+ * block only once it is complete, so eight blocks sharing the uplink would leave their receivers' uplinks idle eight times as
+ * long (decision 29).
  */
 import type { PeerKey } from '../base/ports.ts'
 import { BLOCK_BYTES } from '../wire/limits.ts'
@@ -25,7 +25,10 @@ export class CrowdBacklog {
     this.#uplink = new RateMeter(now)
   }
 
-  /** Whether `peer` may be sent a block of the file `root` now. Its own blocks count only while other peers are being refused. */
+  /**
+   * Whether `peer` may be sent a block of the file `root` now. Blocks already being sent to `peer` count against the limit only
+   * while other peers are being refused.
+   */
   admits(peer: PeerKey, root: string, now: number): boolean {
     const isContended = now - this.#refusedAt < CONTENTION_MS
     const ahead = [...this.#sending].filter(

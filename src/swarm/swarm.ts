@@ -52,7 +52,7 @@ export type SourceActivity =
 export interface WantedBlock {
   peer: PeerKey
   block: number
-  /** Whether the block is one of a reader's next blocks. */
+  /** Whether a streaming reader needs the block next. */
   isRead: boolean
   /** Whether the block has already been requested from a slower source. */
   isRepeated: boolean
@@ -68,7 +68,10 @@ export interface SwarmOptions {
   groupBytes?: number
 }
 
-/** Identifies a reader. A read-ahead reader, e.g. for the next track, affects the order of blocks but has no priority. */
+/**
+ * Identifies a reader that streams the file during the download. A read-ahead reader, e.g. for the next track, affects the order
+ * of blocks but has no priority.
+ */
 export type ReaderId = symbol | { isAhead: true }
 
 export class Swarm {
@@ -81,7 +84,10 @@ export class Swarm {
   readonly #readers = new Map<ReaderId, number>()
   /** The block that each former source was sending, so that the source can resume there if it returns. */
   readonly #interrupted = new Map<PeerKey, number>()
-  /** How often each peer has timed out. An overloaded source would only have its work cancelled again and again. */
+  /**
+   * How often each peer has timed out. Its timeout doubles each time, or an overloaded source would have its requests cancelled
+   * again and again.
+   */
   readonly #timeouts = new Map<PeerKey, number>()
   readonly #actions: SwarmAction[] = []
   #tickedAt: number | undefined
@@ -149,7 +155,7 @@ export class Swarm {
     return [...this.#sources.values()].flatMap(source => (isAwaited(source) ? source.peer : []))
   }
 
-  /** Whether the source may refuse requests so that a crowd finishes sooner. */
+  /** Whether the source may refuse requests for blocks that other concurrent downloaders can supply, so that all of them finish sooner. */
   isInCrowd(peer: PeerKey, now: number): boolean {
     const source = this.#sources.get(peer)
     if (source === undefined || this.#sequential || this.#readers.size > 0 || this.#table.size === 1)
@@ -387,7 +393,7 @@ export class Swarm {
     return {
       peer,
       block,
-      isRead: this.#isRead(block, URGENT_BLOCKS),
+      isRead: this.#isNeededByReader(block, URGENT_BLOCKS),
       isRepeated: !this.#table.isMissing(block)
     }
   }
@@ -408,7 +414,7 @@ export class Swarm {
   }
 
   #pickBest(source: SwarmSource, mayBegin: boolean, now: number): number | undefined {
-    const isUrgent = (block: number): boolean => this.#isRead(block, URGENT_BLOCKS)
+    const isUrgent = (block: number): boolean => this.#isNeededByReader(block, URGENT_BLOCKS)
     const late = this.#readers.size === 0 ? undefined : this.#pickLate(source, now, isUrgent)
     if (late !== undefined) return late
     if (this.#table.missing === 0) return this.#pickLate(source, now, () => true)
@@ -441,7 +447,7 @@ export class Swarm {
   }
 
   /** Whether `block` is among the next `count` blocks of a priority reader. */
-  #isRead(block: number, count: number): boolean {
+  #isNeededByReader(block: number, count: number): boolean {
     return (
       this.#readers.size > 0 &&
       this.#urgentPositions().some(position => block >= position && block < position + count)
@@ -454,7 +460,7 @@ export class Swarm {
       const [, ...waiting] = source.requested
       this.#cancel(
         source,
-        waiting.filter(block => !this.#isRead(block, READ_AHEAD_BLOCKS))
+        waiting.filter(block => !this.#isNeededByReader(block, READ_AHEAD_BLOCKS))
       )
     }
   }

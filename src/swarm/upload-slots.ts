@@ -98,7 +98,7 @@ export class UploadSlots {
     return true
   }
 
-  /** Place in the queue from 1, where the peer is or would be. */
+  /** Returns the peer's 1-based position in the queue, or the position that it would get if it is not queued. */
   #position(peer: PeerKey): number {
     let position = 1
     for (const waiting of this.#queue.keys()) {

@@ -13,7 +13,7 @@ export interface WaitOptions {
 }
 
 export interface EventuallyOptions extends WaitOptions {
-  /** What is expected, for the error message; the source text of the check by default. */
+  /** A description of the expected condition, for the error message. Default: the source text of the check. */
   what?: string | undefined
 }
 

@@ -170,7 +170,7 @@ export class Internet implements AsyncDisposable {
   }
 }
 
-/** Makes the hub of a LAN its router. */
+/** Turns the namespace that contains a LAN's bridge into that LAN's router. */
 async function addRouter(core: Lan, lan: Lan, home: number, kind: RouterKind): Promise<void> {
   const router = (...args: string[]): Promise<unknown> => run('ip', ['-n', lan.hub, ...args])
   await router(...['link', 'add', 'wan', 'type', 'veth', 'peer', 'name', `home${home}`, 'netns', core.hub])

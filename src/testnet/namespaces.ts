@@ -68,9 +68,9 @@ export async function limitLink(
 
 /** One machine of a LAN. */
 export interface LanHost {
-  /** Name of its namespace; `ip netns exec NAME …` runs there. */
+  /** The name of the host's network namespace, as used by `ip netns exec NAME …`. */
   namespace: string
-  /** The first of its addresses on the LAN; empty when it was given none. */
+  /** The host's first address on the LAN. Empty if it was given none. */
   address: string
 }
 

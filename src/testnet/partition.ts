@@ -5,7 +5,7 @@
 import type { TestNode } from './test-node.ts'
 
 export class Partition {
-  /** Group of each node. The nodes without one form a group together. */
+  /** The partition group of each node. All nodes without an entry form one more group. */
   #groups = new Map<number, number>()
   /** The peers that each node has blocked. Blocking survives a restart of the node. */
   readonly #blocks = new Map<number, Set<string>>()

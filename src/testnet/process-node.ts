@@ -37,9 +37,9 @@ export interface ProcessOptions extends StartOptions, Pick<RunOptions, 'program'
 
 export interface ProcessNode extends TestNode {
   readonly pid: number
-  /** URL of its HTTP API, without a path. */
+  /** The URL of the node's HTTP API, without a path. */
   readonly api: string
-  /** Its data folder; `api.json` in it contains the token. */
+  /** The node's data folder, whose `api.json` contains the API token. */
   readonly data: string
   /** The `start` process, with its output and exit status. */
   readonly run: ProgramRun

@@ -43,7 +43,7 @@ export class ProgramRun implements AsyncDisposable {
 
   constructor(args: readonly string[], { prefix = [], env = {}, cwd, program = BIN }: RunOptions = {}) {
     this.program = program
-    // With an IPC channel open, the program cannot restart itself with this flag, as it normally does.
+    // With an IPC channel open, the program cannot restart itself with `HEAP_FLAG`, as it normally does.
     const flags = args[0] === 'start' && readFileSync(program, 'utf8').includes(HEAP_FLAG) ? [HEAP_FLAG] : []
     const [command, ...rest] = [...prefix, process.execPath, ...flags, program, ...args] as [
       string,

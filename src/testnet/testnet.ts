@@ -84,7 +84,7 @@ export class Testnet implements AsyncDisposable {
     options: TestnetOptions,
     prepare: (net: Testnet) => Promise<void> = async () => {}
   ): Promise<Testnet> {
-    if (options.link !== undefined && usesSockets(options)) throw needsMemory('link')
+    if (options.link !== undefined && usesSockets(options)) throw needsMemoryError('link')
     const links = new Links(options.link)
     const folder = options.folder ?? (await mkdtemp(join(tmpdir(), 'p2pnode-net-')))
     const net = new Testnet(options, resolve(folder), links)
@@ -194,7 +194,7 @@ export class Testnet implements AsyncDisposable {
     this.#links.cut(a, b)
   }
 
-  /** Ends the cut between two nodes. Does not wait for them to reconnect. */
+  /** Restores the traffic between two nodes after `cut`. Does not wait for them to reconnect. */
   restore(a: number, b: number): void {
     this.#checkLink('restore', a, b)
     this.#links.restore(a, b)
@@ -212,7 +212,7 @@ export class Testnet implements AsyncDisposable {
       throw new RangeError(
         `the option "since" must be an earlier value of performance.now(); got ${inspect(since)}`
       )
-    if (usesSockets(this.#options)) throw needsMemory('trace')
+    if (usesSockets(this.#options)) throw needsMemoryError('trace')
     return this.#links.trace.since(since)
   }
 
@@ -287,7 +287,7 @@ export class Testnet implements AsyncDisposable {
     this.#checkRunning()
     if (!Number.isInteger(a) || !Number.isInteger(b) || a === b)
       throw new RangeError(`${method} needs the indexes of two different nodes, such as 0 and 1`)
-    if (![a, b].every(index => isInMemory(this.node(index).address))) throw needsMemory(method)
+    if (![a, b].every(index => isInMemory(this.node(index).address))) throw needsMemoryError(method)
   }
 
   async #applyPartition(nodes: readonly TestNode[]): Promise<void> {
@@ -304,7 +304,10 @@ export class Testnet implements AsyncDisposable {
       await eventually(() => check(node), { ...options, what: `${nameOf(node)} ${expected}` })
   }
 
-  /** Starts the next nodes together, so that their disk writes overlap. A node needs the addresses of those that it dials. */
+  /**
+   * Starts the next batch of nodes concurrently, so that their disk writes overlap. A batch ends before a node that dials one of
+   * its members, because that node needs the member's address.
+   */
   async #launchBatch(): Promise<void> {
     const { nodes, signal } = this.#options
     signal?.throwIfAborted()
@@ -333,7 +336,7 @@ export class Testnet implements AsyncDisposable {
             node: { memoryTransport: this.#links.transport(index), ...node }
           })
     this.#stopped.delete(index)
-    // A node that crashes is not marked as stopped, so waits fail on it.
+    // A node that crashes is not marked as stopped, so a later wait for all running nodes fails.
     const marking = (end: () => Promise<void>) => async (): Promise<void> => {
       if (this.nodes[index] === marked) this.#stopped.add(index)
       await end()
@@ -351,7 +354,7 @@ function usesSockets({ isolation, node }: TestnetOptions): boolean {
   return isolation === 'process' || ![node?.listen ?? []].flat().every(isInMemory)
 }
 
-function needsMemory(feature: string): Error {
+function needsMemoryError(feature: string): Error {
   return new Error(`${feature} needs in-memory nodes: omit the options "isolation" and "node.listen"`)
 }
 
@@ -359,7 +362,10 @@ function nameOf({ index }: TestNode): string {
   return `node ${index}`
 }
 
-/** The `listen` option that gives a node its earlier address again. Several configured addresses stay as they are. */
+/**
+ * Returns the `listen` option that gives a node its earlier address again. If several addresses are configured, they are returned
+ * unchanged.
+ */
 function sameListen(address: string, configured: string | readonly string[] | undefined): string[] {
   if (configured === undefined) return [address.replace(/\/p2p\/\w+$/, '')]
   const listen = [configured].flat()

@@ -1,5 +1,5 @@
 /**
- * Finds codes in text, as people say, type and mistype them: `4821-apricot-fox-violin`.
+ * Finds transfer codes such as `4821-apricot-fox-violin` in text, including dictated and mistyped forms.
  */
 import { asciiDigits } from '../base/ascii-digits.ts'
 import { WORDS } from './code-words.ts'
@@ -32,17 +32,17 @@ const DASHED_FOUR = new RegExp(
   'gu'
 )
 const ONLY_FOUR = /^\s*(\d{4})[^a-z\d]{0,3}([a-z]+)([^a-z\d]{1,3})([a-z]+)\3([a-z]+)\3([a-z]+)\s*$/g
-/** Words that are joined by hyphens, as only a printed code has them. A line may be wrapped after a hyphen. */
+/** Matches words that are joined by hyphens, as in a printed code. A line may be wrapped after a hyphen. */
 const JOINED = /\/?[a-z\d]+(?:\p{Pd}(?:\s[\s>]{0,8})?[a-z\d]+)*(?:\.[a-z\d])?/gu
 
-/** Returns the digits and words of a code, ignoring case, accents, keyboard and separators. */
+/** Returns the digits and words of a code, ignoring case, accents, the script of the digits, and separators. */
 export function codeParts(text: string): string[] {
   return plain(text).match(/\d+|[a-z]+/g) ?? []
 }
 
 /**
  * Returns the distinct codes anywhere in a text. `2024 summer holiday photos` is not a code: the words must be code words, apart
- * from typos. If there is no complete code, returns the remains of a damaged one, if any.
+ * from typos. If there is no complete code, returns an incomplete or mistyped one, if any.
  */
 export function codesIn(text: string): string[] {
   const internet: string[] = []

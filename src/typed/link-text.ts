@@ -8,7 +8,7 @@ const ENCODED = /p2pe?%(?:25)?3A[\w%.~+*!()'-]*/gi
 /** `cid:` in a query is a filter, and a cid with an extension is a file name. */
 const CID =
   /(?:ipfs:\/*|(?:https?:\/\/[^\s/?#]{1,255})?\/?\bipfs\/|https?:\/\/(?=\w{1,64}\.ipfs\.)|(?<![\w/.:=-])(?=(?:baf[ky][a-z2-7]{4}|BAF[KY][A-Z2-7]{4}|Qm\w{20})\w{0,64}(?!\w|\.\w)))/g
-/** With a filter, the text is a query. */
+/** Matches a search filter, which makes the text a query rather than a cid to download. */
 const FILTER = /(?:^|\s)-?(?:mime|ext|size|newer):\S/
 /** Matches text that ends a link. At the start of a line, `>` marks a quotation instead. */
 const END = /["`“”„«»‹›‘’‚<]|(?<=[^\s>])>|\]\(|\s--[a-z]/

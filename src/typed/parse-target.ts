@@ -20,7 +20,7 @@ const LINK_PART =
  * extension counts as a name, as does a short path segment.
  */
 const LONG_RUN = /(?<![\w-])(?:[\w-]{40,}|(?<![/\\])[\w-]{24,}(?![/\\]))(?![\w-]|\.\w)/g
-/** A word with an early vowel, a number, or a separator. */
+/** Matches the typical parts of a file name: a word with a vowel near its start, a number, or a separator. */
 const NAME_PART = /(?:[A-Z]|(?<![a-zA-Z\d]))(?=[a-z]{0,2}[aeiouy]|(?<=[AEIOU]))[a-z]{2,}|\d{3,}|[-_]/g
 
 /**

@@ -51,11 +51,11 @@ export interface Question {
   names: string[]
   /** The number of links crossed before this one; 0 when sent by the requester. */
   hops: number
-  /** The time that the receiver has to send its answer, counted from the question's arrival, in ms. */
+  /** The time that the receiver has to send its answer, counted from the aggregate query's arrival, in ms. */
   timeLeftMs: number
 }
 
-/** One node's value summaries for the names in a question, signed for that question. */
+/** One node's value summaries for the names in an aggregate query, signed for that query. */
 export interface Contribution {
   peer: PeerKey
   /** The output of `encodeStatement`. */
@@ -71,9 +71,9 @@ export interface Subtotal {
 }
 
 /**
- * The reason why the nodes behind a link may be missing. At the remote end: `silent` (timed out), `gone` (disconnected),
- * `declined` (overloaded), `bad` (sent an invalid answer). At the local end, which did not send the question: `unsent` (rate
- * limit), `too-far` (hop limit), `no-time` (no time left).
+ * The reason why the nodes behind a link may be missing from the answer. At the remote end: `silent` (timed out), `gone`
+ * (disconnected), `declined` (overloaded), `bad` (sent an invalid answer). At the local end, which did not send the aggregate
+ * query: `unsent` (rate limit), `too-far` (hop limit), `no-time` (no time left).
  */
 export type LinkFailure = (typeof FAILURES)[number]
 
@@ -158,7 +158,7 @@ export const [encodeAggregateMessage, decodeAggregateMessage] = codecOf(
   MAX_CONTROL_FRAME_BYTES
 )
 
-/** Returns the id of a question. It hashes the names, so it cannot be reused for other names. */
+/** Returns the id of an aggregate query. It hashes the names, so it cannot be reused for other names. */
 export function questionId(nonce: Uint8Array, names: readonly string[]): string {
   const hash = createHash('sha256').update(nonce)
   for (const name of names) {
@@ -168,7 +168,7 @@ export function questionId(nonce: Uint8Array, names: readonly string[]): string 
   return bytesToHex(hash.digest().subarray(0, QUERY_ID_BYTES))
 }
 
-/** The bytes over which a node signs its statement. */
+/** Returns the bytes that a node signs for its statement (its encoded value summaries). */
 export function bytesToSign(id: string, statement: Uint8Array): Uint8Array {
   const bytes = new Uint8Array(SIGNED_PREFIX.length + QUERY_ID_BYTES + statement.length)
   bytes.set(SIGNED_PREFIX)
@@ -242,7 +242,7 @@ function summaryToWire(summary: ValueSummary, maxValues: number): pb.Figure {
 function summaryFromWire(wire: pb.Figure, maxValues: number): ValueSummary {
   const { values } = wire
   if (values === 0) {
-    if (wire.sum.length + wire.min.length + wire.max.length > 0) throw malformedSummary()
+    if (wire.sum.length + wire.min.length + wire.max.length > 0) throw malformedSummaryError()
     return { values: 0, sum: ZERO, min: null, max: null }
   }
   const summary = {
@@ -259,13 +259,13 @@ function summaryFromWire(wire: pb.Figure, maxValues: number): ValueSummary {
 function checkSummary({ values, sum, min, max }: ValueSummary, maxValues: number): void {
   integer(values, 'values', 0, Math.min(maxValues, MAX_COUNTED_VALUES))
   if (values === 0) {
-    if (sum.unscaled !== 0n || min !== null || max !== null) throw malformedSummary()
+    if (sum.unscaled !== 0n || min !== null || max !== null) throw malformedSummaryError()
     return
   }
-  if (min === null || max === null || compareDecimals(min, max) > 0) throw malformedSummary()
+  if (min === null || max === null || compareDecimals(min, max) > 0) throw malformedSummaryError()
   const isLow = compareDecimals(sum, multiplyDecimal(min, values)) < 0
   const isHigh = compareDecimals(sum, multiplyDecimal(max, values)) > 0
-  if (isLow || isHigh) throw malformedSummary()
+  if (isLow || isHigh) throw malformedSummaryError()
 }
 
 /** Parses a decimal. Only the shortest form is accepted, so that each number has exactly one encoding. */
@@ -280,9 +280,9 @@ function decimalFromBytes(bytes: Uint8Array, maxDigits: number): Decimal {
       throw new WireError({ code: 'too-long', field: 'figures', limit: cause.fault.limit }, { cause })
     }
   }
-  throw malformedSummary()
+  throw malformedSummaryError()
 }
 
-function malformedSummary(): WireError {
+function malformedSummaryError(): WireError {
   return new WireError({ code: 'malformed', field: 'figures' })
 }

@@ -5,7 +5,7 @@ import { codecOf } from './frame.ts'
 import * as pb from './generated/catalog.js'
 import { MAX_ANNOUNCEMENT_BYTES, MAX_DELTA_ENTRIES, MAX_ENVELOPE_BYTES } from './limits.ts'
 
-/** A provider's message on the topic: its new head, and the changes since an earlier head. */
+/** A provider's message on the pubsub topic: its new catalog head, and the changes since an earlier head. */
 export interface Announcement {
   /** Signed envelope of the new head. */
   head: Uint8Array

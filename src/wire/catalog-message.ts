@@ -13,9 +13,9 @@ import {
 } from './limits.ts'
 
 export interface HeadNotice {
-  /** Signed envelope. */
+  /** The signed envelope of the catalog head. */
   envelope: Uint8Array
-  /** Links between the sender and the provider; 0 for the sender's own head. */
+  /** The number of hops between the sender and the provider; 0 for the sender's own head. */
   hops: number
   /** The sender cannot serve this head's pages. */
   noPages?: true
@@ -23,7 +23,10 @@ export interface HeadNotice {
   ageS?: number | undefined
 }
 
-/** With `kept`, a message concerns a group's kept lists. `wantsKept` requests all their heads. */
+/**
+ * With `kept`, a message concerns the file lists that a group stores for its offline members (kept lists). `wantsKept` requests
+ * the heads of all of them.
+ */
 export type CatalogMessage =
   /** Unsolicited: heads that are new to the sender. Has no response. `last` ends the first exchange on a link. */
   | { type: 'heads'; heads: HeadNotice[]; last?: true; kept?: true; wantsKept?: true }

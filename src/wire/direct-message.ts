@@ -29,7 +29,7 @@ export type DirectMessage =
 
 /** One endpoint of a TCP hole punch. */
 export interface PunchEndpoint {
-  /** The address at which the relay observed the port that this end dials from. */
+  /** This endpoint's public address, as the relay observed it for the port that the endpoint dials from. */
   address: string
   /** Whether this end's router assigns a different port to each connection, in which case this end does not dial. */
   hasRandomPorts: boolean

@@ -65,7 +65,7 @@ export function hashesFromBytes(bytes: Uint8Array): string[] {
   return Array.from({ length }, (_, i) => bytesToHex(bytes.subarray(i * HASH_BYTES, (i + 1) * HASH_BYTES)))
 }
 
-/** Lower-case hex. */
+/** Encodes bytes as lower-case hex. */
 export function bytesToHex(bytes: Uint8Array): string {
   return multiBytes.toHex(bytes)
 }
@@ -75,7 +75,7 @@ export function hexToBytes(hex: string, field: string, length: number): Bytes {
   return multiBytes.fromHex(hex)
 }
 
-/** Returns a word's wire number: its 1-based position in the table. Tables are therefore append-only. */
+/** Returns the wire number of an enum value: its 1-based position in `words`. Such lists are therefore append-only. */
 export function wordToNumber<Word extends string>(words: readonly Word[], word: Word, field: string): number {
   return integer(words.indexOf(word) + 1, field, 1, words.length)
 }

@@ -21,7 +21,6 @@ export type FileRefusal = 'not-found' | 'busy' | 'not-allowed' | 'changed' | 'ba
 export interface FileTraits {
   /** The modification time, in ms since the epoch. */
   modified?: number | undefined
-  /** Whether the file is executable. */
   executable?: boolean | undefined
   /** Whether only the file's owner may read it. */
   private?: boolean | undefined
@@ -96,7 +95,7 @@ export type FileResponse =
       restricted?: boolean | undefined
       private?: boolean | undefined
     }
-  /** Leaf `block` has `length` bytes; all but the first `skip` follow the frame. `restricted`: as above. */
+  /** Leaf `block` has `length` bytes; all but the first `skip` follow the frame. `restricted`: as in `node`. */
   | ({
       type: 'block'
       id: number
@@ -110,7 +109,7 @@ export type FileResponse =
    * `id`.
    */
   | { type: 'packed'; id: number; length: number; unpacked: number }
-  /** Pieces that the server has obtained, of `total`. */
+  /** The pieces that the server has obtained, out of `total` pieces. */
   | { type: 'pieces'; id: number; total: number; runs: PieceRun[] }
   /** Bit i of `bits` is block `first + i`. `total`: size of the file in bytes. */
   | { type: 'have'; id: number; first: number; bits: Uint8Array; total: number }
@@ -134,7 +133,6 @@ const REFUSALS: readonly FileRefusal[] = [
 /** The maximum depth of the path to a shard. No valid folder has deeper shards. */
 export const MAX_SLOT_PATH = 16
 
-/** The maximum file size: MAX_FILE_BLOCKS full blocks. */
 const MAX_FILE_BYTES = MAX_FILE_BLOCKS * BLOCK_BYTES
 
 const { uint32: id, cid: root, optionalFlag: flag } = form
@@ -143,7 +141,7 @@ const blocks = form.checked(
   form.list(block, MAX_BLOCKS_PER_REQUEST, 1),
   all => new Set(all).size === all.length
 )
-/** First block of a window of `have`. */
+/** The first block of the range that a `have` bitmap covers. */
 const first = form.checked(block, index => index % HAVE_WINDOW_BLOCKS === 0)
 const skip = form.symmetric<number | undefined>(bytes =>
   bytes ? integer(bytes, 'skip', 0, BLOCK_BYTES) : undefined

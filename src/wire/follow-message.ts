@@ -25,7 +25,7 @@ import {
   UNREADABLE_HASH_BYTES
 } from './limits.ts'
 
-/** Numbers on the wire: position in the list, from 1. */
+/** Encoded on the wire as the 1-based position in the list. */
 const REASONS = ['current', 'unknown', 'unavailable', 'ambiguous'] as const
 export type NoNewerVersionReason = (typeof REASONS)[number]
 
@@ -39,7 +39,7 @@ export interface AuthorFolder extends FolderId {
   author: PeerKey
 }
 
-/** The followed folders whose files are written into a folder. */
+/** The folders that a node follows into the requested folder, i.e. whose files it writes there. */
 export interface Upstream {
   folders: AuthorFolder[]
   isComplete: boolean
@@ -58,7 +58,7 @@ export const RUN_BYTES = 8
 export const STORED_HASH_BYTES = 8
 export const MAX_KEPT_CIDS = 1_000
 
-/** A run of the author's node, and the number of its last change to a share. */
+/** One run of the author's node (from start to stop), and the sequence number of that run's last change to a share. */
 export interface HistoryPoint {
   run: string
   seq: number
@@ -67,7 +67,7 @@ export interface HistoryPoint {
 export interface FolderVersion extends FolderId {
   seq: number
   root: string
-  /** ms since the epoch, by the author's clock. */
+  /** The time of issue, in ms since the epoch, by the author's clock. */
   issuedAt: number
   restricted: boolean
   /**
@@ -83,21 +83,24 @@ export interface VersionRequest {
   author: PeerKey
   /** The folder. Until a first version is known, it is identified by the cid and name in its link. */
   folder: FolderId | FolderByName
-  /** The sequence number that the sender has; 0 for none. */
+  /** The sequence number of the version that the sender has; 0 for none. */
   after: number
   /** The receiver may hold the request until there is a newer version. */
   wait: boolean
-  /** The envelope of the version `after`, so that an author that has lost its counter can continue above it. */
+  /** The signed envelope of version `after`, so that an author that has lost its sequence counter can continue above that number. */
   held?: Uint8Array | undefined
   /** The maximum number of `unreadable` hashes that the sender accepts. Default: DEFAULT_UNREADABLE_PATHS. */
   maxUnreadable?: number | undefined
-  /** Requests the folder's upstream instead of a version. */
+  /** Requests the folder's `Upstream` instead of a version. */
   trace?: boolean | undefined
   /** Makes the message a receipt instead of a request: the concatenated hashes of the files that an inbox's creator has stored. */
   stored?: Uint8Array | undefined
   /** Sent to the author: the number of files that the sender retains and the author has lost. */
   kept?: number | undefined
-  /** Sent by the author: requests this page, from 1, of the cids that the receiver has of its oldest version newer than `after`. */
+  /**
+   * Sent by the author to recover lost files. Requests this 1-based page of the cids that the receiver still has from its oldest
+   * version newer than `after`.
+   */
   keptPage?: number | undefined
 }
 

@@ -106,7 +106,7 @@ export function list<Value, Wire>(item: Form<Value, Wire>, max: number, min = 0)
   }
 }
 
-/** A list with one byte for each item. */
+/** Returns the form of a list that is encoded with one byte for each item. */
 export function byteList<Value>(item: Form<Value, number>, max: number) {
   const { toWire, fromWire } = list(item, max)
   return {
@@ -115,7 +115,7 @@ export function byteList<Value>(item: Form<Value, number>, max: number) {
   }
 }
 
-/** A nested message, or an `optional` field. */
+/** Returns a form that allows undefined, for a nested message or a protobuf `optional` field. */
 export function optional<Value, Wire>(form: Form<Value, Wire>): Form<Value | undefined, Wire | undefined> {
   return {
     ...form,
@@ -124,7 +124,7 @@ export function optional<Value, Wire>(form: Form<Value, Wire>): Form<Value | und
   }
 }
 
-/** A plain field, which is 0 or empty when the value is absent. */
+/** Returns a form that allows undefined, for a plain protobuf field, which is 0 or empty when the value is absent. */
 export function orEmpty<Value, Wire extends number | { length: number }>(
   form: Form<Value, Wire>,
   empty: NoInfer<Wire>
@@ -137,7 +137,7 @@ export function orEmpty<Value, Wire extends number | { length: number }>(
   }
 }
 
-/** Adds a rule. `check` throws, or returns false for a malformed value. */
+/** Adds a validation rule to a form. `check` throws, or returns false for a malformed value. */
 export function checked<Value, Wire>(
   form: Form<Value, Wire>,
   check: (value: Value) => unknown
@@ -157,7 +157,7 @@ export function checked<Value, Wire>(
   }
 }
 
-/** A value that passes through the same function in both directions. */
+/** Returns a form that passes a value through the same function in both directions. */
 export function symmetric<Value, Wire extends Value = Value>(
   pass: (value: Value, field: string) => Wire
 ): Form<Value, Wire> {
@@ -168,7 +168,7 @@ export function integer(min: number, max: number): Form<number, number> {
   return symmetric((value, field) => fields.integer(value, field, min, max))
 }
 
-/** From 1 to `max` bytes. */
+/** Returns the form of a byte string of 1 to `max` bytes. */
 export function bytes(max: number): Form<Uint8Array, Bytes> {
   return symmetric((value, field) => fields.nonEmptyBytes(value, field, max))
 }
@@ -198,7 +198,7 @@ export function word<Word extends string>(words: readonly Word[]): Form<Word, nu
   }
 }
 
-/** A peer and its addresses. */
+/** Returns the form of a peer with its addresses. */
 export function contact(
   maxAddresses: number
 ): Form<{ peer: string; addresses: string[] }, { peer: Bytes; addresses: Bytes[] }> {

@@ -27,7 +27,7 @@ export function parseFrame<T>(codec: GeneratedCodec<T>, bytes: Uint8Array, rules
   try {
     return codec.decode(bytes, rules.lists === undefined ? {} : { limits: rules.lists })
   } catch (cause) {
-    if (cause instanceof MaxLengthError) throw tooMany(cause, rules)
+    if (cause instanceof MaxLengthError) throw tooManyError(cause, rules)
     // Also covers a stack overflow in the generated code, caused by protobuf groups nested thousands deep.
     throw new WireError({ code: 'malformed', field: rules.field }, { cause })
   }
@@ -45,7 +45,7 @@ export function writeFrame<T>(
 }
 
 /** Converts a MaxLengthError to a WireError. protons reports the list's name only in the error message. */
-function tooMany<T>(cause: MaxLengthError, rules: FrameRules<T>): WireError {
+function tooManyError<T>(cause: MaxLengthError, rules: FrameRules<T>): WireError {
   const field = /"(\w+)"/.exec(cause.message)?.[1] ?? rules.field
   const limit = findLimit(rules.lists ?? {}, field)
   return new WireError(

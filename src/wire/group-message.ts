@@ -37,7 +37,7 @@ const MAX_LINK_BYTES = 4096
 const SECRET_BYTES = 32
 const CHECKSUM_BYTES = 4
 
-/** Two signed envelopes. */
+/** A proof of group membership: the signed envelopes of an invitation and of a membership statement. */
 export interface Ticket {
   invitation: Uint8Array
   membership: Uint8Array
@@ -45,7 +45,7 @@ export interface Ticket {
 
 export interface GroupMessage {
   ticket?: Ticket | undefined
-  /** The digest of the removals that the sender knows, in hex. */
+  /** The digest of the member removals that the sender knows, in hex. */
   digest?: string | undefined
   removals: Uint8Array[]
   isRefused?: boolean

@@ -28,7 +28,10 @@ export interface Head {
   hasTags?: true | undefined
   /** Whether the members of the provider's group may retain its pages while it is offline. */
   isKept?: true | undefined
-  /** Only in a goodbye: the `seq` of the head whose pages the members continue to retain. */
+  /**
+   * Only in a goodbye (an empty head, e.g. from a provider that stops): the `seq` of the head whose pages the group members
+   * continue to retain.
+   */
   keepsSeq?: number | undefined
 }
 

@@ -68,7 +68,7 @@ const REASONS = ['over-rate'] as const
 const MAX_CONTACTS = 1_024
 const MAX_TAKEN = 1_000_000
 
-/** The encoded size of each part of a message in bytes, including its tag and length. */
+/** Functions that return the encoded size of each part of a message in bytes, including its tag and length. */
 export const partBytes = {
   hit: (hit: IndexHit): number => sizeIn(pb.IndexHit.encode(HIT.toWire(hit, 'hits'))),
   contact: (contact: AddressedPeer): number =>

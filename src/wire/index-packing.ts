@@ -15,7 +15,7 @@ import { MAX_CONTROL_FRAME_BYTES, MAX_INDEX_HITS } from './limits.ts'
 type Found = Extract<IndexMessage, { type: 'found' }>
 type ContactOf = (peer: PeerKey) => AddressedPeer | undefined
 
-/** Tags and lengths around the parts of a message. */
+/** The bytes reserved for the tags and lengths around the parts of a message. */
 const SPARE_BYTES = 32
 
 /** Returns a response with as many of the hits as fit, in order. Sets `full` if any are omitted. */

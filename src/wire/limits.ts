@@ -34,7 +34,6 @@ export const HASH_BYTES = 32
 export const MAX_TYPED_QUERY_BYTES = 1_024
 /** The maximum length of a query's text, in UTF-8 bytes. */
 export const MAX_QUERY_TEXT_BYTES = 128
-/** The maximum number of words in a query. */
 export const MAX_QUERY_WORDS = 8
 /** The maximum length of the last segment of an entry's path, in UTF-8 bytes: the limit of common file systems. */
 export const MAX_NAME_BYTES = 255
@@ -63,11 +62,9 @@ export const QUERY_ID_BYTES = 16
 /** The limits on the hits returned over one link for one query: their number, and the total size of their frames. */
 export const MAX_QUERY_HITS = 200
 export const MAX_QUERY_HIT_BYTES = 64 * 1024
-/** The maximum number of hits per frame. */
 export const MAX_HITS_PER_FRAME = 50
-/** The maximum number of providers per hit. */
 export const MAX_HIT_PROVIDERS = 8
-/** The maximum number of alternative addresses in a refusal. */
+/** The maximum number of other peers' addresses in the message that refuses a new neighbour. */
 export const MAX_REFERRALS = 3
 /** The maximum number of forwarded queries that a report lists. They fit into a frame even with two of the longest PeerIds each. */
 export const MAX_VISITS = 400
@@ -104,7 +101,6 @@ export const HAVE_WINDOW_BLOCKS = 262_144
 export const MAX_REQUESTS_PER_STREAM = 16
 /** The maximum number of bytes requested and not yet received on one file stream. */
 export const MAX_STREAM_BYTES = 2 * BLOCK_BYTES
-/** The maximum number of blocks in one request. */
 export const MAX_BLOCKS_PER_REQUEST = 64
 /** The maximum uncompressed size of the responses in one `packed` message: one block, or 64 small files, with their headers. */
 export const MAX_UNPACKED_BYTES = BLOCK_BYTES + 16 * 1024
@@ -119,18 +115,20 @@ export const MAX_SOURCE_ADDRESSES = 6
 
 /** How far ahead of our clock a head's `seq` may be, ms. */
 export const MAX_CLOCK_AHEAD_MS = 10 * 60_000
-/** The maximum lifetime of a head, in seconds. */
 export const MAX_HEAD_TTL_S = 24 * 60 * 60
 /** The maximum age of a head received from a peer other than its provider, in ms: one full lifetime at every hop. */
 export const MAX_HEAD_AGE_MS = MAX_HEAD_HOPS * MAX_HEAD_TTL_S * 1_000
 
 /** The maximum length of a value's name, in UTF-8 bytes. */
 export const MAX_VALUE_NAME_BYTES = 64
-/** The maximum number of names in one aggregate question. */
+/** The maximum number of names in one aggregate query. */
 export const MAX_QUESTION_NAMES = 8
-/** The maximum number of hops that a question travels from the requester. */
+/** The maximum number of hops that an aggregate query travels from the requester. */
 export const MAX_QUESTION_HOPS = 64
-/** The maximum time that a requester waits, in ms. Every node remembers a question at least this long, so it is counted only once. */
+/**
+ * The maximum time that a requester waits for an aggregate query, in ms. Every node remembers the query at least this long, so
+ * that the node is counted only once.
+ */
 export const MAX_QUESTION_MS = 2 * 60_000
 /** The maximum number of nodes whose signed values are sent individually. With one short value each, they take half a frame. */
 export const MAX_SIGNED_NODES = 256
@@ -148,14 +146,14 @@ export const MAX_COUNTED_VALUES = MAX_COUNTED_NODES * MAX_NODE_VALUES
 export const MAX_SUM_DIGITS = 2_020
 /** The maximum size of one node's value summaries, in bytes: one per name, each with the longest sum, minimum and maximum. */
 export const MAX_STATEMENT_BYTES = MAX_QUESTION_NAMES * (MAX_SUM_DIGITS + 2 * 1_000 + 64)
-/** The maximum number of failed links listed in one answer; further ones are only counted. */
+/** The maximum number of failed links listed in one answer to an aggregate query; further ones are only counted. */
 export const MAX_FAILED_LINKS = 64
 
 /** The length of a word index key, in bytes. */
 export const INDEX_KEY_BYTES = 32
 /** The maximum number of words in an index key: a single word, or a pair. */
 export const MAX_KEY_WORDS = 2
-/** The maximum number of hits in one response from a holder. */
+/** The maximum number of hits in one response from an index server. */
 export const MAX_INDEX_HITS = 200
 /** The maximum number of entries stored or withdrawn by one request. */
 export const MAX_STORE_ENTRIES = 64
@@ -169,7 +167,7 @@ export const MAX_RECORD_LIFE_S = 2 * 60 * 60
 /** The maximum size of a frame of the send protocol, in bytes. Fits the longest name, which is its largest field. */
 export const MAX_SEND_FRAME_BYTES = 1024
 export const MAX_OFFER_FRAME_BYTES = 16 * 1024
-/** The maximum number of file names that an offer lists. */
+/** The maximum number of file names that a transfer offer lists. */
 export const MAX_OFFER_NAMES = 10
 /** The lengths of the session id, share and tag of CPace with ristretto255 and SHA-512, in bytes. */
 export const SID_BYTES = 16
@@ -182,16 +180,19 @@ export const MAX_DIAL_BACK_ADDRESSES = 3
 export const MAX_DIAL_BACK_FRAME_BYTES = 2_048
 
 // Replicas
-/** The maximum number of replicas that an author can order, and of holders listed for one file. */
+/** The maximum number of replicas that an author can request, and of holders listed for one file. */
 export const MAX_COPIES = 16
 /**
  * The maximum number of files in one request to a holder. With full holder lists they may exceed a frame, and are split across
  * requests.
  */
 export const MAX_KEEP_ITEMS = 100
-/** The length of an order's salt, in bytes. */
+/** The length of a replica order's salt, in bytes. */
 export const SALT_BYTES = 16
-/** The maximum number of paths in one order, and their maximum encoded size, which leaves space for the rest of the envelope. */
+/**
+ * The maximum number of source paths in one replica order, and their maximum encoded size, which leaves space for the rest of the
+ * envelope.
+ */
 export const MAX_ORIGINS = 48
 export const MAX_ORIGINS_BYTES = 1_400
 export const PATH_ID_BYTES = 8
@@ -225,16 +226,16 @@ export const MAX_FOLLOW_FRAME_BYTES = 48 * 1024
 export const MAX_VERSION_BYTES = 44 * 1024
 /** The maximum length of a followed subfolder's path inside its share, in bytes. The version must fit into an envelope. */
 export const MAX_FOLLOWED_PATH_BYTES = 1024
-/** The maximum number of folders in the response to a trace. With the longest paths, they still fit in a frame. */
+/** The maximum number of upstream folders in the response to a `trace` request. With the longest paths, they still fit in a frame. */
 export const MAX_UPSTREAM_FOLDERS = 32
 export const MAX_SHARE_ID_BYTES = 32
-/** The maximum number of unavailable paths that a version may mark. Beyond it, paths are replaced by their parent folders. */
+/** The maximum number of paths that a folder version may mark as unavailable. Beyond it, paths are replaced by their parent folders. */
 export const MAX_UNREADABLE_PATHS = 4_096
 /** The limit on unavailable paths for a follower that states none, such as version 0.2.0. */
 export const DEFAULT_UNREADABLE_PATHS = 64
 export const UNREADABLE_HASH_BYTES = 8
 
-/** The maximum number of files in the receipt of an inbox. */
+/** The maximum number of files that an inbox's creator acknowledges in one receipt. */
 export const MAX_STORED_FILES = 4_096
 
 /** The maximum number of near matches in a response to `find`. */

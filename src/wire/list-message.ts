@@ -46,7 +46,10 @@ export interface Item extends Position, AudioProperties, Pick<Entry, 'size' | 'm
   restricted?: true | undefined
   /** The requester can see another share with the same name. */
   hasNamesake?: true | undefined
-  /** Set if all other shares with the same name are downloads or replicas, and this item's share is not. */
+  /**
+   * Set if this item's share keeps its plain name, because all other shares with that name are downloads or replicas and this one
+   * is not.
+   */
   keepsName?: true | undefined
   /** Set if the item's share is a download or a replica, so the provider is not its author. */
   isCopy?: true | undefined

@@ -106,7 +106,7 @@ function entryLength({ cid, path, size, mime, modified }: pb.Entry): number {
   return ofBytes(cid) + ofBytes(path) + ofNumber(size) + ofBytes(mime) + ofNumber(modified)
 }
 
-/** Empty bytes are left out, as proto3 does. */
+/** Writes a length-delimited field. An empty one is omitted, as in proto3. */
 function writeBytes(page: Uint8Array, at: number, tag: number, bytes: Uint8Array): number {
   if (bytes.length === 0) return at
   const start = writeVarint(page, at, tag, bytes.length)
@@ -123,7 +123,7 @@ function writeVarint(page: Uint8Array, at: number, tag: number, value: number): 
   return at
 }
 
-/** sha2-256 of an encoded page, hex. */
+/** Returns the sha2-256 of an encoded page, in hex. */
 export function pageHash(bytes: Uint8Array): string {
   return hash('sha256', bytes, 'hex')
 }

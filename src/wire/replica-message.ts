@@ -46,7 +46,7 @@ export interface DropItem extends OrderKey {
   revocation?: Uint8Array
 }
 
-/** An order or a revocation signed by the requester. */
+/** A replica order or a revocation signed by the requester. */
 export interface ListedItem {
   cid: string
   envelope: Uint8Array
@@ -58,7 +58,10 @@ export type RehashState = (typeof REHASH_STATES)[number]
 export type ReplicaRefusal = (typeof REFUSALS)[number]
 
 export type ReplicaMessage =
-  /** `order`: a signed envelope. `holders`: the holders that were offered the file earlier; it is fetched from the last of them. */
+  /**
+   * `order`: the signed replica order. `holders`: the holders that were offered the file earlier; the receiver fetches it from
+   * the last of them.
+   */
   | { type: 'offer'; order: Uint8Array; holders: HolderContact[] }
   | { type: 'keep'; items: KeepItem[] }
   | { type: 'drop'; items: DropItem[] }

@@ -13,7 +13,7 @@ import {
   SALT_BYTES
 } from './limits.ts'
 
-/** Identifies one author's order for a file or folder. */
+/** Identifies one author's replica order for a file or folder. */
 export interface OrderKey {
   cid: string
   author: PeerKey
@@ -27,21 +27,21 @@ export interface ReplicaOrder extends OrderKey {
   copies: number
   /** Randomises placement, so that an attacker cannot pick a PeerId that attracts a given file. */
   salt: Uint8Array
-  /** The time of issue, in ms since the epoch. Increases with each order for one key; absent counts as 0. */
+  /** The time of issue, in ms since the epoch. Increases with each replica order for one `OrderKey`; absent counts as 0. */
   issuedAt?: number | undefined
   origins?: PutOrigin[] | undefined
 }
 
-/** A path from which the content was put. Orders with a common `pathId` are versions of that path. */
+/** A path that was given to the `put` command. Replica orders with a common `pathId` are versions of that path. */
 export interface PutOrigin {
   /** Keyed hash of the path, in hex. */
   pathId: string
   name: string
-  /** The time of the put, in ms since the epoch. */
+  /** The time of the `put` command, in ms since the epoch. */
   putAt: number
 }
 
-/** Ends all orders for its key that were issued up to `issuedAt`. */
+/** Revokes all replica orders for its cid and author that were issued up to `issuedAt`. */
 export interface Revocation extends OrderKey {
   issuedAt: number
 }

@@ -15,7 +15,7 @@ export interface SentItem {
 
 export type SendRefusal = (typeof REFUSALS)[number]
 
-/** A receiver's report. */
+/** A receiver's report on its download of the sent content. */
 export interface DeliveryReceipt {
   bytes: number
   /** Whether the receiver has saved all the content. */
@@ -31,7 +31,7 @@ export type SendMessage =
   | { type: 'tag'; tag: Uint8Array }
   /** `acknowledges`: the sender echoes each receipt that has an outcome. */
   | ({ type: 'offer'; acknowledges?: true } & SentItem)
-  /** `changed`: the files whose change ended the send, as far as they fit in a frame. */
+  /** `changed`: the files whose modification ended the transfer, as many as fit in a frame. */
   | { type: 'refused'; reason: SendRefusal; changed?: { paths: string[]; total: number } }
   | ({ type: 'received' } & DeliveryReceipt)
 
@@ -75,7 +75,7 @@ const MESSAGE = form.oneOf<SendMessage, pb.SendMessage>({
 
 export const [encodeSendMessage, decodeSendMessage] = codecOf(pb.SendMessage, MESSAGE, MAX_SEND_FRAME_BYTES)
 
-/** The message that ends a send. @param changed - paths of the files that caused it, if any */
+/** Returns the message that ends a transfer. @param changed - the paths of the files whose modification ended it, if any */
 export function stopMessage(changed: readonly string[]): SendMessage {
   const [first] = changed
   if (first === undefined) return { type: 'refused', reason: 'over' }

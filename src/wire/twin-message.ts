@@ -8,7 +8,7 @@ import * as pb from './generated/twin.js'
 export const TWIN_NONCE_BYTES = 16
 export const MAX_TWIN_FRAME_BYTES = 512
 
-/** Numbers on the wire: position in the list, from 1. */
+/** Encoded on the wire as the 1-based position in the list. */
 const TYPES = ['notice', 'ask', 'prove', 'answer'] as const
 const RULES: FrameRules<pb.TwinMessage> = { field: 'frame', maxBytes: MAX_TWIN_FRAME_BYTES }
 

@@ -22,7 +22,7 @@ const CONTACTS = 30
 export interface MonthOptions {
   nodes: number
   seed: number
-  /** The number of replicas that each author orders. Every node puts one file. */
+  /** The number of replicas that each author requests. Every node replicates one file. */
   copies: number
   days: number
   /** The mean duration of an online period and of an offline period, in ms. */
@@ -102,7 +102,7 @@ export function* replicaMonth(options: MonthOptions): Generator<number, MonthRep
     }
     yield day
   }
-  // An author that left without ever being online has not put its file.
+  // An author that left without ever being online has not replicated its file.
   const put = files.filter(({ isPut }) => isPut)
   const isAlive = (file: SimFile): boolean => hasFile(file, ({ isGone }) => !isGone)
   const orphans = put.filter(({ author }) => author.isGone)

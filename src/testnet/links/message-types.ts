@@ -36,7 +36,7 @@ const DECODERS: Record<string, (payload: Uint8Array) => { type: string; rawBytes
   '/p2pnode/search': decodeSearchMessage,
   '/p2pnode/send': decodeSendMessage,
   '/p2pnode/twin': decodeTwinMessage,
-  // An RPC is named after its first field: 1 is subscriptions, 2 is messages.
+  // A gossipsub RPC is named after its first protobuf field: 1 is subscriptions, 2 is messages.
   '/meshsub': ([tag = 0]) => ({ type: { 1: 'subscribe', 2: 'publish' }[tag >> 3] ?? 'control' })
 }
 

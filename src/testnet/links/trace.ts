@@ -7,7 +7,7 @@ export interface TracedMessage extends Message {
   /** Indexes of the sender and the receiver. */
   from: number
   to: number
-  /** When its last byte arrived, on the clock of `performance.now()`. */
+  /** The arrival time of the message's last byte, on the clock of `performance.now()`. */
   at: number
 }
 
