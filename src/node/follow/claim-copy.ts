@@ -122,7 +122,7 @@ export async function movedCopy(
     for (const { path: inside, written } of stamped.take(SAMPLED_FILES)) {
       const isIn = async (root: string): Promise<boolean> =>
         (await files.lstat(join(root, inside)).catch(onError))?.stamp === written?.stamp
-      // Without an inode number, a duplicate can have the stamp of its original.
+      // Without an inode number, a duplicate can have the same file stamp as its original.
       const mayBeDuplicate = written?.stamp?.startsWith('0 ') === true
       if ((await isIn(path)) && !(mayBeDuplicate && (await isIn(copy.root)))) return copy
     }
@@ -233,7 +233,7 @@ async function verifiedRows(
   signal: AbortSignal
 ): Promise<PlacedRow[]> {
   const known = saved.isNew ? saved.cid : saved.applied
-  // Adoption compares the files with this version one by one.
+  // If the link names the current version, no rows are needed: the first update adopts the matching files one by one.
   if (!known || (saved.isNew && known === version.root)) return []
   const tree = new FolderTree()
   const rows: PlacedRow[] = []

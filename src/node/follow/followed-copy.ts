@@ -243,8 +243,8 @@ export class FollowedCopy implements CopyObserver {
   /**
    * Resolves a conflict, or discards an edit. The discarded version is moved to the trash.
    *
-   * @param named - the absolute or relative path of either file of the conflict. The folder itself selects the files kept after a
-   *   restore
+   * @param named - the absolute or relative path of either file of the conflict. The folder's own path selects the files that the
+   *   author has lost in a restore
    */
   async resolve(named: string, keep: 'mine' | 'theirs'): Promise<void> {
     const { files, placed } = this.#ports

@@ -161,7 +161,7 @@ export class Follower {
     if (this.#failure !== undefined) return 'failed'
     const { latest } = this.watch
     if (latest === undefined) return 'waiting'
-    // A temporary node only reports what was stored.
+    // A follow that is not running, e.g. in a temporary node, reports the stored version.
     const reached = this.#running === undefined ? this.saved.applied : this.#currentVersion?.root
     if (latest.root !== reached) return 'updating'
     return this.#lacksFiles() ? 'waiting' : 'up-to-date'

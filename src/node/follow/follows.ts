@@ -284,7 +284,7 @@ export class Follows implements FollowsApi {
     const isFile = targets.entriesOf(cid).some(({ mime }) => mime !== 'inode/directory')
     if (parseCid(cid).codec === 'raw' || isFile)
       throw badInput('target', `${name} is a file; only folders can be followed`)
-    // The author controls what is written to this folder, so it is never guessed from several providers.
+    // The author controls what is written to this folder, so the author is never guessed from among several providers.
     const [known, ...others] = await finder.known(cid)
     const author = target.from ?? (others.length === 0 ? known : undefined)
     if (author === self)
@@ -350,7 +350,7 @@ export class Follows implements FollowsApi {
     return path
   }
 
-  /** Whether `output` is an existing local copy, rather than the parent folder in which to create `inside`. */
+  /** Whether `output` is an existing local copy, rather than the parent folder in which to create the path `inside`. */
   async #isCopyAt(output: string, inside: string, target: DownloadTarget): Promise<boolean> {
     const { files, downloads } = this.#ports
     const folder = { identity: identityOf(target), name: target.name }

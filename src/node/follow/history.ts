@@ -4,7 +4,7 @@
  */
 import { type FolderVersion, type HistoryPoint, MAX_RUNS } from '../../wire/follow-message.ts'
 
-/** The run to which all versions without a history belong. */
+/** The run id (see `HistoryPoint`) of all versions without a history. */
 export const FIRST_RUN = '0000000000000000'
 
 /** Returns the history point of the latest share change that a version contains. */

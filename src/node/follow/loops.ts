@@ -57,7 +57,7 @@ export class Loops {
   /** Responds to a trace request with the folder's upstream follows. A restricted follow is revealed only to its own author. */
   async respond(folder: FolderId, requester: PeerKey): Promise<VersionResponse> {
     const isAllowed = this.#ports.shares.folders.folderFor(requester, folder) !== undefined
-    const feeds = (isAllowed ? await this.#feedsOf(folder) : [])
+    const feeds = (isAllowed ? await this.#followSourcesOf(folder) : [])
       .filter(({ from, isRestricted }) => !isRestricted || from.author === requester)
       .map(({ from }) => from)
       .sort((a, b) => Number(b.author === requester) - Number(a.author === requester))
@@ -108,8 +108,8 @@ export class Loops {
   }
 
   /**
-   * Returns the recently served root cids of this node's followed folders that contain `path`. Undefined if no peer follows any
-   * files at that path.
+   * Returns the recently served root cids of this node's shared folders that peers follow and that contain `path`. Undefined if
+   * no peer follows any files at that path.
    */
   async servedRootsAbove(path: string): Promise<string[] | undefined> {
     const { realPath, clock } = this.#ports
@@ -127,7 +127,7 @@ export class Loops {
   ): ReturnType<LoopPorts['links']['request']> {
     const { self, links } = this.#ports
     if (author === self) {
-      const folders = (await this.#feedsOf(folder)).map(({ from }) => from)
+      const folders = (await this.#followSourcesOf(folder)).map(({ from }) => from)
       return { type: 'no-newer', reason: 'current', upstream: { folders, isComplete: true } }
     }
     using limit = timeLimit(this.#ports.clock, REQUEST_TIMEOUT_MS, signal)
@@ -139,7 +139,7 @@ export class Loops {
   }
 
   /** Returns the follows that write into a folder, each narrowed to the part of its source that is written there. */
-  async #feedsOf(folder: FolderId): Promise<FollowSource[]> {
+  async #followSourcesOf(folder: FolderId): Promise<FollowSource[]> {
     const own = this.#pathOf(folder)
     if (own === undefined) return []
     const feeds: FollowSource[] = []

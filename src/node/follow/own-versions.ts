@@ -48,7 +48,7 @@ export interface OwnVersionPorts {
   onRequested?(folder: SharedFolder): void
   /** Whether versions of the share are temporarily withheld. */
   isDelayed?(share: string): boolean
-  /** Whether the share is a lost group subfolder, whose audience is unknown until the user joins its folder again. */
+  /** Whether the share is this device's subfolder in a group folder that the user has yet to join again, so its audience is unknown. */
   isForgotten?(share: string): boolean
   safeName(name: string): string
   onError?(error: unknown): void
@@ -91,8 +91,8 @@ export class OwnVersions {
   }
 
   /**
-   * Adds a lost version back to the history once all its files are recovered, so that followers apply deletions again. @throws
-   * NodeError `disk`
+   * Adds a lost version back to the history once all its files are recovered, so that followers apply deletions again.
+   * @throws NodeError `disk`
    */
   restoreToHistory(version: FolderVersion): Promise<void> {
     return this.#rewrite(version.share, runs => [...runs, ...(version.history ?? [historyPointOf(version)])])
@@ -172,7 +172,8 @@ export class OwnVersions {
     const seq = Math.max((this.#seq ?? (await seqStore.load())) + 1, issuedAt, followerSeq + 1)
     this.#seq = seq
     const content = shareRoot?.root && hash('sha256', JSON.stringify([shareRoot.root, shareRoot.unreadable]))
-    // Record the history before saving `seq`, because a new history treats the stored number as that of a legacy version.
+    // Record the history before saving `seq`, because a share's first history assumes that the stored number belongs to a legacy
+    // version.
     const history = await this.#ports.history.record(folder.share, content, seq)
     await seqStore.save(seq)
     const envelope = await this.#seal({ ...folder, root, unreadable, seq, issuedAt, history })

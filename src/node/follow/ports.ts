@@ -45,7 +45,7 @@ export interface SavedFollow
   network?: string | undefined
   /** The signed envelope of the newest known version, in base64. */
   version?: string | undefined
-  /** The root that was last applied completely. */
+  /** The root cid of the version that was last applied completely. */
   applied?: string | undefined
   /** The history point of the newest version from which files may have been written. */
   mark?: HistoryPoint | undefined

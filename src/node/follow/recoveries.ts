@@ -25,10 +25,7 @@ export interface SavedRecovery {
   share: string
   /** The recovery that the user has requested. `folder` means all files of a folder that was missing. */
   wanted?: 'files' | 'folder' | undefined
-  /**
-   * The number of files that each follower kept when the last recovery finished. Any files that remain were deleted by the
-   * author.
-   */
+  /** The number of files that each follower kept when the last recovery finished. These files count as deleted by the author. */
   settled: Record<string, number>
 }
 

@@ -120,7 +120,7 @@ export class DownloadJob implements Job {
     return this.canProgress || phase.swarm.isDone ? 'downloading' : 'finding'
   }
 
-  /** The placement; undefined until the run is planned. */
+  /** The plan for placing the file; undefined until the run is planned. */
   get placement(): Placement | undefined {
     return this.#placement
   }
@@ -150,7 +150,7 @@ export class DownloadJob implements Job {
     return this.pool.count > 0 && this.#fetch?.swarm.canProgress !== false
   }
 
-  /** Whether the job has a source with blocks that it needs, or is verifying and needs none. */
+  /** Whether the job has a source with blocks that it needs, or is verifying and needs no source. */
   get canProgress(): boolean {
     return this.#phase.step === 'verifying' || this.hasSource
   }
@@ -179,7 +179,7 @@ export class DownloadJob implements Job {
     return this.#lastSourceAt
   }
 
-  /** The time spent receiving blocks minus the time to the first block, in ms. */
+  /** The time spent receiving blocks minus the time that the job took to get its first block, in ms. */
   get gainMs(): number {
     const first = this.#firstBlockAt
     return first === undefined ? 0 : this.#ports.clock.steadyNow() - first - (first - this.#startedAt)

@@ -1,5 +1,6 @@
 /**
- * Fetches the files of a folder that need their own job: large files, files being read, and small files that no group delivered.
+ * Fetches the files of a folder that need their own job: large files, files being read, and small files that did not arrive with
+ * their group.
  */
 
 import { Bitset } from '../../../base/bitset.ts'
@@ -16,7 +17,7 @@ import { DownloadJob, type JobOptions } from './download-job.ts'
 import type { FolderPlan, WantedFile } from './folder-plan.ts'
 import { rootOf } from './root-job.ts'
 
-/** The time without a source after which a file yields to the others, in ms. It is retried once the others are saved. */
+/** The time without a source after which a file yields to the other files, in ms. It is retried once they are saved. */
 const FILE_TIMEOUT_MS = 30_000
 
 export class FileJobs {

@@ -19,11 +19,11 @@ import type { FetchListing, LocalVersion } from './folder-listing.ts'
 
 export const MAX_FOLLOWED_FILES = 250_000
 
-/** The row states that a follow retries. It checks its other rows when their files change. */
+/** The row states that a follow retries on every update. Rows in other states are checked only when their files change. */
 const RETRIED: readonly RowState[] = ['pending', 'waiting', 'skipped', 'unavailable']
 const UNSETTLED: readonly RowState[] = [...RETRIED, 'edited', 'conflict', 'orphan']
 
-/** Returns the local version that a listing can be based on, or undefined while the local copy has no rows. */
+/** Returns the local version that a new listing is compared with, or undefined while the local copy has no index rows. */
 export function baseOf(
   record: DownloadRecord,
   copy: LocalCopy | undefined,

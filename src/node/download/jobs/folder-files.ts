@@ -22,7 +22,7 @@ export class FolderFiles {
   readonly small: SmallFiles
   readonly byCid = new Map<string, WantedFile>()
   readonly placed = new Map<WantedFile, FolderFile>()
-  /** The traits of the small files, as sent by their source, so that serving them needs no `stat`. */
+  /** The metadata of the small files, as sent by their source, so that serving them needs no `stat`. */
   readonly traits = new Map<WantedFile, FileTraits>()
   readonly failed = new Map<WantedFile, unknown>()
   bytesPlaced: number

@@ -35,7 +35,7 @@ const STALL_MS = 2_000
 const CONCURRENT_FILES = 8
 /** The delay before files without a source are retried, in ms. */
 const RETRY_DELAY_MS = 10_000
-/** A file that arrives within this time is not interrupted, ms. */
+/** The minimum time for which a large file downloads before a newer version may interrupt the run, in ms. */
 const MIN_UNINTERRUPTED_MS = 2_000
 /** The interval between saves of the record during a run, in ms. */
 const SAVE_EVERY_MS = 10_000

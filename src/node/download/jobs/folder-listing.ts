@@ -40,7 +40,7 @@ export interface ListedFolder extends ListedNode {
 export interface LocalVersion {
   row(source: string): PlacedRow | undefined
   at(path: string): PlacedRow[]
-  /** Returns a stored directory node. If this method is present, only the difference is listed. */
+  /** Returns a stored directory node. If this method is present, only the entries that differ from the local version are listed. */
   node?(folder: string, slots: string): Uint8Array | undefined
   /** The `only` patterns of the local version, relative to the folder. */
   only?: string[] | undefined
@@ -119,7 +119,7 @@ export async function listFolder(
     hasOmitted ||= fileNames !== undefined && found.allFolders.length > needed.size
     found.allFolders = found.allFolders.filter(({ path }) => needed.has(path))
   }
-  const listing = selected(record, found, base)
+  const listing = filterByPatterns(record, found, base)
   return {
     ...listing,
     hasAllFiles: !listing.isDifference && !hasOmitted && found.unread.length === 0,
@@ -247,7 +247,7 @@ interface Links {
 }
 
 /** Filters a listing by the `only` patterns. */
-function selected(
+function filterByPatterns(
   { cid, name, sourceName = name, only: typed }: Parameters<typeof listFolder>[0],
   found: WalkResult,
   base: LocalVersion | undefined

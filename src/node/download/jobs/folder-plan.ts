@@ -32,7 +32,7 @@ export interface FolderPlan extends Pick<FetchListing, 'nodes' | 'unread' | 'fol
   path: string
   /** The directory was just created, so it contains only files fetched in this run. */
   isNew: boolean
-  /** Other downloaders form the same groups of small files. */
+  /** Whether other downloaders form the same groups of small files, so that they can exchange groups. */
   isShared: boolean
   placement: Placement
   /** The files that have to be fetched. */
@@ -41,7 +41,7 @@ export interface FolderPlan extends Pick<FetchListing, 'nodes' | 'unread' | 'fol
   there: FolderFile[]
   /** The bytes already on disk, including the files that an incremental listing omits. */
   bytesThere: number
-  /** The single-block files that form the groups, wanted or not. */
+  /** The single-block files, wanted or not, that are fetched in groups. */
   leaves: LeafFile[]
 }
 

@@ -141,7 +141,7 @@ async function requestNodes(
       verifier.add(bytes)
       nodes.push(bytes)
     } catch (error) {
-      if (!isNoFolder(error) || verifier.entries.length > 0) throw error
+      if (!isNotAFolderError(error) || verifier.entries.length > 0) throw error
       file = bytes
       controller.abort(new Error('it is a file'))
     }
@@ -164,7 +164,7 @@ async function requestNodes(
     : { kind: 'file', root: file }
 }
 
-function isNoFolder(error: unknown): boolean {
+function isNotAFolderError(error: unknown): boolean {
   return (
     error instanceof ContentError && error.fault.code === 'bad-node' && error.fault.flaw === 'not-a-folder'
   )

@@ -42,7 +42,7 @@ export async function resultOf(
     skipped: placement.skipped(),
     updated: placement.report(),
     trash: await placement.usedTrash(),
-    failure: withTrashed(failureOf(plan), copy.follow ? undefined : placement.report())
+    failure: withChangeCounts(failureOf(plan), copy.follow ? undefined : placement.report())
   }
 }
 
@@ -50,7 +50,7 @@ export async function resultOf(
  * Adds the number of changed files to the error, because a failed update prints no report, and the retry's report omits those
  * changes.
  */
-function withTrashed(
+function withChangeCounts(
   failure: NodeError | undefined,
   report: UpdateReport | undefined
 ): NodeError | undefined {

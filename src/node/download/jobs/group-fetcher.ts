@@ -20,7 +20,7 @@ import { groupsOf, type Leaf, leafOf } from './small-files.ts'
 const CONCURRENT_GROUPS = 3
 /** The maximum number of files per batch write, which keeps all its files open until they are synced. */
 const MAX_BATCH_FILES = 256
-/** Small files that no source of the folder has served for this long are searched for individually, in ms. */
+/** The time after which small files that no source of the folder can serve are searched for individually, in ms. */
 const SWARM_TIMEOUT_MS = 3_000
 /**
  * Replaces SWARM_TIMEOUT_MS while other downloaders are connected or a source has timed out, because a search for each file would

@@ -11,7 +11,7 @@ import type { BlockSession, PieceOptions, Refused, SmallFile, SourcePorts } from
 import { PieceLog } from '../sources/piece-log.ts'
 import type { FetchedPiece, FetchPlan } from '../sources/swarm-runner.ts'
 
-/** Keeps the number of groups in flight moderate when the files are tiny. */
+/** The minimum group size assumed for scheduling, which limits the number of groups in flight when the files are tiny. */
 const MIN_GROUP_BYTES = GROUP_BYTES / 2
 
 export interface LeafFile {

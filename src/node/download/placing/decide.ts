@@ -5,7 +5,7 @@
 
 import type { DeletionSeries } from '../../placed/placed-index.ts'
 
-/** Deletions in a followed folder count together when they are less than this far apart. */
+/** Deletions in a followed folder count as one series when they are less than this far apart, in ms. */
 const SERIES_GAP_MS = 10 * 60_000
 /** An update that removes more than half of a folder with more files than this needs confirmation. */
 const GUARDED_FILES = 20
@@ -75,7 +75,7 @@ export function decide(state: PathState, { equalFiles, keepsDeleted }: UpdatePol
   if (disk.whose === 'nothing') return 'add'
   if (disk.whose === 'earlier') return isEqual ? 'adopt' : 'replace'
   if (disk.whose === 'ours') return 'replace'
-  // Skipping the fetch would reveal to the author that the user has a file with this content.
+  // With `fetch`, the content is fetched anyway, because skipping it would reveal to the author that the user has it.
   if (isEqual && equalFiles !== 'fetch') return equalFiles
   return written === wanted ? 'edited' : 'conflict'
 }
@@ -100,8 +100,8 @@ export function removesMostFiles({ recorded, present, removed }: FileCounts): bo
 }
 
 /**
- * Returns the deletion series after an update. It measures the net loss, so files that are added and removed again do not
- * accumulate.
+ * Returns the deletion series (a follow's recent deletions, counted together) after an update. It measures the net loss, so files
+ * that are added and removed again do not accumulate.
  */
 export function deletionSeriesAfter(
   earlier: DeletionSeries | undefined,

@@ -16,7 +16,7 @@ export interface PlannedUpdate {
   copy: LocalCopy
   wanted: readonly PlanStep[]
   removals: readonly PlanStep[]
-  /** The steps in `gone` whose files are moved to another name. */
+  /** The steps in `removals` whose files are moved to another name. */
   donors: ReadonlySet<PlanStep>
   /** Whether the update is partial, so that only the files selected by `only` or `names` are counted. */
   isPart: boolean

@@ -39,7 +39,7 @@ export interface CheckedFile {
 
 interface Monitoring {
   onFilesChecked(files: CheckedFile[]): Promise<unknown>
-  /** Absolute paths whose stamps need no check. */
+  /** Absolute paths whose file stamps need no check. */
   trusted: ReadonlySet<string> | undefined
 }
 

@@ -37,7 +37,8 @@ export interface ExpectedContent {
 }
 
 /**
- * Inspects a path. A file is hashed only if its stamp has changed and its size matches.
+ * Inspects a path. A file is hashed only if its stamp does not prove it unchanged, and it has an expected size or `hashesAnySize`
+ * is set.
  * @throws NodeError `disk`, or the reason of `signal`
  */
 export async function inspectPath(

@@ -79,7 +79,7 @@ interface StepOutcome extends PlanStep {
 
 export class Placement {
   readonly copy: LocalCopy
-  /** The confirmation request for the held steps, if any. */
+  /** The confirmation request for the steps that are held until the user confirms, if any. */
   confirmation: NeedsConfirmation | undefined
   readonly #record: DownloadRecord
   readonly #ports: PlacementPorts
@@ -95,7 +95,7 @@ export class Placement {
   readonly #foldersToSync = new Set<string>()
   #deleted: StepOutcome[] = []
   #folders: PlacedRow[] = []
-  /** Whether this run or an interrupted one replaces files that it saved before the version changed during the download. */
+  /** Whether this run, or an interrupted one, replaces files that the download had saved before the remote folder changed. */
   #replacesOwn = false
 
   constructor(record: DownloadRecord, copy: LocalCopy, ports: PlacementPorts, signal: AbortSignal) {
@@ -209,7 +209,7 @@ export class Placement {
     const { update, onExists } = this.#record
     if (step?.action !== 'replace') return { onExists: update ? { replaces: undefined } : onExists, traits }
     const replaces = await this.#prepareTrash(step)
-    // A file that only its owner could read stays that way.
+    // The replacement of a file that only its owner could read is owner-only too.
     const isPrivate = (step.found as InspectedFile).stats.traits?.private === true
     return { onExists: { replaces }, traits: isPrivate ? { ...traits, private: true } : traits }
   }
@@ -237,8 +237,8 @@ export class Placement {
   }
 
   /**
-   * Whether a file that a plain download found at its destination has since been deleted, so that the download must be planned
-   * again.
+   * Whether a file that a download (not an update) found at its destination has since been deleted, so that the download must be
+   * planned again.
    */
   async hasLostFiles(): Promise<boolean> {
     const found = this.#record.update
@@ -283,7 +283,7 @@ export class Placement {
 
   /** Writes the outcome of every step to the index, and resolves once it is durable. @throws NodeError `disk` */
   async record(): Promise<void> {
-    // A failed run has no report, so its retry has to list the orphans.
+    // A failed run has no report, so its retry has to list the orphans (locally changed files that the author has deleted).
     const keepsOrphans = this.copy.follow !== undefined || this.failures().length > 0
     const isDropped = ({ action }: PlanStep): boolean =>
       action === 'forget' || action === 'remove' || (action === 'orphan' && !keepsOrphans)
@@ -311,7 +311,7 @@ export class Placement {
     await this.#ports.placed.sync()
   }
 
-  /** Returns the absolute paths that no longer hold a file of the version. */
+  /** Returns the absolute paths that no longer hold a file of the author's version. */
   withdrawn(): string[] {
     return [
       ...this.#deleted.map(({ row }) => savedPathOf(row)),
@@ -329,7 +329,7 @@ export class Placement {
     return this.#replacesOwn && (await this.#ports.files.lstat(trash)) ? trash : undefined
   }
 
-  /** Returns the update report, or undefined for a plain download. */
+  /** Returns the update report, or undefined if the download is not an update. */
   report(): UpdateReport | undefined {
     if (this.#record.update === undefined) return undefined
     const wanted = [...this.#wanted.values()]
@@ -520,7 +520,7 @@ export class Placement {
    */
   async #restoreEdited(steps: readonly StepOutcome[]): Promise<void> {
     const { files } = this.#ports
-    // A single-file download was checked a moment ago.
+    // The file of a single-file download was checked just before it was replaced.
     if (!this.copy.isFolder) return
     await forEachLimit(
       steps.filter(step => this.#trashed.has(step)),

@@ -58,8 +58,8 @@ export class Planner {
   readonly #copy: LocalCopy
   readonly #ports: PlanPorts
   readonly #signal: AbortSignal
-  readonly #marks: ReadonlySet<string>
-  /** Whether a folder inside the root is a symlink or a file, or is inside one. */
+  readonly #unavailableMarks: ReadonlySet<string>
+  /** For each folder inside the root, whether its path is a symlink or a file, or is below one. */
   readonly #blocked = new Map<string, Promise<boolean>>()
   /** The `pathKey` of each path that this run will write. */
   readonly #reserved = new Set<string>()
@@ -71,7 +71,7 @@ export class Planner {
     this.#ports = ports
     this.#signal = signal
     this.#numbered = new NumberedFiles(ports)
-    this.#marks = new Set(copy.follow?.marks)
+    this.#unavailableMarks = new Set(copy.follow?.marks)
   }
 
   /**
@@ -118,7 +118,7 @@ export class Planner {
 
   /**
    * Renumbers a retained file that the author has deleted, when the author adds a folder with its name. The file then belongs to
-   * the user, unless it was rescued.
+   * the user, unless the author may have lost it in a restore.
    */
   async renumberRetainedFiles(rows: readonly PlacedRow[]): Promise<void> {
     const { files, placed, onError } = this.#ports
@@ -142,7 +142,10 @@ export class Planner {
     }
   }
 
-  /** Renumbers files that would be replaced although the author may have lost their content in a restore. */
+  /**
+   * Rescues each file that would be replaced although the author may have lost its content in a restore, by moving it to a
+   * numbered name.
+   */
   async rescueReplaced(steps: readonly PlanStep[]): Promise<void> {
     const { files, placed } = this.#ports
     const { id, follow } = this.#copy
@@ -205,8 +208,8 @@ export class Planner {
   }
 
   /**
-   * Returns the action for a plain download, which recognises existing files, and replaces only files that it saved from an
-   * earlier version.
+   * Returns the action for a download that is not an update. It recognises existing files, and replaces only files that it saved
+   * from an earlier version.
    */
   async #downloadAction(step: PlanStep): Promise<PathAction> {
     const { files, earlier, clock } = this.#ports
@@ -286,9 +289,10 @@ export class Planner {
   #isUnavailable({ wanted, source }: PlacedRow): boolean {
     const { follow } = this.#copy
     if (wanted !== null || follow === undefined || follow.isDiverged) return false
-    // The marks of another version do not apply to this version.
+    // The unavailable-path marks of another version do not apply to this one, so its missing files are all left in place.
     return (
-      follow.cid !== this.#record.cid || isMarked(this.#marks, source.split('/'), this.#ports.files.safeName)
+      follow.cid !== this.#record.cid ||
+      isMarked(this.#unavailableMarks, source.split('/'), this.#ports.files.safeName)
     )
   }
 

@@ -57,7 +57,7 @@ class SourceQueue implements SourceLoad {
   readonly open = new Map<Permit, Client>()
   readonly waiting = new Set<Client>()
   readonly readers = new Set<Client>()
-  /** When each download was last served, as a request sequence number. */
+  /** For each download, the sequence number of its last bulk request. */
   readonly served = new WeakMap<Permissions, number>()
   #decayedAt = -Infinity
 

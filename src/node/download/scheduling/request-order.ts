@@ -1,6 +1,6 @@
 /**
- * Decides whether a running download may send its next request to a source. Few bulk bytes are requested ahead, because a request
- * cannot be overtaken once it is sent. Pure.
+ * Decides whether a running download may send its next request to a source. Few bytes of bulk (non-prompt) requests are kept in
+ * flight, because a request cannot be overtaken once it is sent. Pure.
  */
 import { BLOCK_BYTES } from '../../../wire/limits.ts'
 

@@ -52,7 +52,7 @@ export interface DownloadSnapshot {
   group: string
   /** Whether a caller with a timeout is waiting for the download. */
   isAwaited: boolean
-  /** When the download's current or last search or run began. */
+  /** The time at which the download's latest search or run began, or its job last had a source, whichever is later. */
   startedAt: number
 }
 
@@ -61,7 +61,7 @@ export interface SchedulerInput {
   downloads: readonly DownloadSnapshot[]
   /** The free bytes by disk id, excluding the safety reserve. */
   freeBytes: ReadonlyMap<number, number>
-  /** When a download of each account last began to run. */
+  /** For each account, a sequence number that orders the accounts by when one of their downloads last began to run. */
   servedAt: ReadonlyMap<string, number>
 }
 

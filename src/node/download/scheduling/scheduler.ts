@@ -15,11 +15,14 @@ import { chooseSearches } from './searches.ts'
 import { SourceSlots } from './source-slots.ts'
 
 export const MAX_RUNNING = 16
-/** The maximum number of readers and sends that run in addition to MAX_RUNNING. Any more count as files. */
+/**
+ * The maximum number of urgent downloads (for readers and sends) that run in addition to MAX_RUNNING. Any more are scheduled as
+ * `file` downloads.
+ */
 export const MAX_URGENT = 8
 /** Replicas run only while fewer than this many downloads are running, but one replica may always run. */
 const MAX_WITH_REPLICAS = 4
-/** The number of waiting downloads per group and kind whose listings are prefetched. */
+/** The number of waiting downloads whose listings are prefetched, for each kind and set of candidate sources. */
 export const MAX_PREFETCHED_LISTINGS = 32
 
 export interface Schedule {

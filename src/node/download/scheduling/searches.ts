@@ -14,11 +14,11 @@ interface Ranked {
   download: DownloadSnapshot
   /** The priority; the lowest value goes first. */
   rank: number
-  /** The tie-breaker: when the download, or the group that it leads, last started a search. */
+  /** The tie-breaker: when the download last started a search. For a group's leader, the latest such time in its group. */
   searchedAt: number
 }
 
-/** @param candidates - the downloads without a source, and the unlisted downloads whose source is busy */
+/** @param candidates - the downloads without a source, and those that lack their listing and whose source is busy */
 export function chooseSearches(candidates: readonly DownloadSnapshot[], now: number): DownloadSnapshot[] {
   const isWithin = ({ status, startedAt }: DownloadSnapshot, ms: number): boolean =>
     status === 'running' || (status === 'searching' && now - startedAt < ms)
@@ -27,7 +27,8 @@ export function chooseSearches(candidates: readonly DownloadSnapshot[], now: num
     Number(isWithin(b.download, SEARCH_SLICE_MS)) - Number(isWithin(a.download, SEARCH_SLICE_MS)) ||
     Number(a.searchedAt > b.searchedAt) - Number(a.searchedAt < b.searchedAt)
 
-  // Each group has a leader, so that many downloads from one peer do not delay the dial to another.
+  // Downloads with the same candidate sources form a group, and only its first download (the leader) gets a better rank, so that
+  // many downloads from one peer do not delay the dial to another.
   const ranked = [
     ...Map.groupBy(candidates, ({ id, group, hasSource }) => `${hasSource} ${group || id}`).values()
   ].flatMap(group => {

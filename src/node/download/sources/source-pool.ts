@@ -39,7 +39,7 @@ const MAX_REMEMBERED = 256
 const SOURCE_POLL_MS = 250
 /** Sources that have delivered nothing for this long no longer prevent dials to other peers, in ms. */
 const IDLE_SOURCES_MS = 20_000
-/** A shared instance, because capturing a stack trace for each of thousands of small files would be measurably slow. */
+/** A shared error instance, because capturing a stack trace for each of thousands of small files would be measurably slow. */
 export const SOURCE_DROPPED_ERROR = new SourceError({ code: 'closed', reason: 'dropped' })
 
 const AWAITING_PATH_REASONS = ['behind-router', 'not-at-relay'] as const
@@ -111,7 +111,7 @@ export class SourcePool {
   readonly #search: SourceSearch
   readonly #running = new Set<Promise<void>>()
   readonly #policy: SourcePolicy | undefined
-  /** The peers that the policy names. */
+  /** The peers that the source policy names. */
   readonly #chosen: readonly PeerKey[]
   /** When a source last delivered something, or this pool was created. */
   #deliveredAt: number
@@ -446,7 +446,7 @@ export class SourcePool {
         : hasLeftFor(state, ['timeout'])
           ? 'silent'
           : 'closed'
-    // A chosen peer may itself still be fetching the file, so it is retried soon.
+    // A peer named by the source policy may itself still be fetching the file, so it is retried soon.
     this.#retries.onLeft(
       peer,
       cause,
@@ -497,8 +497,8 @@ export class SourcePool {
   }
 
   /**
-   * Whether there are enough sources to skip dialling this peer. A classroom that fetches a one-block file would otherwise open a
-   * relayed connection between every pair of its nodes.
+   * Whether there are enough sources to skip dialling this peer. Many nodes that fetch the same one-block file would otherwise
+   * open a relayed connection between every pair of them.
    */
   #isSurplus(peer: PeerKey): boolean {
     const { blocks, connectedAt, swarm, self } = this.#ports

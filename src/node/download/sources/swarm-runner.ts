@@ -118,7 +118,7 @@ export class SwarmRunner {
       const requestedAt = this.#ports.clock.timers.uptime()
       const have = (await requestHave?.(session, source.ended.signal)) ?? 'all'
       const hasRequested = requestHave !== undefined && pieces > 1
-      // Request other sources first, or the response would queue behind the blocks.
+      // Request the peer exchange first, or its response would queue behind the blocks.
       const finding = isShared ? this.#exchangePeers(source, session) : undefined
       const following = async (): Promise<void> => {
         this.#add(source, have, hasRequested ? this.#ports.clock.timers.uptime() - requestedAt : undefined)
@@ -173,7 +173,7 @@ export class SwarmRunner {
     if (swarm.hasRequestedAll && !hadRequestedAll) this.#requester.onRequestedAll()
   }
 
-  /** Schedules one `pump` for all reports of this event-loop tick, so batches grow with the load. */
+  /** Schedules one `pump` for all piece reports of this event-loop tick, so batches grow with the load. */
   #pumpSoon(): void {
     this.#nextPump ??= setImmediate(() => {
       this.#nextPump = undefined

@@ -1,6 +1,6 @@
 /**
  * Keeps private content out of downloads that a wider audience will read. A manifest or a replica order can name any cid,
- * including one that its author may not fetch and this node may.
+ * including one that this node may fetch but the manifest's or order's author may not.
  */
 import type { ServedFile } from '../../../swarm/index.ts'
 import { blockedContent } from '../../api/errors.ts'
@@ -47,7 +47,7 @@ export function publicOnly(client: BlockClient): BlockClient {
         isRestricted = true
       }
       const session = await client.open(peer, { ...options, onRestricted })
-      const checked = <Answer>(response: Answer): Answer | Refused => (isRestricted ? NOT_FOUND : response)
+      const checked = <Result>(response: Result): Result | Refused => (isRestricted ? NOT_FOUND : response)
       return {
         manifest: (root, onNode, requestOptions) =>
           session
