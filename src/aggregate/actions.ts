@@ -1,5 +1,5 @@
 /**
- * The inputs of the echo engine, the actions that it returns to its caller, and its drop reasons.
+ * The inputs of the echo engine, which runs aggregate queries, the actions that it returns to its caller, and its drop reasons.
  */
 import type { PeerKey, Random } from '../base/ports.ts'
 import type { AggregateMessage, Contribution, FailedLink, ValueSummary } from '../wire/aggregate-message.ts'
@@ -28,21 +28,21 @@ export interface AggregateQuery {
 /** The value summaries that one node reported. */
 export interface NodeSummaries {
   peer: PeerKey
-  /** One summary for each name in the question. */
+  /** One summary for each value name in the aggregate query. */
   figures: ValueSummary[]
 }
 
-/** The result of a question that this node originated. */
+/** The result of an aggregate query that this node originated. */
 export interface AggregateOutcome {
-  /** One summary for each name in the question, combined over all nodes. */
+  /** One summary for each value name in the aggregate query, combined over all nodes. */
   figures: ValueSummary[]
   /** The number of nodes counted, including this one. */
   nodes: number
   /** The number of counted nodes that are known only from other nodes' unsigned subtotals. */
   trusted: number
-  /** The individually verified contributions of the remaining nodes, this node's own first. */
+  /** The individually verified contributions of the counted nodes that are not in `trusted`, this node's own first. */
   contributions: NodeSummaries[]
-  /** Failed links behind which nodes may be missing. Empty if the result is complete. */
+  /** The links over which no valid answer arrived, so that nodes behind them may be uncounted. Empty if the result is complete. */
   failed: FailedLink[]
   /** The number of further failed links that are not listed. */
   moreFailed: number
@@ -61,7 +61,7 @@ export type EchoAction<Peer> =
   /** The peer violated the protocol. The caller counts strikes and closes the link at the third. */
   | { kind: 'strike'; peer: Peer; reason: AggregateStrike }
 
-/** The reason a message or question was dropped. */
+/** The reason why a message or aggregate query was dropped. */
 export type AggregateDrop =
   | 'not-neighbour'
   | 'over-rate'

@@ -1,9 +1,9 @@
 /**
- * Answers network-wide aggregate questions with the echo algorithm. The first neighbour to send a question becomes the parent.
- * The node forwards the question to all other neighbours and, once they have answered, sends the combined result to the parent.
- * The same question arriving from a neighbour to which it was forwarded counts as that neighbour's answer, since the neighbour is
- * counted via another path. So a question takes at most two messages per link, whatever the topology. After Chang, "Echo
- * Algorithms: Depth Parallel Operations on General Graphs" (1982).
+ * Answers network-wide aggregate queries ("questions" in the protocol) with the echo algorithm. The first neighbour to send a
+ * query becomes the parent. The node forwards the query to all other neighbours and, once they have answered, sends the combined
+ * result to the parent. The same query arriving from a neighbour to which it was forwarded counts as that neighbour's answer,
+ * since the neighbour is counted via another path. So a query takes at most two messages per link, whatever the topology. After
+ * Chang, "Echo Algorithms: Depth Parallel Operations on General Graphs" (1982).
  *
  * Pure: takes events and the time, and returns actions. Protocol rules: ../wire/SPEC.md, aggregates.
  */
@@ -44,22 +44,22 @@ import { addSummaryLists } from './value-summary.ts'
 type DeclinedReason = Extract<AggregateMessage, { type: 'declined' }>['reason']
 
 /**
- * A question in progress. It is answered once all neighbours have answered or its deadline passes, and then only its
+ * An aggregate query in progress. It is answered once all neighbours have answered or its deadline passes, and then only its
  * `SeenQuestion` remains.
  */
 interface OpenQuestion<Peer> {
   readonly id: string
   readonly names: readonly string[]
   readonly nonce: Uint8Array
-  /** The neighbour that sent the question. Undefined if this node originated it. */
+  /** The neighbour that sent the aggregate query. Undefined if this node originated it. */
   readonly parent: Peer | undefined
-  /** The number of links the question traversed to reach this node. */
+  /** The number of links that the aggregate query traversed to reach this node. */
   readonly hops: number
   /** The deadline for this node's answer, in ms. */
   readonly endsAt: number
   /** This node's own value summaries. */
   readonly own: ValueSummary[]
-  /** The neighbours that were sent the question and have not answered yet. */
+  /** The neighbours that were sent the aggregate query and have not answered yet. */
   readonly waiting: Set<Peer>
   /** Answers whose signatures are being checked. */
   readonly checking: Map<Peer, { answer: SubtreeAnswer; reading: ParsedAnswer }>
@@ -70,21 +70,21 @@ interface OpenQuestion<Peer> {
 type QuestionInit<Peer> = Omit<OpenQuestion<Peer>, 'own' | 'waiting' | 'checking' | 'tally' | 'failed'>
 
 interface SeenQuestion<Peer> {
-  /** Whether this node participates in the question. A node that declined it may still join when another neighbour sends it. */
+  /** Whether this node participates in the aggregate query. A node that declined it may still join when another neighbour sends it. */
   isParticipating: boolean
-  /** Neighbours that already have the question, because they sent it or were sent it. */
+  /** The neighbours that already have the aggregate query, because they sent it or were sent it. */
   readonly informed: Set<Peer>
 }
 
 /** @typeParam Peer - PeerKey in the daemon; a number in tests that run many engines */
 export class EchoEngine<Peer extends string | number> {
-  /** Counts of dropped messages and questions, by reason. */
+  /** Counts of dropped messages and aggregate queries, by reason. */
   readonly drops = new Counters<AggregateDrop>()
   readonly #context: EchoContext<Peer>
   readonly #neighbours = new Map<Peer, AggregateLinkRates>()
   readonly #departed: SeenTable<Peer, AggregateLinkRates>
   readonly #open = new Map<string, OpenQuestion<Peer>>()
-  /** Recent questions that this node received or originated. */
+  /** The recent aggregate queries that this node received or originated. */
   readonly #seen: SeenTable<string, SeenQuestion<Peer>>
   /** The actions that the current call will return. */
   #actions: EchoAction<Peer>[] = []
@@ -95,14 +95,14 @@ export class EchoEngine<Peer extends string | number> {
     this.#seen = new SeenTable({ lifetimeMs: SEEN_QUESTION_MS, capacity: SEEN_QUESTIONS }, now)
   }
 
-  /** The time at which `tick` must next be called, in ms on the caller's clock. Undefined if no question is open. */
+  /** The time at which `tick` must next be called, in ms on the caller's clock. Undefined if no aggregate query is open. */
   get nextDeadline(): number | undefined {
     let next: number | undefined
     for (const { endsAt } of this.#open.values()) next = Math.min(next ?? endsAt, endsAt)
     return next
   }
 
-  /** Returns the time until the rate limits allow sending a question to every neighbour, in ms. */
+  /** Returns the time until the rate limits allow sending an aggregate query to every neighbour, in ms. */
   waitMs(now: number): number {
     let wait = 0
     for (const rates of this.#neighbours.values()) wait = Math.max(wait, rates.sent.waitMs(1, now))
@@ -130,7 +130,7 @@ export class EchoEngine<Peer extends string | number> {
     return this.onLinkBroken(peer)
   }
 
-  /** Fails the link to `peer` in every question for which its answer is pending. */
+  /** Records the link to `peer` as failed in every aggregate query that awaits its answer. */
   onLinkBroken(peer: Peer): EchoAction<Peer>[] {
     for (const question of [...this.#open.values()]) {
       const wasPending = question.waiting.delete(peer) || question.checking.delete(peer)
@@ -140,7 +140,7 @@ export class EchoEngine<Peer extends string | number> {
     return this.#takeActions()
   }
 
-  /** Sends a question to the whole network. An `answered` action follows when all neighbours have answered, or at the deadline. */
+  /** Sends an aggregate query to the whole network. An `answered` action follows when all neighbours have answered, or at the deadline. */
   query({ names, timeMs }: AggregateQuery, now: number): { id: string; actions: EchoAction<Peer>[] } {
     const nonce = this.#context.random.bytes(QUERY_ID_BYTES)
     const id = questionId(nonce, names)
@@ -184,7 +184,7 @@ export class EchoEngine<Peer extends string | number> {
     return this.#takeActions()
   }
 
-  /** Answers the questions whose deadline has passed. */
+  /** Answers the aggregate queries whose deadline has passed. */
   tick(now: number): EchoAction<Peer>[] {
     for (const question of [...this.#open.values()]) {
       if (now < question.endsAt) continue
@@ -220,8 +220,8 @@ export class EchoEngine<Peer extends string | number> {
   }
 
   /**
-   * Handles a duplicate question. From a neighbour whose answer is pending, it counts as that answer. Any other neighbour is
-   * declined once with `counted`.
+   * Handles a duplicate aggregate query. From a neighbour whose answer is pending, it counts as that answer. A neighbour not yet
+   * known to have the query is declined with `counted`, and any other duplicate is dropped.
    */
   #onDuplicateQuestion(from: Peer, id: string, { informed }: SeenQuestion<Peer>, now: number): void {
     const question = this.#open.get(id)
@@ -259,7 +259,7 @@ export class EchoEngine<Peer extends string | number> {
     this.#settle(question)
   }
 
-  /** Forwards the question to a neighbour and returns true, or records the link as failed and returns false. */
+  /** Forwards the aggregate query to a neighbour and returns true, or records the link as failed and returns false. */
   #forwardTo(question: OpenQuestion<Peer>, peer: Peer, rates: AggregateLinkRates, now: number): boolean {
     const { id, names, nonce, hops, endsAt } = question
     const rttMs = this.#context.rttMs(peer) ?? UNMEASURED_RTT_MS
@@ -301,7 +301,7 @@ export class EchoEngine<Peer extends string | number> {
     this.#settle(question)
   }
 
-  /** Returns the question if it awaits an answer from `from`, and stops waiting for that answer. Otherwise drops the message. */
+  /** Returns the aggregate query if it awaits an answer from `from`, and stops waiting for that answer. Otherwise drops the message. */
   #takePending(from: Peer, id: string, now: number): OpenQuestion<Peer> | undefined {
     const question = this.#open.get(id)
     if (question?.waiting.delete(from)) return question
@@ -330,7 +330,7 @@ export class EchoEngine<Peer extends string | number> {
     failed.add({ from: self, to: keyOf(peer), reason })
   }
 
-  /** Answers the question once no answers or signature checks are pending. */
+  /** Answers the aggregate query once no answers or signature checks are pending. */
   #settle(question: OpenQuestion<Peer>): void {
     const { id, parent, waiting, checking, tally, failed, own } = question
     if (waiting.size > 0 || checking.size > 0 || !this.#open.delete(id)) return

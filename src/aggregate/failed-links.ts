@@ -1,5 +1,6 @@
 /**
- * The failed links of one question, behind which nodes may be missing. Lists as many as fit in an answer, and counts the rest.
+ * The failed links of one aggregate query, behind which nodes may be uncounted. Lists as many as fit in an answer, and counts the
+ * rest.
  */
 import type { PeerKey } from '../base/ports.ts'
 import type { FailedLink } from '../wire/aggregate-message.ts'

@@ -1,5 +1,5 @@
 /**
- * The rate limits for questions to and from one neighbour.
+ * The rate limits for aggregate queries to and from one neighbour.
  */
 import { StrikeWindow } from '../base/strike-window.ts'
 import { TokenBucket } from '../base/token-bucket.ts'

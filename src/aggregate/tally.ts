@@ -1,5 +1,5 @@
 /**
- * Accumulates the answers to one question: as signed contributions while there are few, and as a subtotal beyond that.
+ * Accumulates the answers to one aggregate query: as signed contributions while there are few, and as a subtotal beyond that.
  */
 
 import type { PeerKey } from '../base/ports.ts'
@@ -45,7 +45,7 @@ export class Tally {
   /** The nodes that were counted individually, including this one. */
   readonly counted: Set<PeerKey>
 
-  /** @param names - the number of names in the question */
+  /** @param names - the number of value names in the aggregate query */
   constructor(self: PeerKey, names: number) {
     this.#names = names
     this.counted = new Set([self])

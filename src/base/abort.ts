@@ -8,7 +8,7 @@ export async function aborted(signal: AbortSignal): Promise<undefined> {
   return undefined
 }
 
-/** Settles as `promise`, or rejects with the reason of `signal` when that aborts first. */
+/** Settles like `promise`, or rejects with the reason of `signal` if that aborts first. */
 export async function abortable<T>(promise: Promise<T>, signal: AbortSignal | undefined): Promise<T> {
   const { promise: aborted, reject } = Promise.withResolvers<never>()
   const onAbort = (): void => reject(signal?.reason)

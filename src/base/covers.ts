@@ -33,7 +33,8 @@ export function hasThumbnail({ mime }: Pick<Child, 'mime'>): boolean {
 export function folderKind(path: string, children: readonly Child[]): FolderKind | undefined {
   if (discIn(path, children) !== undefined) return 'audio'
   const kinds = Object.groupBy(children, kindOf)
-  // An album may have more scans and logs than tracks, whereas a video course may include a few audio files.
+  // Compares audio files mainly with folders and videos, because an album may have more artwork scans and logs than tracks,
+  // whereas a video course may include a few audio files.
   const otherCount = (kinds.folder?.length ?? 0) + (kinds.video?.length ?? 0)
   if (kinds.audio !== undefined && kinds.audio.length >= Math.max(otherCount, children.length / 5))
     return 'audio'
@@ -41,7 +42,7 @@ export function folderKind(path: string, children: readonly Child[]): FolderKind
 }
 
 /**
- * Yields the candidate cover files of a folder, best first. An audio track represents its embedded cover.
+ * Yields the candidate cover files of a folder, best first. An audio track is yielded for the cover that may be embedded in it.
  *
  * @param childrenOf - lists another folder; called only if the consumer needs more candidates
  */

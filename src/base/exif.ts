@@ -138,7 +138,7 @@ function* segmentsOf(bytes: Uint8Array): Generator<{ marker: number; data: Uint8
 }
 
 function thumbnailOf(bytes: Uint8Array): Exif['thumbnail'] {
-  // Requires the end marker, ignoring the padding that some cameras add. Without it, a browser would draw a partial image.
+  // Requires the end marker, ignoring the padding that some cameras add. Without it, a browser would render a partial image.
   const last = bytes.findLastIndex(byte => byte !== 0 && byte !== 0xff)
   if (bytes[last] !== 0xd9 || bytes[last - 1] !== 0xff) return undefined
   const { width = 0, height = 0 } = jpegSize(bytes) ?? {}

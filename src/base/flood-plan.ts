@@ -83,8 +83,8 @@ function childrenOf(asker: string, visits: readonly QueryDelivery[]): Children {
 }
 
 /**
- * Returns the arc that a node's subtree needs, in units of one node on the first ring; a node on the second ring needs half of
- * that.
+ * Returns the arc that a node's subtree needs. The unit is the angle that one node takes on the first ring; a node on the second
+ * ring takes half of that.
  *
  * @param visited - guards against cycles in the peers' reports
  */

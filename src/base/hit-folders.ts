@@ -1,5 +1,5 @@
 /**
- * The folders that a search hit is in, and how such a folder is named as a download target.
+ * Helpers for the folders that contain a search hit: its paths at each provider, their download targets, and album folders.
  */
 
 interface LocatedHit {
@@ -18,8 +18,8 @@ export const compareNames: (a: string, b: string) => number = new Intl.Collator(
   .compare
 
 /**
- * Returns the provider and path under which a hit is displayed. A connected peer is preferred to this node, whose folder may be a
- * partial download.
+ * Returns the provider and path under which a hit is displayed. Prefers a confirmed provider whose path includes a folder,
+ * because this node's own folder may be a partial download.
  */
 export function displayLocationOf<Hit extends LocatedHit>(
   hit: Hit

@@ -1,5 +1,5 @@
 /**
- * Selects the addresses of a node to give to a user who wants to join it.
+ * Selects which of a node's addresses to show to a user who wants to connect to it.
  */
 const LOOPBACK = /^\/(ip4\/127\.|ip6\/::1\/|dns[46]?\/localhost\/)/
 /** Private, shared, link-local and other special-purpose ranges that interfaces use (RFC 6890). */
@@ -27,13 +27,15 @@ export function joinAddresses(addresses: readonly string[], isReachable = true):
   const own = addresses.filter(address => !address.includes('/p2p-circuit') && !LOOPBACK.test(address))
   return {
     // A node has relays only while it is not reachable itself.
-    elsewhere: best(relays.filter(isPublic)) ?? (isReachable ? best(own.filter(isPublic)) : undefined),
-    lan: best(own.filter(address => !isPublic(address))),
-    loopback: best(addresses.filter(address => LOOPBACK.test(address)))
+    elsewhere:
+      preferredAddress(relays.filter(isPublic)) ??
+      (isReachable ? preferredAddress(own.filter(isPublic)) : undefined),
+    lan: preferredAddress(own.filter(address => !isPublic(address))),
+    loopback: preferredAddress(addresses.filter(address => LOOPBACK.test(address)))
   }
 }
 
-/** Selects the addresses for a link, few enough for a legible QR code. */
+/** Selects the addresses to embed in a link, few enough for a legible QR code. */
 export function linkAddresses(addresses: readonly string[]): string[] {
   const nonLocal = addresses.filter(address => !/^\/(ip4\/127\.|ip6\/(::1|fe80:))/.test(address))
   // Versions up to 0.3.0 need a TCP address, even if it is on loopback.
@@ -54,8 +56,8 @@ function isPublic(address: string): boolean {
   return ROUTABLE.test(address) && !LOOPBACK.test(address) && !PRIVATE_IPV4.test(address)
 }
 
-/** Prefers IPv4, whose short form can be read aloud. */
-function best(addresses: readonly string[]): string | undefined {
+/** Picks an address and returns its short form, if it has one. Prefers IPv4, whose short form can be read aloud. */
+function preferredAddress(addresses: readonly string[]): string | undefined {
   const address = addresses.find(one => one.startsWith('/ip4/')) ?? addresses[0]
   return address
     ?.replace(/^\/ip4\/([\d.]+)\/tcp\/(\d+)\/p2p\/\w+$/, '$1:$2')

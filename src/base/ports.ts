@@ -21,7 +21,10 @@ export interface Clock {
 export interface PartialClock {
   /** Milliseconds since the epoch. */
   now(): number
-  /** A delay or timeout above the connection layer ends when these timers fire, or when it has passed in real time. */
+  /**
+   * Custom timers. A delay or timeout above the connection layer ends when these timers fire or when its time has really elapsed,
+   * whichever is first.
+   */
   readonly timers?: Timers | undefined
   /** Ignore real time, so that hashing, searches and downloads wait until this clock advances. Default: false. */
   readonly exclusive?: boolean | undefined

@@ -164,7 +164,7 @@ export function reasonOf(thrown: unknown): Reason | undefined {
   const error = firstFailure(thrown)
   if (typeof error !== 'object' || error === null) return undefined
   const { reason, code, syscall, message, cause } = error as Record<string, unknown>
-  // A program that cannot be started is reported with the same codes as a file.
+  // A failure to spawn a program has the same error codes as a file error, so those codes are not mapped.
   const system = String(syscall).startsWith('spawn') ? undefined : SYSTEM_REASONS.get(code)
   const database = code !== undefined && DATABASE_FULL.test(String(message)) ? 'disk-full' : undefined
   return asReason(reason) ?? system ?? database ?? reasonOf(cause)

@@ -31,7 +31,7 @@ export function mayHaveRecordedDate(mime: string): boolean {
 export async function recordedDate(read: ReadRange, size: number): Promise<number | undefined> {
   const file = new MediaFile(read, size)
   const start = await file.bytes(0, START_BYTES)
-  if (text(start, 1, 4) === 'PNG') return await pngDate(file)
+  if (readText(start, 1, 4) === 'PNG') return await pngDate(file)
   if (start[0] === 0xff) {
     // An original date beyond the first bytes is preferred to a modification date within them.
     const taken = readExif(start, { originalOnly: true })?.taken
@@ -72,10 +72,10 @@ class MediaFile {
   async *boxes({ start, end }: Omit<Box, 'type'>, limit = MAX_BOXES): AsyncGenerator<Box> {
     for (let at = start, count = 0; at + 8 <= end && count++ < limit && this.#visited++ < MAX_BOXES; ) {
       const head = await this.bytes(at, 16)
-      const stated = number(head, 0, 4)
-      const [headLength, length] = stated === 1 ? [16, number(head, 8, 8)] : [8, stated || end - at]
+      const stated = readUint(head, 0, 4)
+      const [headLength, length] = stated === 1 ? [16, readUint(head, 8, 8)] : [8, stated || end - at]
       if (length < headLength) return
-      yield { type: text(head, 4, 8), start: at + headLength, end: Math.min(end, at + length) }
+      yield { type: readText(head, 4, 8), start: at + headLength, end: Math.min(end, at + length) }
       at += length
     }
   }
@@ -92,7 +92,7 @@ class MediaFile {
 async function pngDate(file: MediaFile): Promise<number | undefined> {
   for (let at = 8, count = 0; count < MAX_TOP_BOXES; count++) {
     const head = await file.bytes(at, 8)
-    const [length, type] = [number(head, 0, 4), text(head, 4, 8)]
+    const [length, type] = [readUint(head, 0, 4), readText(head, 4, 8)]
     if (type === 'eXIf') return readTiff(await file.bytes(at + 8, length)).taken
     if (type === 'IDAT') break
     at += length + 12
@@ -108,30 +108,30 @@ async function heifDate(file: MediaFile, meta: Box): Promise<number | undefined>
   for (const entry of await file.children(list, version === 0 ? 6 : 8)) {
     const item = await file.content(entry, 14)
     const idLength = item[0] === 2 ? 2 : 4
-    if (text(item, 6 + idLength, 10 + idLength) !== 'Exif') continue
-    const extent = locate(await file.content(find(boxes, 'iloc')), number(item, 4, idLength))
+    if (readText(item, 6 + idLength, 10 + idLength) !== 'Exif') continue
+    const extent = firstExtentOf(await file.content(find(boxes, 'iloc')), readUint(item, 4, idLength))
     if (extent === undefined) break
     const origin = extent.isInMeta ? (find(boxes, 'idat')?.start ?? 0) : 0
     const exif = await file.bytes(origin + extent.offset, extent.length || EXIF_BYTES)
-    return readTiff(exif.subarray(4 + number(exif, 0, 4))).taken
+    return readTiff(exif.subarray(4 + readUint(exif, 0, 4))).taken
   }
   return undefined
 }
 
 /** The first extent of an item, from the content of an `iloc` box. */
-function locate(
+function firstExtentOf(
   table: Uint8Array,
   id: number
 ): { offset: number; length: number; isInMeta: boolean } | undefined {
-  const version = number(table, 0, 1)
-  const widths = number(table, 4, 2)
+  const version = readUint(table, 0, 1)
+  const widths = readUint(table, 4, 2)
   const [offsetWidth, lengthWidth, baseWidth] = [widths >> 12, (widths >> 8) & 15, (widths >> 4) & 15]
   const indexWidth = version === 0 ? 0 : widths & 15
   const idWidth = version < 2 ? 2 : 4
   let at = 6 + idWidth
   const next = (width: number): number => {
     at += width
-    return number(table, at - width, width)
+    return readUint(table, at - width, width)
   }
   while (at < table.length) {
     const [item, method, _reference] = [next(idWidth), next(version === 0 ? 0 : 2), next(2)]
@@ -154,21 +154,21 @@ async function movieDate(file: MediaFile, movie: Box): Promise<number | undefine
 
 async function appleDate(file: MediaFile, meta: Box | undefined): Promise<number | undefined> {
   // The `meta` box starts with a version field in MP4, but not in QuickTime.
-  const boxes = await file.children(meta, number(await file.content(meta, 4), 0, 4) === 0 ? 4 : 0)
+  const boxes = await file.children(meta, readUint(await file.content(meta, 4), 0, 4) === 0 ? 4 : 0)
   const keys = await file.children(find(boxes, 'keys'), 8)
   for (const value of await file.children(find(boxes, 'ilst'))) {
     // A value's box type is the 1-based index of its key.
-    const key = keys[number(await file.bytes(value.start - 4, 4), 0, 4) - 1]
-    if (text(await file.content(key, 64), 0, 64) !== APPLE_DATE_KEY) continue
-    const date = text(await file.content(value, 64), 16, 64)
+    const key = keys[readUint(await file.bytes(value.start - 4, 4), 0, 4) - 1]
+    if (readText(await file.content(key, 64), 0, 64) !== APPLE_DATE_KEY) continue
+    const date = readText(await file.content(value, 64), 16, 64)
     return (/^[12]\d{3}-/.test(date) && Date.parse(date)) || undefined
   }
   return undefined
 }
 
 function headerDate(header: Uint8Array): number | undefined {
-  const stated = number(header, 4, header[0] === 1 ? 8 : 4)
-  // Some encoders count from 1970.
+  const stated = readUint(header, 4, header[0] === 1 ? 8 : 4)
+  // The format counts seconds from 1904, but some encoders count from 1970.
   const date = 1_000 * (stated < SECONDS_FROM_1904_TO_1970 ? stated : stated - SECONDS_FROM_1904_TO_1970)
   return date > 0 && date < Date.UTC(3000, 0) ? date : undefined
 }
@@ -178,11 +178,11 @@ function find(boxes: readonly Box[], type: string): Box | undefined {
 }
 
 /** Reads a big-endian integer. Returns 0 if it extends past the end. */
-function number(bytes: Uint8Array, at: number, width: number): number {
+function readUint(bytes: Uint8Array, at: number, width: number): number {
   if (at + width > bytes.length) return 0
   return bytes.subarray(at, at + width).reduce((sum, byte) => sum * 256 + byte, 0)
 }
 
-function text(bytes: Uint8Array, start: number, end: number): string {
+function readText(bytes: Uint8Array, start: number, end: number): string {
   return String.fromCharCode(...bytes.subarray(start, end))
 }

@@ -21,7 +21,7 @@ export class SharedBudget<Peer = PeerKey> {
     this.#neighbours = new PeerRates(at => new TokenBucket(share, at), MAX_BUDGETED_NEIGHBOURS)
   }
 
-  /** Whether a neighbour's message may be forwarded. Only then is its cost charged. */
+  /** Decides whether a neighbour's message may be forwarded, and charges its cost only if so. */
   take(from: Peer, cost: number, now: number): BudgetVerdict {
     const own = this.#neighbours.of(from, now)
     if (own.waitMs(cost, now) > 0) return 'over-neighbour-share'

@@ -15,7 +15,7 @@ export interface AllEntriesInit {
   self: PeerKey
   own: Entries
   others: Entries
-  /** The kept lists of offline group members. */
+  /** The kept lists: the stored catalogs of group members, which stay searchable while those members are offline. */
   kept?: Entries | undefined
   isBlocked?: (cid: string) => boolean
 }
@@ -36,7 +36,7 @@ export class AllEntries implements Entries {
 
   /** Without a provider, `limit` applies to each store separately. */
   search(query: ParsedQuery, { limit, provider, cursor, usesTags }: SearchRange): FoundEntries {
-    // Other providers' entries have no tags.
+    // A query that requires tags skips the other stores, because other providers' entries have no tags.
     const search = (store: Entries, range: SearchRange): FoundEntries =>
       store === this.#own || requiredTags(query).size === 0
         ? store.search(query, { ...range, usesTags })

@@ -1,5 +1,5 @@
 /**
- * Divides the cache among providers. A provider can evict only providers that are more hops away.
+ * Divides the catalog cache among providers. A provider's entries can displace only those of providers that are more hops away.
  */
 import type { PeerKey } from '../base/ports.ts'
 import type { CacheLimits } from './cache-size.ts'

@@ -7,7 +7,7 @@ export interface CacheLimits {
   maxEntries: number
   /** Maximum total size, as counted by `bytesOf` and PAGE_BYTES. */
   maxBytes: number
-  /** Maximum number of heads that are forwarded to a neighbour without their pages. */
+  /** Maximum number of catalog heads that are forwarded to a neighbour although this node cannot serve their pages. */
   maxUncachedHeads: number
 }
 
@@ -22,7 +22,7 @@ export const CACHE_LIMITS: Readonly<CacheLimits> = {
 export const PAGE_BYTES = 256
 /** The size of an encoded entry without its path and media type: cid, size, time, field tags and lengths. */
 const ENTRY_BYTES = 56
-const SOUND_BYTES = 12
+const AUDIO_INFO_BYTES = 12
 
 /** Estimates the encoded size of entries, to within a few bytes each. */
 export function bytesOf(entries: readonly TaggedEntry[]): number {
@@ -33,7 +33,7 @@ export function bytesOf(entries: readonly TaggedEntry[]): number {
       Buffer.byteLength(path) +
       mime.length +
       tagBytes(tags) +
-      ((duration ?? bitrate) ? SOUND_BYTES : 0),
+      ((duration ?? bitrate) ? AUDIO_INFO_BYTES : 0),
     0
   )
 }

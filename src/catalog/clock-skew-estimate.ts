@@ -9,7 +9,7 @@ import type { PeerKey } from '../base/ports.ts'
 import { setMostRecent } from '../base/set-most-recent.ts'
 import { MAX_CLOCK_AHEAD_MS } from '../wire/limits.ts'
 
-/** Samples from this many neighbours are enough, however many neighbours there are. */
+/** The number of sampled neighbours needed for an estimate. If there are fewer neighbours, all of them are needed. */
 const MIN_SAMPLES = 3
 /** Maximum peers whose latest sample is retained: twice the number of neighbours, because other peers send heads too. */
 const MAX_SAMPLES = 64

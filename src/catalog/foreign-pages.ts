@@ -39,9 +39,9 @@ export type PageVerdict =
   | { kind: 'reject'; reason: 'unasked' }
 
 /** The cache state of one provider. Each hash list covers all pages of a head, in page order. */
-interface Content {
+interface ProviderCache {
   head: Head
-  /** The last completely cached set of pages. `stamp` is unique to each such set. */
+  /** The last completely cached set of pages. `stamp` is a serial number that identifies the set. */
   base: { seq: number; root: Uint8Array; hashes: string[]; stamp: number } | undefined
   /** The page hashes of `head`, while its pages are being pulled. */
   list: string[] | undefined
@@ -51,8 +51,8 @@ interface Content {
   /** The capacity reserved for earlier heads, which stays reserved while their pages may be in the store. */
   earlier: CacheUsage
   /**
-   * The provider's mean entry size, once a page has been seen. It outlives the pages, so that a catalog that does not fit is not
-   * pulled again.
+   * The provider's mean entry size, once a page has been seen. It is retained after the pages are removed, so that a catalog that
+   * does not fit is not pulled again.
    */
   entryBytes: number
   /** Whether the provider's pages contradict `head`. */
@@ -73,7 +73,7 @@ export class ForeignPages {
   readonly #init: ForeignPagesInit
   readonly #store: EntryStore
   readonly #allocator: CacheAllocator
-  readonly #contents = new Map<PeerKey, Content>()
+  readonly #contents = new Map<PeerKey, ProviderCache>()
   readonly #incomplete = new Set<PeerKey>()
   #stamps = 0
 
@@ -88,11 +88,11 @@ export class ForeignPages {
     return this.#incomplete
   }
 
-  /** Returns the incomplete providers that fit in the cache and are not malformed. */
+  /** Returns the providers whose catalogs should be pulled: those that are incompletely cached, fit in the cache and are not malformed. */
   wanted(): PeerKey[] {
     const fits = this.#allocator.fitPredicate()
     return [...this.#incomplete].filter(provider => {
-      const content = this.#contents.get(provider) as Content
+      const content = this.#contents.get(provider) as ProviderCache
       return !content.isMalformed && fits(provider, sizeOf(content))
     })
   }
@@ -129,8 +129,8 @@ export class ForeignPages {
   }
 
   /**
-   * Returns a stamp that changes whenever the provider's entries are replaced. Undefined if its newest head is not completely
-   * cached.
+   * Returns a serial number that changes whenever the provider's entries are replaced. Undefined if its newest head is not
+   * completely cached.
    */
   stampOf(provider: PeerKey): number | undefined {
     return this.#incomplete.has(provider) ? undefined : this.#contents.get(provider)?.base?.stamp
@@ -227,8 +227,8 @@ export class ForeignPages {
     }
   }
 
-  #begin(head: Head): Content {
-    const content: Content = {
+  #begin(head: Head): ProviderCache {
+    const content: ProviderCache = {
       head,
       base: undefined,
       list: undefined,
@@ -247,7 +247,7 @@ export class ForeignPages {
    * accepted.
    */
   #admit(
-    content: Content,
+    content: ProviderCache,
     hashes: readonly string[],
     fresh: ReadonlyMap<string, readonly Entry[]>
   ): Uncached | undefined {
@@ -270,13 +270,14 @@ export class ForeignPages {
   }
 
   /** Reserves capacity for all entries of the head, evicting more distant providers if necessary. */
-  #reserve(content: Content): boolean {
+  #reserve(content: ProviderCache): boolean {
     const evicted = this.#allocator.reserve(content.head.provider, sizeOf(content))
-    for (const provider of evicted ?? []) this.#uncache(this.#contents.get(provider) as Content, 'no-room')
+    for (const provider of evicted ?? [])
+      this.#uncache(this.#contents.get(provider) as ProviderCache, 'no-room')
     return evicted !== undefined
   }
 
-  #uncache(content: Content, reason: Uncached['reason']): Uncached {
+  #uncache(content: ProviderCache, reason: Uncached['reason']): Uncached {
     this.#clear(content)
     content.isMalformed = reason === 'malformed'
     this.#incomplete.add(content.head.provider)
@@ -284,7 +285,7 @@ export class ForeignPages {
     return { kind: 'uncached', reason }
   }
 
-  #finish(content: Content, hashes: string[]): void {
+  #finish(content: ProviderCache, hashes: string[]): void {
     const { provider, seq, pagesRoot: root } = content.head
     this.#dropAllBut(content, hashes)
     const stamp = content.base?.hashes === hashes ? content.base.stamp : ++this.#stamps
@@ -297,7 +298,7 @@ export class ForeignPages {
     this.#incomplete.delete(provider)
   }
 
-  #put(content: Content, hash: string, entries: readonly Entry[]): void {
+  #put(content: ProviderCache, hash: string, entries: readonly Entry[]): void {
     const { provider } = content.head
     // A delta can produce a page that has just been pulled.
     if (content.pages.has(hash)) return
@@ -306,7 +307,7 @@ export class ForeignPages {
     content.pages.set(hash, pageSize(entries))
   }
 
-  #clear(content: Content): void {
+  #clear(content: ProviderCache): void {
     if (content.pages.size > 0) this.#store.dropProvider(content.head.provider)
     this.#allocator.release(content.head.provider)
     content.pages.clear()
@@ -316,7 +317,7 @@ export class ForeignPages {
     content.earlier = NO_USAGE
   }
 
-  #dropAllBut(content: Content, hashes: readonly string[]): void {
+  #dropAllBut(content: ProviderCache, hashes: readonly string[]): void {
     const kept = new Set(hashes)
     const others = [...content.pages.keys()].filter(hash => !kept.has(hash))
     if (others.length === 0) return
@@ -329,7 +330,7 @@ export class ForeignPages {
   }
 }
 
-function sizeOf({ head, entryBytes, earlier }: Content): CacheUsage {
+function sizeOf({ head, entryBytes, earlier }: ProviderCache): CacheUsage {
   const bytes = Math.round(head.files * entryBytes) + head.pageCount * PAGE_BYTES
   return { entries: Math.max(head.files, earlier.entries), bytes: Math.max(bytes, earlier.bytes) }
 }

@@ -38,7 +38,7 @@ export interface KeptCatalogInit {
 
 interface Member {
   newest: SignedHead
-  /** The head whose pages are kept. */
+  /** The catalog head whose pages this node stores. It may be older than `newest`. */
   kept: SignedHead | undefined
   /** All page hashes of `kept`, once they are known. The store then has no other pages of this member. */
   hashes: string[] | undefined
@@ -46,7 +46,7 @@ interface Member {
   isMalformed: boolean
   /** Peers that have pages of `kept`. */
   senders: Set<PeerKey>
-  /** The catalog version of this member's last change that neighbours must be notified of. */
+  /** The value of `KeptCatalog.version` at this member's last change that neighbours must be notified of. */
   version: number
 }
 
@@ -75,7 +75,7 @@ export class KeptCatalog {
     return this.#members.get(provider)?.newest.head
   }
 
-  /** The head whose pages are kept. */
+  /** Returns the provider's catalog head whose pages this node stores. */
   head(provider: PeerKey): SignedHead | undefined {
     return this.#member(provider)?.kept
   }
@@ -97,7 +97,7 @@ export class KeptCatalog {
     if (member === undefined) return false
     if (isNewer) member.newest = copy
     const before = member.kept
-    const kept = [before, copy].find(each => each && keeps(member.newest.head, each.head, now))
+    const kept = [before, copy].find(each => each && shouldKeep(member.newest.head, each.head, now))
     if (kept !== before) this.#setKept(member, kept)
     if (isNewer || kept !== before) this.#onChanged(member)
     if (sender !== undefined && kept?.head.seq === seq) member.senders.add(sender)
@@ -109,7 +109,7 @@ export class KeptCatalog {
     for (const [each, { senders }] of this.#members) if ((provider ?? each) === each) senders.delete(peer)
   }
 
-  /** Yields a pull for each incomplete list that fits within the limits. */
+  /** Yields a pending pull for each incomplete kept list that fits within the limits. */
   *wanted(
     skip: (provider: PeerKey, senders: readonly PeerKey[]) => boolean = () => false
   ): Generator<PendingPull> {
@@ -171,7 +171,7 @@ export class KeptCatalog {
     return [...this.#members.keys()].filter(peer => this.isShown(peer) && this.#store.count(peer) > 0)
   }
 
-  /** Returns the state of a provider's list, or undefined if the provider has no list that it wants kept. */
+  /** Returns the state of a provider's kept list, or undefined if the provider has no catalog that members should store. */
   stateOf(provider: PeerKey, now: number): KeptListState | undefined {
     const member = this.#member(provider)
     const head = member?.kept?.head
@@ -191,8 +191,8 @@ export class KeptCatalog {
   }
 
   /**
-   * Returns the heads that have changed since `version`. A neighbour gets its own head only as a receipt, once all its pages are
-   * stored.
+   * Returns the heads that have changed since `version`. The neighbour's own head is included only once all its pages are stored,
+   * as a confirmation of that.
    */
   notices(neighbour: PeerKey, version: number): HeadNotice[] {
     return [...this.#members].flatMap(([provider, member]) => {
@@ -214,13 +214,14 @@ export class KeptCatalog {
   }
 
   /**
-   * Deletes expired lists and the lists of former members.
+   * Deletes expired kept lists, and those of former members.
    *
    * @param stored - the providers that have pages in the store
    */
   sweep(stored: readonly PeerKey[], now: number): void {
     for (const member of this.#members.values())
-      if (member.kept && !keeps(member.newest.head, member.kept.head, now)) this.#setKept(member, undefined)
+      if (member.kept && !shouldKeep(member.newest.head, member.kept.head, now))
+        this.#setKept(member, undefined)
     for (const provider of stored)
       if (!this.#init.isMember(provider) || !this.#isKeeping(provider, now)) this.#dropPages(provider)
   }
@@ -246,7 +247,10 @@ export class KeptCatalog {
       .get(newest.head.provider)
   }
 
-  /** Sets the kept head. The previous head's pages stay hidden in the store, because the next list reuses most of them. */
+  /**
+   * Sets the head whose pages are stored. The previous head's pages usually stay in the store, hidden, because the next head
+   * reuses most of them.
+   */
   #setKept(member: Member, kept: SignedHead | undefined): void {
     const { provider, keepsSeq } = member.newest.head
     const before = member.hashes ?? this.#storedHashes(provider)
@@ -267,7 +271,7 @@ export class KeptCatalog {
     return hashes?.filter(hash => !this.#store.hasPage(newest.head.provider, hash))
   }
 
-  /** Whether a list fits within the limits and on the disk. Other lists that are being pulled count at their full size. */
+  /** Whether a kept list fits within the limits and on the disk. Other lists that are being pulled count at their full size. */
   #fits({ provider, files }: Head): boolean {
     const { limits = KEPT_LIMITS, hasSpace } = this.#init
     let entries = files
@@ -298,7 +302,7 @@ export class KeptCatalog {
   }
 }
 
-function keeps(newest: Head, { seq, isKept, files }: Head, now: number): boolean {
+function shouldKeep(newest: Head, { seq, isKept, files }: Head, now: number): boolean {
   return seq === (newest.keepsSeq ?? newest.seq) && isKept === true && files > 0 && seq > now - KEPT_MS
 }
 

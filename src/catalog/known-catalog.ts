@@ -91,7 +91,7 @@ export class KnownCatalog {
   readonly #store: EntryStore
   readonly #maxUncachedHeads: number
   readonly #counts = new Counters()
-  /** The providers whose heads are forwarded without pages, as of a version of the heads. */
+  /** Which providers' heads are forwarded without pages, cached for one version of the known heads. */
   #pageless = { version: -1, heads: 0, chosen: new Set<PeerKey>(), leftOut: new Set<PeerKey>() }
 
   constructor({ self, store, now, limits = {}, onEntries }: KnownCatalogInit) {
@@ -122,7 +122,7 @@ export class KnownCatalog {
     return this.#heads.get(provider)?.hops
   }
 
-  /** Every provider that a search must cover. */
+  /** Returns every provider that a search must cover. */
   census(): KnownProvider[] {
     const providers: KnownProvider[] = []
     for (const [peer, { signed, hops, introducedBy }] of this.#heads) {
@@ -156,7 +156,7 @@ export class KnownCatalog {
     // Only the provider is at distance 0, so any other sender counts as at least one hop from it.
     const reportedDistance = from === signed.head.provider ? 1 : Math.max(hops, 1) + 1
     if (reportedDistance > MAX_HEAD_HOPS && !noPages) return this.#refuse('too-far')
-    // A head without pages may travel any distance; its hop count is capped at the maximum.
+    // A head without pages may travel any distance; beyond the maximum, its known hop count or the maximum is recorded.
     const distance =
       reportedDistance > MAX_HEAD_HOPS ? (this.hops(signed.head.provider) ?? MAX_HEAD_HOPS) : reportedDistance
     this.clocks.onHead(from, signed.head.seq, now, false)
@@ -194,7 +194,8 @@ export class KnownCatalog {
       known?.signed.head.seq === signed.head.seq &&
       known.senders.some(({ peer, hasPages }) => peer === from && hasPages)
     const sender = { peer: from, hops, hasPages: isAuthor || announcement.baseSeq > 0 || hasAdvertised }
-    // The topic delivers heads within seconds, whereas a pushed head may be hours old.
+    // Only the author's own announcement shows its clock: the topic delivers heads within seconds, whereas a pushed head may be
+    // hours old.
     this.clocks.onHead(from, signed.head.seq, now, isAuthor)
     const verdict = this.#learn({ signed, distance, from, sender }, now)
     if (verdict.kind === 'refused' || verdict.complete || announcement.baseSeq === 0) return verdict
@@ -275,7 +276,7 @@ export class KnownCatalog {
     return { heads, version: this.#heads.version }
   }
 
-  /** Removes a neighbour as the sender of all heads, because it may restart and return without them. */
+  /** Removes a departed neighbour from the senders of every head, because it may restart and return without those heads. */
   onNeighbourLeft(neighbour: PeerKey): void {
     for (const [, known] of this.#heads)
       known.senders = known.senders.filter(({ peer }) => peer !== neighbour)
@@ -398,7 +399,8 @@ export class KnownCatalog {
       .filter(([provider, known]) => !this.#canServe(provider, known))
       .sort(([, a], [, b]) => b.signed.head.files - a.signed.head.files)
     const ranked = Array.from(roundRobin(largestFirst, ([, { introducedBy }]) => introducedBy))
-      // Empty heads go last: receivers do not count them, so they could not detect that one has displaced a provider.
+      // Heads without files go last: receivers do not count them as providers, so they could not detect that such a head has
+      // displaced a real provider.
       .sort(([, a], [, b]) => Number(isEmpty(a.signed.head)) - Number(isEmpty(b.signed.head)))
       .map(([provider]) => provider)
     const chosen = new Set(ranked.slice(0, this.#maxUncachedHeads))

@@ -53,7 +53,7 @@ export interface KnownHead {
   introducedBy: PeerKey
   /** The table version of this head's last change that neighbours must be notified of. */
   version: number
-  /** The version at which the provider's distance could first be reported to neighbours, or last decreased. */
+  /** The table version at which the provider's distance could first be reported to neighbours, or last decreased. */
   locatedVersion: number
   /**
    * Whether the head was withheld from a neighbour, e.g. because its pages were not cached. That neighbour may not know the
@@ -87,7 +87,7 @@ export class KnownHeads {
   readonly #maxHeads: number
   readonly #heads = new Map<PeerKey, KnownHead>()
   readonly #introduced = new Map<PeerKey, number>()
-  /** `seq` of providers that expired or were dropped. */
+  /** The last `seq` of each provider that expired or was dropped. */
   readonly #tombstones: SeenTable<PeerKey, number>
   #version = 0
 
@@ -167,8 +167,8 @@ export class KnownHeads {
   }
 
   /**
-   * Extends head lifetimes by the step after a clock change or system sleep. No renewals could be received meanwhile, so the
-   * providers do not expire. The forwarding deadline is not extended, because the heads may be stale.
+   * Extends head lifetimes by `stepMs` after a clock change or system sleep, so that providers do not expire over a period in
+   * which no renewals could be received. The forwarding deadline is not extended, because the heads may be stale.
    *
    * @param stepMs - how far the clock advanced beyond the elapsed time; negative if it was set back
    */
@@ -218,7 +218,8 @@ export class KnownHeads {
   ): void {
     const { head, envelope } = signed
     const lifeMs = head.ttlS * 1_000
-    // Honest nodes do not forward a head past half its lifetime. The remaining half outlasts the next renewal.
+    // Caps the claimed age at half the lifetime, past which honest nodes do not forward a head. The remaining half outlasts the
+    // next renewal.
     const startedAt = now - Math.min(ageS * 1_000, lifeMs / 2)
     const version = ++this.#version
     this.#heads.set(head.provider, {

@@ -12,7 +12,10 @@ import { rank, withEqualFolderFirst } from './ranking.ts'
 
 /** Candidates read per lookup, so that there are enough to rank. */
 const CANDIDATES = 200
-/** Minimum matches from one folder that rank ahead of the rest: enough for a long album. */
+/**
+ * When a response is truncated, each folder gets at least this many matches ahead of other folders' surplus matches: enough for a
+ * long album.
+ */
 const FOLDER_MATCHES = 25
 
 /**
@@ -40,7 +43,8 @@ export function matchingEntries(
  * Runs the first step of a search. If more matches remain, adds the best ones that the index can find by name; later steps return
  * those again.
  *
- * @param providers - each gets a part of the result, however many matches the others have
+ * @param providers - returns the providers that are also searched individually, so that a provider with many matches cannot crowd
+ *   out the rest
  */
 export function bestMatches(
   store: Pick<EntryStore, 'search'>,

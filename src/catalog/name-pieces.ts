@@ -1,6 +1,6 @@
 /**
- * Splits names into pieces for loose matching: `Lab03`, `lab 3` and `LAB_3` have the same pieces. Only the required words of a
- * query use them, so phrases, exclusions and the keys of the word index are unaffected.
+ * Splits names into pieces (runs of letters or digits) for loose matching: `Lab03`, `lab 3` and `LAB_3` have the same pieces.
+ * Only the required words of a query use them, so phrases, exclusions and the keys of the word index are unaffected.
  */
 import { ONLY_ASCII } from './wire-words.ts'
 import { plainText, queryWordsOf } from './words.ts'
@@ -34,7 +34,8 @@ export function splitExtension(name: string): [stem: string, extension: string] 
 }
 
 /**
- * The pieces of a path or tag, in order. Empty if they are just its words.
+ * Returns the runs of letters and digits in a path or tag, in order, for loose matching. May be empty if they would equal its
+ * plain words.
  *
  * @param extension - a word that is never split: `3` must not match every MP3
  */
@@ -52,10 +53,7 @@ export function loosePathWords(path: string): string[] {
   return looseWordsOf(...splitExtension(path))
 }
 
-/**
- * Returns the pieces by which names and queries are compared. `and` is omitted, because either side may write it as a word or a
- * symbol.
- */
+/** Returns the tokens by which names and queries are compared. `and` is omitted, because either may write it as a word or a symbol. */
 export function comparedPieces(name: string): string[] {
   const plain = plainText(name).replace(AND, ' ')
   // Most names are ASCII, which a single regular expression splits several times faster.
@@ -74,7 +72,7 @@ export function keyOf(pieces: readonly string[]): string {
   return pieces.reduce(joinPiece, '')
 }
 
-/** Appends a piece to a key, with a dot between adjacent numbers so that they do not merge. */
+/** Appends a token to a comparison key, with a dot between adjacent numbers so that they do not merge. */
 export function joinPiece(key: string, piece: string): string {
   return isNumber(piece) && isNumber(key.slice(-1)) ? `${key}.${piece}` : key + piece
 }

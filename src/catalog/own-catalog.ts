@@ -20,7 +20,10 @@ import { MAX_DELTA_PAGES } from './foreign-delta.ts'
 import type { HeadSeal, OwnPages, PageSet } from './ports.ts'
 import { sealHead } from './signed-head.ts'
 
-/** A million files, plus the folders of their shares. With evenly spread keys they take about 6,200 of a head's MAX_PAGES pages. */
+/**
+ * The entry limit: a million files, plus the folders of their shares. With evenly spread keys they fill about 6,200 pages, within
+ * a head's `MAX_PAGES`.
+ */
 export const MAX_OWN_ENTRIES = 1_010_000
 /** How long the pages of a superseded head can still be pulled, in ms, so that a slow peer can finish. */
 export const RETIRED_PAGE_MS = 60_000
@@ -42,7 +45,7 @@ export interface OwnCatalogInit {
   ttlS: number
   /** `seq` of the last head that was ever published with this key, 0 for none. */
   lastSeq: number
-  /** Whether the node is in a group, whose members may keep its list. */
+  /** Whether the node is in a group, whose members may store its catalog as a kept list. */
   isKept?: boolean | undefined
 }
 
@@ -152,7 +155,10 @@ export class OwnCatalog {
     return this.#enqueue(() => this.#buildPages())
   }
 
-  /** Signs a head for the pages of the last `buildPages`. `now` is in ms since the epoch. */
+  /**
+   * Signs a head for the pages of the last `buildPages`, after building them if there are none or a withdrawal is waiting. `now`
+   * is in ms since the epoch.
+   */
   publish(now: number, listing: ListingState = 'whole', hasTags = false): Promise<PublishedHead> {
     return this.#enqueue(async () => {
       if (this.#pages === undefined || this.#withdrawal.isWaiting) await this.#buildPages()

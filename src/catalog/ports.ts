@@ -92,7 +92,10 @@ export interface KeptStore extends EntryStore {
   ): Pick<Entry, 'size' | 'modified'> & { files: number }
   /** Returns the folder entries in a range. */
   foldersBetween(provider: PeerKey, from: string, to: string): Entry[]
-  /** Returns the bytes that the store may still use without touching the disk's reserve; negative if the reserve is in use. */
+  /**
+   * Returns the bytes that the store may still use while leaving the reserved free space on the disk; negative if less than that
+   * is free.
+   */
   freeBytes(): number
   /** Deletes everything, and returns the space to the disk. */
   clear(): void

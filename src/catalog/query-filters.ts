@@ -124,7 +124,7 @@ const PARSERS: Readonly<
       query.cids.push(CID.parse(value).toV1().toString())
       return value
     } catch {
-      // multiformats throws many different errors; the user needs only one.
+      // multiformats throws many different errors; all of them are reported as one `bad-filter` error.
       return undefined
     }
   }

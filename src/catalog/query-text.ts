@@ -21,7 +21,7 @@ export interface ParsedQuery {
   alike: Map<string, string[]>
   /** The tokens that ranking compares with names: those of the words, in order, or those of the tag filters if there are no words. */
   pieces: string[]
-  /** A hint for an indexed store: only entries with at least one mark from each list are needed. See name-terms.ts. */
+  /** A hint for an indexed store: only entries with at least one index term from each list are needed. See name-terms.ts. */
   marks?: string[][]
   /** Word sequences that must appear consecutively in the path. */
   phrases: string[][]
@@ -243,7 +243,7 @@ function hasWord({ alike }: ParsedQuery, words: readonly string[], word: string)
   )
 }
 
-/** Returns a word that every match has among its words or loose words, or undefined if there is none. */
+/** Returns a query word that every matching entry has among its plain or loosely split words, or undefined if there is none. */
 export function requiredWord({ words, alike }: ParsedQuery): string | undefined {
   return words.find(word => !alike.has(word) && prefixOf(word) === undefined && piecesOf(word)[0] === word)
 }

@@ -9,11 +9,11 @@ import type { ParsedQuery } from './query-text.ts'
 import { queryWordsOf } from './words.ts'
 
 const EQUAL_FILE = 6
-/** The query equals a folder name, album or artist. */
+/** The match class for a query that equals a folder name, album or artist. */
 const EQUAL_FOLDER = 5
 const EQUAL_WITHOUT_NUMBER = 4
 const IN_ORDER = 3
-/** The query is spread over names that contain no other words, e.g. `cure love song` in `Cure/07 Love Song.mp3`. */
+/** The match class for a query that is spread over names with no other words, e.g. `cure love song` in `Cure/07 Love Song.mp3`. */
 const FULL_NAMES = 2
 const SCATTERED = 1
 /** Weights that order the hits within a class. */

@@ -17,7 +17,10 @@ import { queryWordsOf } from './words.ts'
 const MAX_SUGGESTIONS = 3
 const MAX_WORDS = 12
 const CANDIDATES = 100
-/** Maximum lookups per word. A common variant can fill the result, so the lookup is repeated without the variants already found. */
+/**
+ * Maximum lookups per word. A common spelling variant can fill the result, so the lookup is repeated without the variants already
+ * found.
+ */
 const SPELLING_ROUNDS = 3
 /** From this length, a word may have two mistakes. */
 const LONG_WORD = 7

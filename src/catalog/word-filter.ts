@@ -16,7 +16,7 @@ const PREFIX_LENGTHS = [5, 3]
 
 export type WordFilter = Uint8Array
 
-/** Returns a test of whether a block may have an entry that matches without tags. */
+/** Returns a predicate on a block's Bloom filter: whether the block may contain an entry that matches the query, ignoring tags. */
 export function filterTest(query: ParsedQuery): (filter: WordFilter) => boolean {
   if (requiredTags(query).size > 0) return () => false
   const choices = choicesOf(query).map(keys => keys.map(bitsOf))
@@ -50,7 +50,7 @@ function hasAll(filter: WordFilter, bits: readonly number[]): boolean {
   return bits.every(bit => ((filter[bit >> 3] as number) & (1 << (bit & 7))) !== 0)
 }
 
-/** FNV-1a, with double hashing. */
+/** Returns the filter's bit positions for a key, from FNV-1a with double hashing. */
 function bitsOf(key: string): number[] {
   let hash = 0x811c9dc5
   for (let i = 0; i < key.length; i++) hash = Math.imul(hash ^ key.charCodeAt(i), 0x01000193)

@@ -61,7 +61,7 @@ export function prepareStatements(database: DatabaseSync) {
     ),
     ids: rows('select id from entry where id < ? order by id desc limit +?'),
     idsByCid: rows('select id from entry where cid = ? and +id < ? order by +id desc limit +?'),
-    // Numbers are bound as floats, and FTS5 ignores a bound on the rowid that is not an integer.
+    // The cast is needed because JavaScript numbers are bound as floats, and FTS5 ignores a rowid limit that is not an integer.
     idsByWords: rows(
       'select rowid from entry_words where entry_words match ? and rowid < cast(? as integer) order by rowid desc limit +?'
     ),

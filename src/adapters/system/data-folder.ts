@@ -1,8 +1,8 @@
 /**
  * The data folder, which is created on first start and locked while a node runs.
  *
- * The locks are the peer store's: LevelDB's own lock and the store guard. The operating system releases them however the process
- * ends.
+ * It is locked through the peer store, by LevelDB's own lock and the store guard. The operating system releases both locks even
+ * if the process crashes.
  */
 
 import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs'
@@ -70,19 +70,19 @@ export async function openDataFolder(path: string, onError?: (error: unknown) =>
   const folderGuard = new DataFolderGuard(
     path,
     [inData(path, 'format.json'), inData(path, 'key')],
-    folderLost(path)
+    folderLostError(path)
   )
   return {
     path,
     ...(damage && { damage }),
     ...store.contents,
-    loss: () => (folderGuard.isLost() ? folderLost(path) : undefined),
+    loss: () => (folderGuard.isLost() ? folderLostError(path) : undefined),
     close: () => store.close().finally(() => folderGuard[Symbol.dispose]())
   }
 }
 
 /** Returns a `conflict` error, because systemd does not restart the node after that error's exit code. */
-function folderLost(path: string): NodeError {
+function folderLostError(path: string): NodeError {
   const message = `the data folder ${path} was deleted, moved or replaced, so the node has stopped. Put the folder back before you start the node again; otherwise the next start creates a new identity outside any group`
   return conflict(message, 'data-folder-lost')
 }
@@ -93,8 +93,8 @@ interface Store {
 }
 
 /**
- * Moves the peer store of an earlier release to `peers`, and replaces both old stores with files. Opening a store takes the
- * locks of every release, so this fails while one of them runs. Each step can be repeated.
+ * Moves the peer store of an earlier release to `peers`, and replaces both old stores with downgrade barrier files. Opening a
+ * store takes the locks that every release uses, so this fails while an older node runs. Each step is safe to repeat.
  */
 async function retireOldStores(path: string): Promise<DataFolder['damage']> {
   const stores = OLD_STORES.map(name => inData(path, name))
@@ -107,8 +107,8 @@ async function retireOldStores(path: string): Promise<DataFolder['damage']> {
       locks.defer(close)
       damage ??= contents.damage
     }
-    // Windows cannot rename a folder with open files, so the locks are released first. The same rule protects a node that takes
-    // the lock now.
+    // Windows cannot rename a folder with open files, so the locks are released first. If another node takes the lock in between,
+    // its open files make the rename fail.
     if (process.platform === 'win32') await locks.disposeAsync()
     const peers = inData(path, 'peers')
     for (const store of stores) {
@@ -130,10 +130,10 @@ function writeBarrier(path: string): void {
       flag: statSync(path, { throwIfNoEntry: false })?.size === 0 ? 'w' : 'wx'
     })
   } catch (error) {
-    // Another node has just created its store there.
+    // Another node has just created its store at this path.
     if (isFolder(path)) throw new StoreInUse(undefined)
     if (!existsSync(path)) throw error
-    // On a full disk, an empty file is enough.
+    // On a full disk the barrier file may stay empty, which is enough to stop older versions.
     if ((error as NodeJS.ErrnoException).code !== 'EEXIST') debug('cannot write %s: %s', path, error)
   }
 }

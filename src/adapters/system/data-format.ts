@@ -1,5 +1,6 @@
 /**
- * `format.json`: the newest format that a data folder may contain. A program must not open a folder that it would misread.
+ * `format.json`: the newest format version that a data folder may contain. It keeps an older release from opening a folder that
+ * it would misread.
  */
 import { readFile } from 'node:fs/promises'
 import { conflict, NodeError } from '../../node/api/errors.ts'

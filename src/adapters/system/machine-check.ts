@@ -39,7 +39,9 @@ export async function whyNotWritable(path: string): Promise<Problem | undefined>
     const exists = (error as NodeJS.ErrnoException).code !== 'ENOENT' || dirname(path) === path
     // Windows reports ENOENT, not ENOTDIR, for a path below a file.
     const isBelowFile = !exists && (await stat(dirname(path)).catch(() => undefined))?.isFile() === true
-    return exists || isBelowFile ? notWritable(path, error as Error) : await whyNotWritable(dirname(path))
+    return exists || isBelowFile
+      ? notWritableProblem(path, error as Error)
+      : await whyNotWritable(dirname(path))
   }
 }
 
@@ -59,12 +61,12 @@ async function checkFolder(
       return { name, ok: false, detail: `${path}: only ${freeText}`, reason: 'disk-low' }
     return { name, ok: true, detail: `${path}: ${freeText}` }
   } catch (error) {
-    const { message, reason } = notWritable(path, error as Error)
+    const { message, reason } = notWritableProblem(path, error as Error)
     return { name, ok: false, detail: message, ...withReason(reason) }
   }
 }
 
-function notWritable(path: string, error: NodeJS.ErrnoException): Problem {
+function notWritableProblem(path: string, error: NodeJS.ErrnoException): Problem {
   const { code, message } = error
   const user = process.getuid?.()
   const isDenied = (code === 'EACCES' || code === 'EPERM') && user !== undefined

@@ -17,7 +17,7 @@ type Change = { type: 'put' | 'del'; key: string; value?: Uint8Array }
 
 /** Implements the LevelDB methods that `LevelDatastore` calls. */
 export class PeerStore {
-  /** The disk error because of which changes are kept in memory, if any. */
+  /** The disk error that made the store fall back to memory, if any. */
   problem: Error | undefined
   readonly #level: Level
   readonly #unsaved = new Map<string, Uint8Array | undefined>()
@@ -55,7 +55,8 @@ export class PeerStore {
 
   async get(key: string): Promise<Uint8Array | undefined> {
     if (this.#unsaved.has(key) || !this.#isReadable) return this.#unsaved.get(key)
-    // The peer store reads small records all the time, and a trip through the thread pool costs more than the read.
+    // Reads synchronously, because the peer store constantly reads small records, and a trip through the thread pool costs more
+    // than the read.
     return this.#level.getSync(key)
   }
 

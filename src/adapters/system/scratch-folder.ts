@@ -1,5 +1,5 @@
 /**
- * Folders for private data that must not outlive this process, however it ends.
+ * Temporary folders for private data, which are deleted even if this process crashes.
  */
 
 import { existsSync, statSync } from 'node:fs'
@@ -28,7 +28,7 @@ export async function scratchFolder(parent: string = tmpdir()): Promise<ScratchF
     stdio: ['pipe', 'ignore', 'ignore'],
     windowsHide: true
   })
-  // A system without a shell relies on `removeAbandonedScratch`.
+  // If the helper cannot start, e.g. without a shell, `removeAbandonedScratch` cleans up after a crash.
   cleaner.on('error', () => undefined).unref()
   return {
     path,

@@ -44,7 +44,7 @@ export class StoreInUse extends Error {
 /** Creates the folder `store` if it is missing, and locks it. @throws StoreInUse */
 export function guardStore(store: string): Disposable {
   mkdirSync(store, { recursive: true })
-  // Checked first, because SQLite's error would not state the cause.
+  // Checks write access first, because SQLite's error would not state the cause.
   accessSync(store, constants.W_OK)
   const [path, ownerFile] = [join(realpathSync.native(store), 'GUARD'), join(store, 'OWNER')]
   using guard = new DisposableStack()
@@ -76,7 +76,7 @@ function tryLock(path: string, mayRepair = true): DatabaseSync | undefined {
     const code = ((error as { errcode?: number }).errcode ?? 0) & 0xff
     if (code === SQLITE_BUSY) return undefined
     if (!mayRepair || !DAMAGED.includes(code)) throw error
-    // SQLite could read the file, so no process holds the lock.
+    // The lock file is damaged. SQLite could read it, so no process holds the lock and it is safe to truncate.
     truncateSync(path)
     return tryLock(path, false)
   }

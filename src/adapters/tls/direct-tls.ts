@@ -1,9 +1,9 @@
 /**
  * TLS for libp2p, run directly on the TCP socket's native handle. https://github.com/libp2p/specs/blob/master/tls/tls.md
  *
- * The library runs TLS over a JavaScript stream, through which every record passes twice. For a plain TCP connection, `node:tls`
- * can take over the socket, so that encryption and decryption stay in native code. Other connections, such as relayed ones, are
- * wrapped in a stream, and use the same certificate and checks.
+ * @libp2p/tls runs TLS over a JavaScript stream, through which every record passes twice. For a plain TCP connection, `node:tls`
+ *   can take over the socket, so that encryption and decryption stay in native code. Other connections, such as relayed ones, are
+ *   wrapped in a stream, and use the same certificate and checks.
  */
 import { constants } from 'node:crypto'
 import type { Socket } from 'node:net'
@@ -52,8 +52,8 @@ class DirectTls implements ConnectionEncrypter {
   readonly #components: TLSComponents
   readonly #options: DirectTlsOptions
   /**
-   * Cached, because the spec allows one certificate for all connections of a host, and generating it takes longer than the
-   * handshake.
+   * The TLS context. It is cached, because the spec allows one certificate for all connections of a host, and generating a
+   * certificate takes longer than the handshake.
    */
   #context: Promise<SecureContext> | undefined
 

@@ -8,7 +8,7 @@ import type { MessageStream } from '@libp2p/interface'
 /** Larger chunks are not coalesced, because copying them costs more than a system call. */
 const MAX_JOINED_BYTES = 256 * 1024
 
-/** @param transport - the connection under `socket`. The library closes it directly, so buffered writes are flushed first */
+/** @param transport - the connection under `socket`. libp2p closes it directly, so buffered writes are flushed first */
 export function joinWrites(socket: Writable, transport: Pick<MessageStream, 'close' | 'abort'>): void {
   const write = socket.write.bind(socket) as (bytes: Uint8Array) => boolean
   const flush = (): void => socket.uncork()
@@ -28,7 +28,8 @@ export function joinWrites(socket: Writable, transport: Pick<MessageStream, 'clo
       process.nextTick(flush)
     }
     if (write(bytes)) return true
-    // Only a full kernel buffer may cause backpressure, because the library drops its queued data when it closes.
+    // Flushes so that only a full kernel buffer causes backpressure, because libp2p drops its queued data when it closes the
+    // connection.
     flush()
     return socket.writableLength < socket.writableHighWaterMark
   }

@@ -28,11 +28,17 @@ import { type Columns, SELECT_ROWS, StoredRow, tagsFrom } from './stored-row.ts'
 
 /** A task that changes at most this many rows runs inline: it takes a few ms, whereas starting the worker thread takes 100 ms. */
 const INLINE_ROWS = 200
-/** Maximum changed buckets for an inline page build. Each may require rebuilding a page, which takes about 3 ms. */
+/**
+ * The maximum number of dirty key buckets for building catalog pages inline. Each may require rebuilding a page, which takes
+ * about 3 ms.
+ */
 const INLINE_BUCKETS = 16
-/** Maximum unannounced rows for an inline page build, which reads the keys of all rows in its range, announced or not. */
+/**
+ * The maximum number of unannounced rows for building catalog pages inline. A build reads the keys of all rows in its range,
+ * announced or not.
+ */
 const INLINE_HIDDEN_ROWS = 10_000
-/** How long the hash of a file without a row is remembered. */
+/** How long the hash of a file that has no row in the index stays cached. */
 const HASH_RETENTION_MS = 24 * 60 * 60_000
 const GROUP_ROWS = 1_000
 const MAX_LOCATIONS = 8
@@ -55,7 +61,7 @@ export interface FileIndexOptions extends StorageOptions {
 export class SqliteFileIndex extends IndexReader implements FileIndex {
   readonly #options: FileIndexOptions
   readonly #listeners: Array<(section: string, count: number) => void> = []
-  /** The number of rows changed per section since its folders were last built in this run. */
+  /** The number of rows changed per section since its folder cids were last computed in this run. */
   readonly #unbuilt = new Map<string, number>()
   #purging: Promise<void> | undefined
   #isStopped = false
@@ -291,7 +297,7 @@ export class SqliteFileIndex extends IndexReader implements FileIndex {
     }
   }
 
-  /** Returns the records for this version of a file under any path, or only under its own path if inode numbers are not stable. */
+  /** Returns the hash records for this version of a file under any path, or only under its own path if inode numbers are not stable. */
   #hashRecordsOf(file: FileMetadata): HashRecord[] {
     const [stamp, inode] = [stampOf(file), inodeKey(file)]
     const hashed =

@@ -19,7 +19,7 @@ import type { DatabaseFile } from '../database-file.ts'
 import { joinPath, nameFrom, storedName } from './schema.ts'
 
 const NAMES_PER_STEP = 1_000
-/** A folder with subfolders and at most this many images, such as an artist's folder, gets no first-shared time from them. */
+/** If a folder has subfolders and its own files are at most this many images, as in an artist's folder, it gets no first-shared time. */
 const MAX_COVERS = 3
 
 type Subfolder = [
@@ -41,7 +41,7 @@ interface Built {
   dagSize: number
 }
 
-/** Builds the changed folders, each after its subfolders. The root gets a cid even without files. */
+/** Computes the cids of the changed folders, each after its subfolders. The root gets a cid even without files. */
 export function* buildFolders(database: DatabaseFile, section: number): Generator<void, void> {
   database
     .sql(`insert into folder (section, path, name, cid) values (?, '', '', null)
@@ -59,7 +59,7 @@ export function* buildFolders(database: DatabaseFile, section: number): Generato
 }
 
 /**
- * Returns the entries of a folder whose subfolders are built.
+ * Returns the directory entries of a folder. The cids of its subfolders must be up to date.
  *
  * @param isLegacy - use the subfolder cids that version 0.1.0 computed
  */

@@ -1,5 +1,5 @@
 /**
- * The hashes of files that have no row, and the block digests of all files.
+ * Caches the hashes of files that have no row in the `file` table, and the block digests of all files.
  */
 import type { FileMetadata } from '../../../node/holdings/ports.ts'
 import { stampOf } from '../../../node/holdings/stamp.ts'
@@ -28,8 +28,8 @@ export function hashedOf({ file, root, digests }: HashedFile, at: number): Hashe
 }
 
 /**
- * Returns the inode number as stored. Null if it does not identify the file, or for a download, whose stamp is not comparable
- * with a scan's.
+ * Returns the inode number as stored. Null if inode numbers are not stable on the file's disk, or for a downloaded file, whose
+ * file stamp cannot be compared with one taken by a scan.
  */
 export function inodeKey(file: FileMetadata | undefined): bigint | null {
   return file === undefined || file.isRenumbered || file.written ? null : BigInt.asIntN(64, file.inode)

@@ -14,7 +14,7 @@ import { type KnownSection, Sections } from './sections.ts'
 import { type Columns, SELECT_ROWS, StoredRow } from './stored-row.ts'
 
 const GROUP_ROWS = 500
-/** Maximum rows read per query for one cid. A single section may have a million duplicates. */
+/** Maximum rows read per query for one cid. A single section may have a million files with the same cid. */
 const CID_BATCH_ROWS = 16
 /** A scan reads all rows of a folder in one query, unless the folder has more than this many. */
 const MAX_FOLDER_ROWS = 500
@@ -37,7 +37,10 @@ export class IndexReader {
   protected readonly storage: IndexStorage
   protected readonly known = new Sections()
   readonly #lostListeners: Array<() => void> = []
-  /** The rows of recently scanned folders by name, until the next write. Undefined for a folder that has too many. */
+  /**
+   * The rows of recently scanned folders by path, cached until the next write. Undefined for a folder that has more than
+   * `MAX_FOLDER_ROWS`.
+   */
   readonly #scanned = new Map<string, Map<string, StoredRow> | undefined>()
   #run = randomBytes(4).toString('hex')
 
@@ -238,7 +241,7 @@ export class IndexReader {
       const nodes = await this.#shards(id, slots)
       return current() && nodes
     }
-    // Another thread may commit between two statements, so the result is checked.
+    // Another thread may commit between two statements, so the rebuilt cid is checked below.
     const entries = this.storage.read([], database =>
       current() ? entriesIn(database, id, Boolean(isLegacy)) : []
     )

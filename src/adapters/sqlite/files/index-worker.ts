@@ -19,7 +19,8 @@ export type WorkerResponse = { result: TaskResult } | { failure: { message: stri
 serveRequests(({ path, task }: WorkerRequest): WorkerResponse => {
   try {
     using database = indexDatabase(path, { isShared: true })
-    // A new file would take over the shared memory that the main thread still uses.
+    // Does not recreate a deleted database, because the new file would take over the shared memory that the main thread still
+    // uses.
     if (!database.exists) throw new Error(`${path} was deleted`)
     database.connection.exec(`pragma cache_size = -${CACHE_KIB}`)
     const steps = runTask(database, task)

@@ -10,7 +10,7 @@ import { DatabaseFile } from '../database-file.ts'
 import type { Hashed } from './hash-cache.ts'
 
 const GROUP_ROWS = 2_000
-/** Captures the inode in a stamp of size, mtime, inode and birth time. All but the size may be negative. */
+/** Captures the inode number in a file stamp, which consists of size, mtime, inode and birth time. All but the size may be negative. */
 const INODE = /^\d+--?\d+-(-?\d+)--?\d+$/
 
 type LegacyRow = [
@@ -41,7 +41,7 @@ export async function importLegacyIndex(dataFolder: string, target: ImportTarget
     try {
       if (legacy.exists) await copyHashes(legacy, target)
     } catch (error) {
-      // The files whose hashes are missing are hashed again.
+      // Damage is tolerated: the files whose hashes were not imported are hashed again.
       if (!legacy.isDamage(error)) throw error
       legacy.setAside(error)
     }

@@ -82,7 +82,7 @@ export function* buildPages(database: DatabaseFile, from: number): Generator<voi
       yield
       continue
     }
-    // The unchanged entries of a page that splits need new pages too.
+    // When a page splits, all its buckets become dirty, because its unchanged entries need new pages too.
     if (database.sql('update page set prefix = null where prefix = ?').run(prefix).changes > 0)
       database.sql(`insert or ignore into dirty select key >> 32 from file where ${range}`).run(...bounds)
     unvisited.push(`${prefix}1`, `${prefix}0`)
@@ -93,7 +93,7 @@ export function* buildPages(database: DatabaseFile, from: number): Generator<voi
 
 function buildPage(database: DatabaseFile, prefix: string): void {
   const [range, bounds] = selectionOf(prefix)
-  // Two shares with the same name may contain identical entries.
+  // Groups by key and rank to drop duplicates, because two shares with the same name may contain identical entries.
   const rows = database
     .rows(`select s.name, d.path, f.name, f.cid, f.size, f.mime, f.modified
       from (select min(id) as id from file where ${range} and ${ANNOUNCED} group by key, rank)

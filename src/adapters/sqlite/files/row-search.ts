@@ -1,6 +1,7 @@
 /**
- * One step of a search. A round reads the sections from newest to oldest, and the next round reads the rows added meanwhile, so a
- * file that moves during a search is found. A cursor reveals nothing about excluded sections.
+ * Runs one step of a search of the file index. A search proceeds in rounds: each reads the sections from newest to oldest, and
+ * the next reads the rows added meanwhile, so a file that moves during a search is found. A cursor reveals nothing about excluded
+ * sections.
  */
 import type { IdRange } from '../../../catalog/index.ts'
 import type { RowSearch } from '../../../node/library/ports.ts'
@@ -94,7 +95,7 @@ function candidatesOf(
   cids: readonly string[],
   match: string | undefined
 ): Candidates {
-  // FTS5 ignores a bound on the rowid that is not an integer.
+  // Passes the limits as BigInts, because FTS5 ignores a rowid limit that is not an integer.
   const select = (sql: string, ...values: string[]): Candidates => {
     const statement = database.rows(sql)
     return (floor, below, limit) =>

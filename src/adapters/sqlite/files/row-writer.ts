@@ -39,10 +39,10 @@ export interface StoredSection extends SectionKey {
 }
 
 /** A folder affected by this transaction, with the deltas of its totals. */
-interface Touched {
+interface AffectedFolder {
   id: number
   name: string
-  parent: Touched | undefined
+  parent: AffectedFolder | undefined
   isNew: boolean
   isSharded: boolean
   isDirty: boolean
@@ -66,7 +66,7 @@ export class RowWriter {
   readonly #section: StoredSection
   readonly #now: number
   /** The affected folders by path, each inserted after its parent. */
-  readonly #folders = new Map<string, Touched>()
+  readonly #folders = new Map<string, AffectedFolder>()
   readonly #buckets = new Set<number>()
 
   constructor(database: DatabaseFile, section: StoredSection, now: number) {
@@ -154,7 +154,7 @@ export class RowWriter {
       .get(folder.id, storedName(name)) as Columns | undefined
     if (columns === undefined) return undefined
     const row = new StoredRow(this.#section, columns)
-    // Unless the same inode replaces the row, the file may reappear under another name, so its hash is cached.
+    // Unless the new row has the same inode, the old file may reappear under another name, so its hash is cached.
     if (successor === undefined || inodeKey(successor.file) !== inodeKey(row.file))
       rememberRow(this.#database, row, this.#now)
     this.#delete(row)
@@ -203,7 +203,7 @@ export class RowWriter {
     if (file.written || since === null) return since
     if (!file.isRenumbered) {
       if (withheld !== undefined || file.birthtimeNs <= 0n) return since
-      // With LIKE, SQLite would compile the statement again for each pattern.
+      // Uses `substr`, because with LIKE SQLite would compile the statement again for each pattern.
       const same = this.#database
         .sql(`select since from file where inode = ?1 and substr(stamp, -length(?2)) = ?2 and withheld is null
           union all select since from hashed where inode = ?1 and substr(stamp, -length(?2)) = ?2 and was_shared limit 1`)
@@ -252,13 +252,13 @@ export class RowWriter {
   }
 
   #countIn(
-    folder: Touched,
+    folder: AffectedFolder,
     name: string,
     { size, modified }: Entry,
     sign: 1 | -1,
     isWithheld: boolean
   ): void {
-    for (let each: Touched | undefined = folder; each !== undefined; each = each.parent) {
+    for (let each: AffectedFolder | undefined = folder; each !== undefined; each = each.parent) {
       each.rows += sign
       if (isWithheld) continue
       each.isDirty = true
@@ -271,13 +271,13 @@ export class RowWriter {
     this.#markStale(folder, name)
   }
 
-  #markStale({ id, isSharded }: Touched, name: string): void {
+  #markStale({ id, isSharded }: AffectedFolder, name: string): void {
     if (isSharded)
       this.#database.sql('insert or ignore into stale values (?, ?, ?)').run(id, rootSlotOf(name), name)
   }
 
   /** Returns the folder at `path`, creating it if necessary. `#finish` deletes it again if it stays empty. */
-  #folder(path: string): Touched {
+  #folder(path: string): AffectedFolder {
     const known = this.#folders.get(path)
     if (known !== undefined) return known
     const [parentPath, name] = splitPath(path)
@@ -291,7 +291,7 @@ export class RowWriter {
       this.#database
         .sql('insert into folder (section, parent, path, name) values (?, ?, ?, ?)')
         .run(number, parent?.id ?? null, path, storedName(name)).lastInsertRowid
-    const folder: Touched = {
+    const folder: AffectedFolder = {
       id: Number(id),
       name,
       parent,

@@ -10,7 +10,7 @@ import { rowWords } from '../row-words.ts'
 
 /** The upper bits of a file's id are the number of its section, so a section is a range of ids. */
 export const IDS_PER_SECTION = 2 ** 32
-/** Sentinel ranks for entries that are not in any page. */
+/** Sentinel ranks for entries that are not in any catalog page. */
 export const RANK_TOO_LONG = -1
 export const WITHHELD = -2
 /** Value of `file.folder` for an entry without a file on disk. `name` then holds the full path. */
@@ -107,7 +107,7 @@ const REREAD_TAGS = `
   update hashed set tags = null where tags is not null;
 `
 
-/** A commit of random keys rewrites many index pages, so the log is checkpointed late. */
+/** A commit of rows with random keys rewrites many index pages, so the checkpoint threshold is well above SQLite's default. */
 const SETTINGS = `
   pragma wal_autocheckpoint = 8192;
   pragma journal_size_limit = 1048576;
