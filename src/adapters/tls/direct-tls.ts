@@ -1,9 +1,9 @@
 /**
  * TLS for libp2p, run directly on the TCP socket's native handle. https://github.com/libp2p/specs/blob/master/tls/tls.md
  *
- * @libp2p/tls runs TLS over a JavaScript stream, through which every record passes twice. For a plain TCP connection, `node:tls`
- *   can take over the socket, so that encryption and decryption stay in native code. Other connections, such as relayed ones, are
- *   wrapped in a stream, and use the same certificate and checks.
+ * The `@libp2p/tls` package runs TLS over a JavaScript stream, through which every record passes twice. For a plain TCP
+ * connection, `node:tls` can take over the socket, so that encryption and decryption stay in native code. Other connections, such
+ * as relayed ones, are wrapped in a stream, and use the same certificate and checks.
  */
 import { constants } from 'node:crypto'
 import type { Socket } from 'node:net'
