@@ -17,7 +17,7 @@ export interface ApiAccess {
   certificate?: string | undefined
   /** Whether the node exits with the `send` or `get` that started it. */
   temporary?: boolean | undefined
-  /** The flags of `start` that start this node again. Absent up to version 0.2.0. */
+  /** The flags with which the `start` command would start this node again. Absent up to version 0.2.0. */
   args?: string[] | undefined
   /** The folder of the program that runs the node. Absent up to version 0.2.0. */
   program?: string | undefined

@@ -69,7 +69,7 @@ export interface ApiOptions {
 
 const API_PATH = '/api/v1'
 const LOGIN_ROUTE = '/login'
-/** The only route that accepts a ticket. */
+/** The only route that accepts a content ticket. */
 const CONTENT_ROUTE = '/content/:cid'
 const METRICS_PATH = '/metrics'
 const DESCRIPTION =

@@ -18,7 +18,7 @@ const PLAYER_TYPES = /^(video|audio)\//
 const CSP_DENY_ALL = "sandbox; default-src 'none'"
 const CSP_OWN_MEDIA = "sandbox allow-same-origin; default-src 'none'; media-src 'self'"
 const PDF = 'application/pdf'
-/** Viewers accept other bytes before the header, up to this offset. */
+/** The offset up to which PDF viewers search for the `%PDF` header, which other bytes may precede. */
 const PDF_HEADER_BYTES = 1_024
 
 /**

@@ -1,12 +1,12 @@
 /**
- * Access control for the API. It admits holders of the token and pages that the node's owner has opened, and rejects every web
- * page except its own.
+ * Access control for the API. It admits holders of the token and browser sessions that the node's owner has opened, and rejects
+ * requests from any web page other than the node's own.
  *
  * A page from another site can send requests to loopback. Its Origin header reveals it or, if it uses DNS rebinding, its Host
- * header does. Both are checked before the token, for the open routes too.
+ * header does. Both are checked before the token, even for routes that need no authentication.
  *
  * A media player cannot send headers with its requests. So a holder of the token can get a ticket, which is part of the URL and
- * grants access to one content only, so that a leaked URL exposes nothing else.
+ * grants access to a single content target, so that a leaked URL exposes nothing else.
  */
 import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto'
 import type { FastifyRequest } from 'fastify'

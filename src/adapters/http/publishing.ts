@@ -20,7 +20,10 @@ export async function checkHome({ path, yes }: { path: string; yes?: boolean | u
     throw badInput('path', `${path} contains your entire home folder; to share it, set "yes" to true`)
 }
 
-/** A `preValidation` hook for calls without an audience. Validation would drop the field, and the call would publish to everyone. */
+/**
+ * A `preValidation` hook that rejects a restricted `to` on routes that take no audience. Validation would otherwise drop the
+ * field, and the route would publish to everyone.
+ */
 export async function refuseAudience({ query, body }: Pick<FastifyRequest, 'query' | 'body'>): Promise<void> {
   for (const fields of [query, body]) {
     const { to = 'all' } = (fields ?? {}) as { to?: unknown }

@@ -1,5 +1,6 @@
 /**
- * Responses that consist of more than one object: streams that last while the client listens, and their collected forms.
+ * Multi-object responses: streams that last while the client listens, and the single JSON objects that replace them for other
+ * clients.
  */
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { Download, GetEvent, Hit, NumberedEvent, SearchEvent } from '../../node/api/api.ts'

@@ -33,7 +33,7 @@ export function nodeHandlers(responses: Responses, { contentPath, roleOf }: Call
     states: DownloadState[]
   ): Promise<{ downloads: Download[] }> => {
     const chosen = node.downloads().filter(({ state }) => states.includes(state))
-    // Change all concurrently, because pausing one download would let the next one in the queue start.
+    // Changes all downloads concurrently, because pausing one would let the next one in the queue start.
     await Promise.all(chosen.map(({ id }) => node[change](id)))
     return { downloads: node.downloads() }
   }
@@ -170,7 +170,7 @@ export function nodeHandlers(responses: Responses, { contentPath, roleOf }: Call
   })
 }
 
-/** Makes the node leave once the response has been sent, because leaving also stops this server. */
+/** Makes the node leave the network once the response has been sent, because leaving also stops this server. */
 export function leave(
   node: NodeApi,
   request: FastifyRequest,

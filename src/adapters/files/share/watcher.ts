@@ -96,7 +96,7 @@ class TreeWatch implements ShareWatch {
   #needsFullRescan = false
   #timer: NodeJS.Timeout | undefined
   #firstAt = 0
-  /** Prefixes of the outermost folders for which the system had no watch left. */
+  /** Prefixes of the outermost folders that are not watched because the system ran out of watches. */
   readonly #unwatched = new Set<string>()
   /** Whether folders were skipped because their disk did not respond. */
   #hasGaps = false
@@ -173,7 +173,7 @@ class TreeWatch implements ShareWatch {
     if (this.#closed || this.#watched.has(prefix)) return
     const parent = this.#parentOf(prefix)
     if (parent !== undefined) parent.below = (parent.below ?? new Set<string>()).add(prefix)
-    // A folder above was replaced meanwhile.
+    // An ancestor folder was replaced in the meantime.
     else if (prefix !== '') return
     try {
       const folder = new WatchedFolder(prefix, above, this.#onEvent, listener =>
@@ -186,7 +186,7 @@ class TreeWatch implements ShareWatch {
         folder.rules = await rulesOf(absolute, prefix, above)
       if (WATCHES_TREES) return
       const below = entries.flatMap(entry => (entry.isDirectory() ? prefix + entry.name : []))
-      // Only the top levels run concurrently, so that a deep tree does not multiply the calls.
+      // Only the top levels are walked concurrently, so that the number of concurrent calls does not multiply with depth.
       const count =
         gate === undefined && prefix.split('/').length <= CONCURRENT_LEVELS ? CONCURRENT_FOLDERS : 1
       await forEachLimit(below, count, async inside => {

@@ -37,7 +37,7 @@ export class DiskThumbnailCache implements ThumbnailCache {
 
   async put(cid: string, size: ThumbnailSize, jpeg: Uint8Array): Promise<void> {
     try {
-      const bytes = onDisk(jpeg.length)
+      const bytes = sizeOnDisk(jpeg.length)
       await mkdir(this.#folder, { recursive: true, mode: 0o700 })
       if (freeBytes(await statfs(this.#folder)) < RESERVE_BYTES + bytes) return
       if (this.#availableBytes < bytes) await this.#evict()
@@ -54,7 +54,7 @@ export class DiskThumbnailCache implements ThumbnailCache {
     for (const name of await readdir(this.#folder)) {
       const path = join(this.#folder, name)
       const { size, mtimeMs } = await stat(path)
-      files.push({ path, bytes: onDisk(size), madeAt: mtimeMs })
+      files.push({ path, bytes: sizeOnDisk(size), madeAt: mtimeMs })
     }
     let available = files.reduce((left, { bytes }) => left - bytes, this.#maxBytes)
     for (const { path, bytes } of files.sort((a, b) => a.madeAt - b.madeAt)) {
@@ -70,6 +70,6 @@ export class DiskThumbnailCache implements ThumbnailCache {
   }
 }
 
-function onDisk(bytes: number): number {
+function sizeOnDisk(bytes: number): number {
   return Math.max(1, Math.ceil(bytes / BLOCK_BYTES)) * BLOCK_BYTES
 }

@@ -30,7 +30,7 @@ async function respond(request: DecodeRequest): Promise<FromDecoder> {
   const read = readerOf(fileBytes, MAX_BLOCKS[trackMime ? 'track' : 'picture'])
   try {
     const picture = await (trackMime ? embeddedCover(fileBytes, trackMime, read) : read(0, fileBytes))
-    return { kind: 'made', jpeg: reduce(vips, picture, THUMBNAIL_LIMITS[size]) }
+    return { kind: 'made', jpeg: createThumbnail(vips, picture, THUMBNAIL_LIMITS[size]) }
   } catch (error) {
     // The WebAssembly module is unusable after a trap, so rethrow to end the process.
     if ((error as Error).name === 'RuntimeError') throw error
@@ -77,31 +77,32 @@ async function loadDecoder(): Promise<typeof Vips> {
   return vips
 }
 
-function reduce(
+function createThumbnail(
   vips: typeof Vips,
   picture: Uint8Array,
   limits: { pixels: number; bytes: number }
 ): Uint8Array {
   using images = new DisposableStack()
-  const held = (image: Vips.Image): Vips.Image => images.adopt(image, () => image.delete())
-  const header = held(vips.Image.newFromBuffer(picture))
+  const autoDelete = (image: Vips.Image): Vips.Image => images.adopt(image, () => image.delete())
+  const header = autoDelete(vips.Image.newFromBuffer(picture))
   const { width, height } = header
   const isJpeg = header.getString('vips-loader').startsWith('jpeg')
   if (width * height > MAX_PIXELS[isJpeg && !header.getInt('jpeg-multiscan') ? 'streamed' : 'whole'])
     throw new Error(`a picture of ${width} × ${height} pixels is too large`)
   const { pixels: side } = limits
   const box = { height: side, size: 'down', output_profile: 'srgb' }
-  // `thumbnailBuffer` would read a JPEG at twice the size or more, which takes twice the time.
+  // Shrinks a JPEG while decoding it. `thumbnailBuffer` would decode it at twice the target size or more, which takes twice as
+  // long.
   const shrink = [8, 4, 2].find(by => Math.max(width, height) / by >= side && Math.min(width, height) >= by)
-  const small = held(
+  const small = autoDelete(
     isJpeg && shrink !== undefined
-      ? held(
+      ? autoDelete(
           vips.Image.jpegloadBuffer(picture, { shrink, access: 'sequential', fail_on: 'truncated' })
         ).thumbnailImage(side, box)
       : vips.Image.thumbnailBuffer(picture, side, { ...box, option_string: 'fail_on=truncated' })
   )
-  const opaque = small.hasAlpha() ? held(small.flatten({ background: 255 })) : small
-  const pixels = held(opaque.copyMemory())
+  const opaque = small.hasAlpha() ? autoDelete(small.flatten({ background: 255 })) : small
+  const pixels = autoDelete(opaque.copyMemory())
   for (const Q of QUALITIES) {
     const jpeg = pixels.jpegsaveBuffer({ Q, optimize_coding: true, keep: 'none' })
     if (jpeg.length <= limits.bytes) return jpeg
@@ -116,7 +117,7 @@ async function embeddedCover(size: number, mime: string, read: Read): Promise<Ui
     arrayBuffer: async () => (await read(start, end)).buffer
   })
   const parse = (type: string): ReturnType<typeof parseBlob> => parseBlob({ size, type, slice } as Blob)
-  // The content decides the format; the extension only if that fails.
+  // Detects the format from the content first, and from the extension's media type only if that fails.
   const { picture: pictures = [] } = (await parse('').catch(() => parse(mime))).common
   const cover = pictures.find(({ type = '' }) => /front/i.test(type)) ?? pictures[0]
   if (cover === undefined) throw new Error('the track has no cover')

@@ -1,6 +1,6 @@
 /**
- * Routes at the root of the API, with the names that many course projects use. Each calls the real node, and responds with JSON
- * to GET and POST.
+ * Alias routes at the root of the API, with the route names that many P2P coursework projects use. Each calls the real node and
+ * responds with JSON. All except `login` accept both GET and POST.
  */
 
 import { isUtf8 } from 'node:buffer'

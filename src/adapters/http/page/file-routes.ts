@@ -39,7 +39,7 @@ const resumeSchema = z.object({
 
 type Body = Omit<FileToAdd, 'path'>
 
-/** @param owner - the unrestricted node API. It orders the replicas of an upload, even for a caller that may not put local paths */
+/** @param owner - the unrestricted node API. It requests replicas of an upload, even for a caller that may not run `put` on local paths */
 export function fileHandlers(
   owner: NodeApi,
   responses: Responses,
@@ -103,7 +103,7 @@ export function fileHandlers(
       return await upload(request, reply, async (body, signal) => {
         const added = await node.addFile({ ...file, ...body }, { signal })
         if (replicas === undefined) return added
-        return { ...added, replica: await orderReplicas(owner, { path: added.path, replicas }, signal) }
+        return { ...added, replica: await requestReplicas(owner, { path: added.path, replicas }, signal) }
       })
     }
   })
@@ -119,8 +119,8 @@ function bodyOf({ headers, body }: FastifyRequest): Body {
   return { bytes, size: length === undefined ? undefined : Number(length) }
 }
 
-/** Starts a put and returns its first progress report. The node continues to replicate in the background. */
-async function orderReplicas(
+/** Requests replicas of a file, and returns the first progress report. The node continues to replicate in the background. */
+async function requestReplicas(
   node: NodeApi,
   request: PutRequest,
   signal: AbortSignal
@@ -156,7 +156,7 @@ export async function* transientChunks(body: Readable): AsyncGenerator<Uint8Arra
   const chunks = pipeline(body, new PassThrough({ objectMode: true, highWaterMark: 2 }), () => undefined)
   for await (const chunk of withIdleTimeout(body, chunks)) {
     yield chunk
-    // The HTTP parser gives each chunk its own memory. Other streams may still use theirs.
+    // Only chunks from the HTTP parser have their own memory. Another kind of stream may still be using a chunk's buffer.
     const isOwn = body instanceof IncomingMessage && chunk.byteLength === chunk.buffer.byteLength
     if (isOwn) free(chunk.buffer as ArrayBuffer)
   }

@@ -20,7 +20,7 @@ const FILES = [
   ['/icon.svg', 'icon.svg', 'image/svg+xml']
 ] as const
 
-/** The name of a script in `parts`. */
+/** Matches the file name of a code-split chunk in `parts/`. */
 const PART = /^[a-z-]{1,32}-[A-Z\d]{8}\.js$/
 
 export const PAGE_PATHS: readonly string[] = FILES.map(([path]) => path)

@@ -11,13 +11,11 @@ import { type Accounts, MAX_ACCOUNTS } from '../accounts/accounts.ts'
 import { TOKEN_BYTES } from '../constants.ts'
 import { HttpError } from '../errors.ts'
 
-/** The number of random bytes in a login code. */
 const CODE_BYTES = 16
 /** The lifetime of a login code, in ms. It allows time for a browser to start. */
 export const CODE_MS = 60_000
 /** The maximum number of unused login codes. The oldest is evicted. */
 const MAX_CODES = 16
-/** The lifetime of a session, in ms. */
 export const SESSION_MS = 30 * 24 * 60 * 60_000
 /** The maximum number of concurrent owner sessions. The session that expires first is evicted. */
 export const MAX_SESSIONS = 64
@@ -116,7 +114,7 @@ export class Sessions {
     return session
   }
 
-  /** `listener` is called as soon as sessions may have been ended. Expiry is not reported. */
+  /** Sets the listener that is called after every change of the session list, which may have ended sessions. Expiry is not reported. */
   onChange(listener: () => void): void {
     this.#onChange = listener
   }

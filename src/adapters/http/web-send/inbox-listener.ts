@@ -20,7 +20,10 @@ import { uploadPage } from './upload-page.ts'
 const MAX_CONNECTIONS = 128
 /** The HTTP status for an incomplete upload, which resumes at the offset in the response. */
 const PAUSED = 409
-/** In characters. This exceeds the limit of any file system; a saved name is shortened to 255 bytes. */
+/**
+ * The maximum length of an upload's name or folder path, in characters. Any valid file name fits; a saved name is shortened to
+ * 255 bytes.
+ */
 const MAX_NAME_LENGTH = 1_024
 const MAX_DEPTH = 32
 

@@ -15,7 +15,7 @@ interface Branch {
   folders?: Map<string, Branch>
 }
 
-/** Returns the items in the same order. */
+/** Returns the items with portable paths, in the same order. Yields between steps, so that the caller can run it in time slices. */
 export function* withPortablePaths(items: readonly WebSendItem[]): Generator<void, WebSendItem[]> {
   const root: Branch = { name: '', path: '', children: [] }
   const itemBranches: Array<[WebSendItem, Branch]> = []

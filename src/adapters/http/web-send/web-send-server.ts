@@ -9,9 +9,12 @@ import { listenOnSecretPath } from './secret-listener.ts'
 import { SentRanges } from './sent-ranges.ts'
 import { zipOf } from './zip.ts'
 
-/** The maximum number of browsers whose progress is tracked. There may be many, because an eavesdropper also learns the path. */
+/**
+ * The maximum number of browsers whose progress is tracked. There may be many, because any host that intercepts the traffic
+ * learns the secret URL.
+ */
 const MAX_BROWSERS = 64
-/** A response that the browser stops reading is aborted after this many ms, because it would keep the send open. */
+/** A response that the browser stops reading is aborted after this many ms, because it would keep the `send` command from finishing. */
 const STALLED_MS = 120_000
 
 /** @param address - returns this machine's LAN address */

@@ -52,7 +52,7 @@ export function centralHeader(entry: ZipEntry, crc: number): Buffer {
   ])
 }
 
-/** `offset` and `size` are those of the central directory. */
+/** Encodes the end-of-central-directory records. `offset` and `size` are those of the central directory. */
 export function endRecords(count: number, offset: number, size: number): Buffer {
   const end = [u32(0x06054b50), u16(0, 0, count, count), u32(size, offset), u16(0)]
   if (count < MAX_16 && offset + size < MAX_32) return Buffer.concat(end)
@@ -83,14 +83,14 @@ function extraFields({ modified }: ZipEntry, large: number[]): Buffer {
   return Buffer.concat([...zip64, u16(0x5455, 5), Buffer.of(1), u32(Math.floor(modified.getTime() / 1_000))])
 }
 
-/** A value that does not fit is written as all ones, which refers the reader to the ZIP64 field. */
+/** Encodes 16-bit fields. A value that does not fit is written as 0xffff, which refers the reader to the ZIP64 field. */
 function u16(...values: number[]): Buffer {
   const bytes = Buffer.allocUnsafe(2 * values.length)
   for (const [i, value] of values.entries()) bytes.writeUInt16LE(Math.min(value, MAX_16), 2 * i)
   return bytes
 }
 
-/** Saturates like `u16`. */
+/** Encodes 32-bit fields, saturating like `u16`. */
 function u32(...values: number[]): Buffer {
   const bytes = Buffer.allocUnsafe(4 * values.length)
   for (const [i, value] of values.entries()) bytes.writeUInt32LE(Math.min(value, MAX_32), 4 * i)

@@ -55,17 +55,17 @@ function* layOut(
   for (const item of yield* withPortablePaths(items)) {
     const entry = entryOf(item, size, now, maxPrereadBytes)
     const data = new EntryData(item.content)
-    append(record(crc => localHeader(entry, crc), entry.hasDescriptor ? undefined : data))
+    append(recordSegment(crc => localHeader(entry, crc), entry.hasDescriptor ? undefined : data))
     append(data)
-    if (entry.hasDescriptor) append(record(crc => dataDescriptor(entry, crc), data))
-    directory.push(record(crc => centralHeader(entry, crc), data))
+    if (entry.hasDescriptor) append(recordSegment(crc => dataDescriptor(entry, crc), data))
+    directory.push(recordSegment(crc => centralHeader(entry, crc), data))
     identity.update(centralHeader(entry, 0)).update(item.content?.cid ?? '')
     yield
   }
   const directoryOffset = size
   directory.forEach(append)
   const trailer = endRecords(items.length, directoryOffset, size - directoryOffset)
-  append(record(() => trailer))
+  append(recordSegment(() => trailer))
   return {
     cid: identity.digest('hex'),
     name: `${name}.zip`,
@@ -102,8 +102,8 @@ function entryOf(
   }
 }
 
-/** A record of fixed length that may contain the checksum of `data`. */
-function record(encode: (crc: number) => Buffer, data?: EntryData): Segment {
+/** Returns the segment for a ZIP record of fixed length, which may contain the checksum of `data`. */
+function recordSegment(encode: (crc: number) => Buffer, data?: EntryData): Segment {
   return {
     size: encode(0).length,
     async *read({ start, end }) {

@@ -21,7 +21,7 @@ import { defaultGateway } from '../host/default-route.ts'
 import { socketOf } from '../host/own-addresses.ts'
 import { type ArpTable, readArpTable, solicitArp } from './arp-table.ts'
 
-/** A longer gap between two checks, in ms, means that the machine may have slept and moved to another network. */
+/** The maximum expected gap between two checks, in ms. After a longer gap, the machine may have slept and moved to another network. */
 const MAX_GAP_MS = 30_000
 /** A connection is classified only by a reading of the routing and ARP tables that began at most this many ms before it opened. */
 const MAX_READING_AGE_MS = 5_000
@@ -50,7 +50,7 @@ export class LocalNetworks {
   #attachments = new Map<string, Attachment>()
   #lastId = 0
   #checkedAt = Date.now()
-  /** The start time of the last completed reading. */
+  /** The time at which the last completed reading of the routing and ARP tables began. */
   #readAt = Number.NEGATIVE_INFINITY
   #unchangedReadings = 0
   #hasChanged = false
@@ -68,7 +68,7 @@ export class LocalNetworks {
     this.#checkedAt = Date.now()
   }
 
-  /** Whether to read the tables now. Except on Linux, that starts two processes. */
+  /** Whether to read the routing and ARP tables now. Except on Linux, that starts two processes. */
   isDue(): boolean {
     const intervalMs = backoffMs(this.#unchangedReadings, FIRST_INTERVAL_MS, MAX_INTERVAL_MS)
     if (isReadingCheap() || this.#hasChanged || Math.abs(Date.now() - this.#readAt) >= intervalMs) return true
@@ -77,13 +77,13 @@ export class LocalNetworks {
       .some(connection => !this.covers(connection.timeline.open) && this.subnetsOf(connection).length > 0)
   }
 
-  /** Whether the last reading is recent enough for a connection that was opened at this time. */
+  /** Whether the last reading of the tables is recent enough to classify a connection that was opened at this time. */
   covers(openedAt: number): boolean {
     const maxAge = isReadingCheap() ? MAX_GAP_MS : MAX_READING_AGE_MS
     return openedAt - this.#readAt <= maxAge && this.#readAt <= Date.now()
   }
 
-  /** Whether a new reading is needed to classify a peer that connects from `ip` now. */
+  /** Whether the tables must be read again to classify a peer that connects from `ip` now. */
   needsReadingFor(ip: string): boolean {
     this.check()
     if (!isInNetworkOf(ip, lanInterfaces())) return false
@@ -102,7 +102,7 @@ export class LocalNetworks {
     for (const each of own) {
       const attachment = attachments.get(keyOf(each))
       if (attachment === undefined) continue
-      const network = bareNetwork(each)
+      const network = unidentifiedNetwork(each)
       const isInside = inSubnets([network.subnet])
       const gatewayIp = gateway !== undefined && isInside(gateway) ? gateway : undefined
       if (gatewayIp !== undefined) {
@@ -147,7 +147,7 @@ export class LocalNetworks {
   }
 
   subnets(): string[] {
-    return lanInterfaces().map(own => bareNetwork(own).subnet)
+    return lanInterfaces().map(own => unidentifiedNetwork(own).subnet)
   }
 
   hasPeers({ subnet }: LocalNetwork): boolean {
@@ -182,7 +182,7 @@ export class LocalNetworks {
     const isFresh = isCovered && !this.#hasSlept()
     const all = own
       .flatMap(identifyingInterfaces)
-      .map(each => (isFresh && this.#attachments.get(keyOf(each))?.network) || bareNetwork(each))
+      .map(each => (isFresh && this.#attachments.get(keyOf(each))?.network) || unidentifiedNetwork(each))
     return [...new Map(all.map(network => [network.subnet, network])).values()]
   }
 }
@@ -201,8 +201,8 @@ function lanInterfaces(): Interface[] {
 }
 
 /**
- * Returns the interfaces that identify the network of `own`. IPv6 prefixes change and link-local ones are the same everywhere, so
- * both take the identity of their link's IPv4 subnet.
+ * Returns the interfaces that identify the network of `own`. Global IPv6 prefixes change, and link-local prefixes are the same on
+ * every network, so such addresses are identified by their link's IPv4 subnet, if it has one.
  */
 function identifyingInterfaces(own: Interface): Interface[] {
   const rank = ({ address, family }: Interface): number =>
@@ -212,7 +212,7 @@ function identifyingInterfaces(own: Interface): Interface[] {
   return rank(own) === best ? [own] : link.filter(each => rank(each) === best)
 }
 
-function bareNetwork({ address, family, cidr }: Interface): LocalNetwork {
+function unidentifiedNetwork({ address, family, cidr }: Interface): LocalNetwork {
   const isPublic = family === 'IPv4' && scopeOfIp(address) === 'public'
   return {
     subnet: parseSubnet(cidr ?? address) ?? address,

@@ -34,8 +34,8 @@ const MAX_FLOOD_PUBLISH_PEERS = 44
 const ANNOUNCE_SCORE = createTopicScoreParams({
   topicWeight: 1,
   invalidMessageDeliveriesWeight: -20,
-  // Applied every second. Gossipsub rounds counters below 0.1 to 0, so one invalid message expires after 8 minutes, and ten after
-  // 15.
+  // Applied every second. Gossipsub rounds counters below 0.1 to 0, so the penalty for one invalid message expires after 8
+  // minutes, and for ten after 15 minutes.
   invalidMessageDeliveriesDecay: 0.995,
   timeInMeshWeight: 0,
   firstMessageDeliveriesWeight: 0,
@@ -54,7 +54,7 @@ export const ANNOUNCE_GOSSIP: Partial<GossipsubOpts> = {
   globalSignaturePolicy: StrictNoSign,
   msgIdFn: ({ data }) => messageId(data),
   msgIdToStrFn: idText,
-  // Disables IDONTWANT, because a message left `unread` must still be deliverable by the other peers.
+  // Disables IDONTWANT, because after the verdict `unread`, other peers must still be able to deliver the same message.
   idontwantMinDataSize: MAX_ANNOUNCEMENT_BYTES + 1,
   scoreParams: {
     // Gossipsub permanently penalises more than 10 peers on one IP address, which is normal behind a NAT, in a classroom or in a

@@ -20,11 +20,17 @@ import { type FrameStream, isMalformed, StreamError } from '../streams.ts'
 
 export const CATALOG_PROTOCOL = '/p2pnode/catalog/1.0.0'
 
-/** The maximum number of streams per connection and direction: twice what four pulls, a browse and the pushes need. */
+/**
+ * The maximum number of streams per connection and direction: twice as many as four catalog pulls, one browse request and the
+ * head pushes need.
+ */
 const MAX_STREAMS = 32
 /** The timeout for the first frame of an inbound stream, in ms. */
 const REQUEST_TIMEOUT_MS = 10_000
-/** The idle timeout between response frames, in ms. The responder may throttle pages: four pulls of long pages share 64 KiB/s. */
+/**
+ * The idle timeout between response frames, in ms. It is long because the responder may throttle: four pulls of large pages share
+ * 64 KiB/s.
+ */
 const RESPONSE_TIMEOUT_MS = 60_000
 
 const CATALOG: Protocol = {
@@ -35,7 +41,7 @@ const CATALOG: Protocol = {
 
 export interface CatalogExchangeInit {
   host: Libp2p
-  /** Returns the peers that heads are pushed to. */
+  /** Returns the peers that catalog heads are pushed to. */
   neighbours(): PeerKey[]
   hasLibrary(neighbour: PeerKey): boolean
   protocols: Protocols

@@ -1,5 +1,5 @@
 /**
- * Signs and verifies heads as libp2p signed envelopes (RFC 0002), with a project-specific domain.
+ * Signs and verifies catalog heads and other records as libp2p signed envelopes (RFC 0002), with project-specific domains.
  */
 import type { PrivateKey } from '@libp2p/interface'
 import { peerIdFromPublicKey } from '@libp2p/peer-id'

@@ -35,7 +35,7 @@ export class Ed25519Seal implements StatementSeal {
   }
 }
 
-/** Signs and verifies receipts synchronously, because each receipt belongs to a frame that is handled in order. */
+/** Signs and verifies search receipts synchronously, because each receipt belongs to a frame that is handled in order. */
 export function receiptSeal(privateKey: PrivateKey): ReceiptSeal {
   const seal = new Ed25519Seal(privateKey)
   return {

@@ -49,7 +49,7 @@ export function networkMismatchEncrypter(isInGroup: boolean): () => ConnectionEn
 
 export class GroupAdmission {
   readonly #membership: Membership
-  /** Called when a peer is admitted, with the digest of the removals that it knows. */
+  /** Called when a peer is admitted, with the digest of the member removals that the peer knows. */
   onAdmitted: (peer: PeerKey, digest: string) => void = () => {}
 
   constructor(membership: Membership) {
@@ -70,7 +70,7 @@ export class GroupAdmission {
     }
   }
 
-  /** Returns the same connection and early muxer, so that nothing stays in the data path. */
+  /** Exchanges tickets. Returns `secured` unchanged, so that no wrapper remains in the data path. */
   async #admit<Secured extends SecuredConnection>(
     secured: Secured,
     role: 'dialer' | 'listener',

@@ -1,5 +1,5 @@
 /**
- * Forwards new removals to every connected peer, and closes the connections of removed members.
+ * Forwards new member removals to every connected peer, and closes the connections of removed members.
  */
 
 import type { Connection, Libp2p } from '@libp2p/interface'
@@ -37,7 +37,7 @@ export interface RemovalExchangeOptions {
 }
 
 export class RemovalExchange extends HostService<RemovalExchangeOptions> {
-  /** The digest that each peer is known to have. */
+  /** The digest of the removal list that each peer is known to have. */
   readonly #digests = new Map<PeerKey, string>()
   readonly #pushing = new Set<PeerKey>()
 

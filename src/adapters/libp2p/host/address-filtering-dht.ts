@@ -57,7 +57,7 @@ export function addressFilteringDht(
       info.multiaddrs =
         from === undefined ? [] : acceptedAddresses(host, { peer: info.id.toString(), addresses }, from)
     }
-    const disclose = (message: DhtMessage, to: PeerId): DhtMessage => {
+    const withDisclosableAddresses = (message: DhtMessage, to: PeerId): DhtMessage => {
       const limited = (peers: DhtPeer[] = []): DhtPeer[] =>
         peers.map(peer => ({
           ...peer,
@@ -70,7 +70,7 @@ export function addressFilteringDht(
     }
     const traceFunction = (name: string, run: Request): Request => {
       if (name === SEND_MESSAGE)
-        return (to, message, ...rest) => run(to, disclose(message as DhtMessage, to), ...rest)
+        return (to, message, ...rest) => run(to, withDisclosableAddresses(message as DhtMessage, to), ...rest)
       if (name !== SEND_REQUEST) return run
       return async function* (to, ...rest) {
         const from = to.toString()
@@ -117,7 +117,7 @@ export function addressFilteringDht(
         datastore: { value: datastore }
       })
     )
-    limitResponses(dht, disclose)
+    limitResponses(dht, withDisclosableAddresses)
     // Filters the addresses before the host's listener adds them to the peer store.
     const discovery = dht as unknown as PeerDiscovery
     discovery.addEventListener('peer', ({ detail }) => filterAddresses(detail, currentResponder.getStore()))
@@ -129,13 +129,16 @@ export function addressFilteringDht(
  * Rejects unsupported requests and filters the addresses in responses. kad-dht resets the stream of a request whose handler
  * throws.
  */
-function limitResponses(dht: Dht, disclose: (message: DhtMessage, to: PeerId) => DhtMessage): void {
+function limitResponses(
+  dht: Dht,
+  withDisclosableAddresses: (message: DhtMessage, to: PeerId) => DhtMessage
+): void {
   const { rpc } = dht as unknown as DhtInternals
   const handle = rpc.handleMessage.bind(rpc)
   rpc.handleMessage = async (from, message) => {
     if (!isServed(message)) throw new InvalidMessageError(`this ${message.type} request is not served`)
     const response = await handle(from, message)
-    return response && disclose(response, from)
+    return response && withDisclosableAddresses(response, from)
   }
 }
 

@@ -11,8 +11,8 @@ import { HostService } from '../host-service.ts'
 import { networkOfAddress } from './networks.ts'
 
 /**
- * The number of connections above which idle ones are evicted. It is below libp2p's limit by as many as one IP address can open
- * in a second.
+ * The number of connections above which idle ones are evicted. The margin to libp2p's limit is the number of connections that one
+ * IP address can open in a second.
  */
 export const MAX_GUARDED_CONNECTIONS = 300
 /** The maximum number of connections per peer. A simultaneous dial creates two, and a third may be relayed. */
@@ -47,7 +47,7 @@ export class ConnectionGuard extends HostService<ConnectionGuardOptions> {
     const all = host.getConnections().filter(isOpen)
     if (all.length <= maxConnections) return
     const idle = this.#evictionCandidate(all)
-    // A new connection is idle at first. It must not be evicted in favour of an address that keeps all its connections busy.
+    // A new connection is idle at first. It must not be evicted in favour of a network that keeps all its connections busy.
     const inbound = all
       .filter(({ direction }) => direction === 'inbound')
       .sort((a, b) => a.timeline.open - b.timeline.open)

@@ -27,7 +27,7 @@ import type { Host } from './host.ts'
 import { forgetIfNeverConnected, forgetOldest, recentPeers, recordConnection } from './recent-peers.ts'
 import { acceptedAddresses, scopesFor, storeReportedAddresses } from './reported-addresses.ts'
 
-/** The maximum number of peers from earlier runs that `remembered` returns. */
+/** The maximum number of recently connected peers, including those of earlier runs, that `remembered` returns. */
 const MAX_REMEMBERED = 100
 /** The interval at which the last-seen time of connected peers is saved, in ms. */
 const LAST_SEEN_INTERVAL_MS = 6 * 60 * 60_000
@@ -54,7 +54,7 @@ export class HostContacts extends HostService<HostContactsOptions> implements Co
   /** Cache of parsed PeerIds, because downloads look up the same few peers many times a second. */
   readonly #parsed = new Map<PeerKey, PeerId>()
   readonly #p2pnodePeers = new Set<PeerKey>()
-  /** Cache of each connection's address and path, because a superpeer lists hundreds of connections whenever one opens. */
+  /** Cache of each connection's address and path, because a node with hundreds of connections lists them all whenever one opens. */
   readonly #endpoints = new WeakMap<Connection, Pick<ContactView, 'address' | 'path'>>()
   /** The public addresses of connected relays. */
   readonly #relays = new Map<PeerKey, string>()

@@ -1,5 +1,5 @@
 /**
- * Finds the default gateway, and sorts addresses by it.
+ * Finds the default gateway, and sorts this node's addresses so that those on the gateway's network come first.
  */
 
 import { readFile } from 'node:fs/promises'

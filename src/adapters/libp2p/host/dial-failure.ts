@@ -6,7 +6,7 @@
  */
 import { scopeOfIp } from './addresses.ts'
 
-/** macOS 15 and later fails traffic to the LAN with EHOSTUNREACH if the program lacks this permission. */
+/** The advice for macOS 15 and later, where LAN traffic fails with EHOSTUNREACH if the program lacks the Local Network permission. */
 export const LOCAL_NETWORK_HINT =
   'macOS may be blocking the LAN: allow the app that started p2pnode in System Settings > Privacy & Security > Local Network'
 

@@ -44,7 +44,10 @@ import { webSocketTransport } from './websocket-transport.ts'
 
 export const DHT_PROTOCOL = '/p2pnode/kad/1.0.0'
 
-/** The yamux window: two blocks and their headers. With less, the last bytes of the second block wait for a window update. */
+/**
+ * The yamux window: two blocks and their headers. With a smaller window, the last bytes of the second block would wait for a
+ * window update.
+ */
 const STREAM_WINDOW_BYTES = 2 * 1025 * 1024
 /** A paused stream's data must fit in the read buffer, or libp2p resets the stream. */
 const STREAM_READ_BUFFER_BYTES = 4 * 1024 * 1024
@@ -67,7 +70,10 @@ const MAX_PENDING_CONNECTIONS = 12 * INBOUND_PER_SECOND_AND_IP
 const PEER_AGE_MS = 28 * 24 * 60 * 60_000
 /** The size limit of a gossipsub RPC, which may contain several announcements. A longer RPC resets the peer's stream. */
 const MAX_GOSSIP_RPC_BYTES = 16 * MAX_ANNOUNCEMENT_BYTES
-/** kad-dht republishes provider records a day before they expire. Each one queries about twenty peers, so they run one at a time. */
+/**
+ * kad-dht republishes provider records a day before they expire. Republishing one record queries about twenty peers, so only one
+ * is republished at a time.
+ */
 const REPROVIDE = { concurrency: 1 }
 
 /** The components needed to upgrade a stream that libp2p did not dial into a host connection. */

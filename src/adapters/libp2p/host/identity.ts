@@ -1,5 +1,5 @@
 /**
- * The node's key pair. It is generated on first start and never replaced.
+ * The node's key pair. It is generated on first start, and never regenerated if its file is damaged.
  */
 import { readFile } from 'node:fs/promises'
 import { generateKeyPair, privateKeyFromProtobuf, privateKeyToProtobuf } from '@libp2p/crypto/keys'

@@ -34,7 +34,7 @@ import { withoutPeer } from './reported-addresses.ts'
 
 export const LAN_SERVICE = '_p2pnode._udp.local'
 
-/** A group has its own service name, so that its members and other nodes do not dial each other. */
+/** Returns the mDNS service name. A group has its own, so that its members and other nodes do not dial each other. */
 export function lanService(group: string | undefined): string {
   if (group === undefined) return LAN_SERVICE
   return `_p2p-${createHash('sha256').update(`p2pnode-group-mdns ${group}`).digest('hex').slice(0, 11)}._udp.local`

@@ -8,7 +8,7 @@ import type { Random } from '../../../base/ports.ts'
 /** The interval after the first query, in ms. It doubles after each query (section 5.2). */
 const FIRST_INTERVAL_MS = 1_000
 const MAX_INTERVAL_MS = 60 * 60_000
-/** The upper bound of the query interval during the first minute, in ms. */
+/** The query interval that the backoff reaches about a minute after a restart, in ms. */
 const STARTUP_INTERVAL_MS = 64_000
 /** The range of the random delay for packets that many nodes may send simultaneously, in ms (sections 5.2 and 6). */
 const DELAY_MS: Range = [20, 120]

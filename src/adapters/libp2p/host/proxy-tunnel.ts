@@ -24,7 +24,7 @@ export function authorityOf({ host, port }: TunnelEndpoint): string {
   return `${host.includes(':') ? `[${host}]` : host}:${port}`
 }
 
-/** A SOCKS proxy in `ALL_PROXY` is meant for other programs, and is ignored. */
+/** Returns the proxy variable that applies, and its value. A SOCKS proxy in `ALL_PROXY` is meant for other programs, and is ignored. */
 function proxySetting(env: NodeJS.ProcessEnv): { variable: string; named: string | undefined } {
   const https = (env.https_proxy || env.HTTPS_PROXY)?.trim()
   const all = (env.all_proxy || env.ALL_PROXY)?.trim()

@@ -7,9 +7,12 @@ import { withOverrides } from '../../../base/with-overrides.ts'
 
 /** The datastore prefix of kad-dht's provider records. The rest of a key is the hash in base32, then the PeerId. */
 export const PROVIDER_RECORDS = '/dht/provider'
-/** About 7 MB of keys. A node publishes up to 500 records to 20 servers each, so a server expects at most 10,000. */
+/**
+ * The record limit, about 7 MB of keys. A node publishes up to 500 records to 20 servers each, so a server stores at most about
+ * 10,000 on average.
+ */
 export const MAX_PROVIDER_RECORDS = 50_000
-/** The network of records from an earlier run, or from a peer that has disconnected. */
+/** The network key for records from an earlier run, or from a peer that has disconnected. */
 export const UNKNOWN_NETWORK = ''
 
 /**

@@ -1,5 +1,6 @@
 /**
- * Tests a ticket before the data folder is switched to its group, using a host that serves no protocols and does not listen.
+ * Tests a group membership ticket before the data folder is switched to that group, using a host that serves no protocols and
+ * does not listen.
  */
 
 import type { PrivateKey } from '@libp2p/interface'
@@ -29,7 +30,7 @@ export interface ProbeOptions {
   onFailure(error: unknown): void
 }
 
-/** True if a member admitted the ticket. Removals that members report are merged into `membership`. */
+/** Returns whether a member accepted the ticket. Removals that members report are merged into `membership`. */
 export async function probeGroup(options: ProbeOptions): Promise<boolean> {
   const { privateKey, membership, addresses, onFailure } = options
   const host = await createBareHost({
