@@ -237,7 +237,7 @@ describe('the layers', () => {
     assert.equal(findCycle(new Map(files.map(file => [file.path, importsOf(file)])))?.join(' -> '), undefined)
   })
 
-  it('let the page import only the API types of the node, base and typed', () => {
+  it('let the web page import only from base and typed, and types from node/api', () => {
     const page = join(SRC, 'page')
     const files = readdirSync(page, { recursive: true, encoding: 'utf8' }).filter(path =>
       /\.tsx?$/.test(path)
@@ -262,7 +262,7 @@ describe('the layers', () => {
     )
   })
 
-  it('keep adapters apart from one another, except for the primitives in os', () => {
+  it('keep adapters from importing one another, except for adapters/os', () => {
     for (const module of all.filter(({ folder }) => folder === 'adapters')) {
       for (const specifier of module.imports) {
         const target = inside(module, specifier)
@@ -277,13 +277,13 @@ describe('the layers', () => {
     }
   })
 
-  it('let the test network use no adapter but os', () => {
+  it('let the test network use no adapter except adapters/os', () => {
     for (const module of all.filter(({ folder }) => folder === 'testnet'))
       for (const specifier of module.imports)
         assert.doesNotMatch(specifier, /\/adapters\/(?!os\/)/, module.path)
   })
 
-  it('keep the primitives in os free of the node and of packages', () => {
+  it('let adapters/os import only its own files and Node.js built-ins', () => {
     for (const module of all.filter(({ path }) => dirname(path) === join('adapters', 'os')))
       for (const specifier of module.imports)
         assert.match(specifier, /^(node:|\.\/)/, `${module.path} must not import ${specifier}`)

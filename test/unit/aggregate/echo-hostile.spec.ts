@@ -63,7 +63,7 @@ function runWithForgery(forge: (answer: SubtreeAnswer, net: EchoNetwork) => Aggr
   return { net, outcome: net.runQuestion(0, ['value'], 2_000) }
 }
 
-describe('an echo with malicious nodes', () => {
+describe('an aggregate query (echo algorithm) with malicious nodes', () => {
   const refused: [
     name: string,
     reason: string,
@@ -218,7 +218,7 @@ describe('an echo with malicious nodes', () => {
     assert.ok(['6', '104'].includes(sumOf(outcome)))
   })
 
-  it('ignores an answer that arrives after it has sent its own', () => {
+  it('ignores an answer that reaches a node after that node has sent its own answer', () => {
     const { net, outcome } = runWithForgery((answer, net) => {
       net.at(3_000, () => net.inject(2, 1, { type: 'answer', ...answer }))
       return undefined
@@ -227,7 +227,7 @@ describe('an echo with malicious nodes', () => {
     assert.equal(net.engine(1).drops.get('late-answer'), 1)
   })
 
-  it('ignores an answer from a neighbour that it did not query, or to an unknown question', () => {
+  it('ignores an answer from a neighbour that it did not query, or to an unknown query', () => {
     const net = new EchoNetwork({ nodes: 3, edges: line(3) })
     const id = net.startQuestion(0)
     net.join(0, 2)
@@ -262,7 +262,7 @@ describe('an echo with malicious nodes', () => {
     assert.deepEqual([outcome.failed.length, outcome.moreFailed], [64, 7])
   })
 
-  it('does not respond to a repeated question, and strikes a neighbour that keeps repeating it', () => {
+  it('does not respond to a repeated query, and strikes a neighbour that keeps repeating it', () => {
     const net = new EchoNetwork({ nodes: 3, edges: line(3) })
     const question = aQuestion()
     net.inject(0, 1, question)
@@ -273,7 +273,7 @@ describe('an echo with malicious nodes', () => {
     assert.deepEqual(net.strikes, [{ node: 1, peer: 0, reason: 'flooding' }])
   })
 
-  it('drops a question that loops back to its initiator', () => {
+  it('is dropped if it loops back to its initiator', () => {
     const net = new EchoNetwork({ nodes: 3, edges: ring(3) })
     const id = net.startQuestion(0)
     net.run()
@@ -287,7 +287,7 @@ describe('an echo with malicious nodes', () => {
     assert.equal(net.engine(0).drops.get('repeated'), 2)
   })
 
-  it('immediately declines questions over the rate limit, and accepts questions again a second later', () => {
+  it('is declined immediately over the rate limit, and accepted again a second later', () => {
     const net = new EchoNetwork({ nodes: 2, edges: line(2) })
     for (let i = 0; i < 55; i++) net.inject(0, 1, aQuestion())
     const declined = net.sent.filter(
@@ -311,7 +311,7 @@ describe('an echo with malicious nodes', () => {
     assert.equal(net.engine(1).drops.get('over-rate'), 1)
   })
 
-  it('declines questions while too many are open @slow', () => {
+  it('is declined while too many queries are open @slow', () => {
     const initiators = 8
     const net = new EchoNetwork({ nodes: 20, edges: star(initiators + 1) })
     for (let i = 0; i < MAX_OPEN_QUESTIONS + 1; i++) {
@@ -364,7 +364,7 @@ describe('an echo with malicious nodes', () => {
     assert.deepEqual(net.failures(outcome), [[0, 1, 'silent']])
   })
 
-  it('reports a link as failed if sending the question fails', () => {
+  it('reports a link as failed if sending the query fails', () => {
     const net = new EchoNetwork({ nodes: 3, edges: line(3) })
     const { id, actions } = net.engine(0).query({ names: ['value'], timeMs: 1_000 }, 0)
     for (const action of actions) {

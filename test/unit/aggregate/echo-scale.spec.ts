@@ -18,7 +18,7 @@ function grownGraph(nodes: number, linksEach: number, seed: number): Edge[] {
   return edges
 }
 
-describe('an echo through 10,000 nodes', () => {
+describe('an aggregate query (echo algorithm) over 10,000 nodes', () => {
   it('is exact, with two messages per link @slow', () => {
     const start = performance.now()
     const edges = grownGraph(NODES, LINKS_EACH, 7)

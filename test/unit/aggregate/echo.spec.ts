@@ -42,7 +42,7 @@ function jittery(seed: number): (a: number, b: number) => number {
 const sumOf = (outcome: { figures: { sum: Parameters<typeof formatDecimal>[0] }[] }, name = 0) =>
   formatDecimal(outcome.figures[name]?.sum ?? ZERO)
 
-describe('an echo', () => {
+describe('an aggregate query (echo algorithm)', () => {
   const topologies: [name: string, edges: (nodes: number) => Edge[]][] = [
     ['a line', line],
     ['a ring', ring],
@@ -137,7 +137,7 @@ describe('an echo', () => {
     assert.deepEqual([outcome.nodes, outcome.at, outcome.failed], [1, 0, []])
   })
 
-  it('gives exact results for concurrent questions from several initiators @slow', () => {
+  it('gives exact results when several initiators run queries concurrently @slow', () => {
     const edges = randomGraph(20, 15, seededRandom(5))
     const net = new EchoNetwork({ nodes: 20, edges, latency: jittery(5), rttMs: () => 200 })
     const ids = Array.from({ length: 50 }, (_, i) => net.startQuestion(i % 20, [`name ${i}`]))
@@ -151,7 +151,7 @@ describe('an echo', () => {
     assert.equal(net.sent.length, 50 * 2 * edges.length)
   })
 
-  it('answers 50 concurrent questions from one initiator, and reports the 51st as unsent', () => {
+  it('can run 50 times concurrently from one initiator, and the 51st is reported as unsent', () => {
     const net = new EchoNetwork({ nodes: 3, edges: line(3) })
     const ids = Array.from({ length: 51 }, (_, i) => {
       assert.equal(net.engine(0).waitMs(0) > 0, i === 50)
@@ -212,7 +212,7 @@ describe('an echo', () => {
     assert.ok(outcome.trusted > 0)
   })
 
-  it('does not report a link as unsent if the same question later arrives over it', () => {
+  it('does not report a link as unsent if the same query later arrives over it', () => {
     const names = Array.from({ length: 8 }, (_, i) => `name ${i}`)
     // The values are so long that three contributions become a subtotal, which hides the identity of node 2.
     const values = () => ['9'.repeat(1_000)]
@@ -226,7 +226,7 @@ describe('an echo', () => {
     assert.deepEqual([outcome.nodes, outcome.failed], [6, []])
   })
 
-  it('omits a node that joins during a question, and counts it in the next question', () => {
+  it('omits a node that joins while it runs, and the next query counts that node', () => {
     const net = new EchoNetwork({ nodes: 5, edges: line(4) })
     const first = net.startQuestion(0)
     net.run(15)
@@ -268,14 +268,14 @@ describe('an echo', () => {
     }
   })
 
-  it('does not forward a question with no time left, and reports that link', () => {
+  it('is not forwarded when it has no time left, and reports that link', () => {
     const net = new EchoNetwork({ nodes: 4, edges: line(4), latency: () => 100 })
     const outcome = net.runQuestion(0, ['value'], 600)
     assert.deepEqual([outcome.nodes, net.failures(outcome)], [3, [[2, 3, 'no-time']]])
   })
 })
 
-describe('an echo when nodes die', () => {
+describe('an aggregate query (echo algorithm) when nodes die', () => {
   it('reports both links of a dead node in a ring, and counts all other nodes', () => {
     const net = new EchoNetwork({ nodes: 6, edges: ring(6), latency: () => 10 })
     const id = net.startQuestion(0)
@@ -345,7 +345,7 @@ describe('an echo when nodes die', () => {
     )
   })
 
-  it('drops a question whose initiator has disconnected', () => {
+  it('is dropped when its initiator has disconnected', () => {
     const net = new EchoNetwork({ nodes: 4, edges: line(4), latency: () => 10 })
     net.startQuestion(0)
     net.at(15, () => net.kill(0))
@@ -354,7 +354,7 @@ describe('an echo when nodes die', () => {
     assert.ok(net.engines.every(engine => engine.nextDeadline === undefined))
   })
 
-  it('joins a question that it declined over the rate limit when another neighbour forwards it', () => {
+  it('is accepted by a node that declined it over the rate limit, when another neighbour forwards it', () => {
     const net = new EchoNetwork({ nodes: 3, edges: ring(3), latency: (a, b) => (a + b === 1 ? 1 : 30) })
     // Node 0 exhausts its rate limit at node 1.
     for (let i = 0; i < 50; i++) {

@@ -44,7 +44,7 @@ describe('KnownCatalog', () => {
       assert.deepEqual(catalogue.census(), [])
     })
 
-    it('gives a provider a stamp only while it is fully cached, and a new stamp whenever its entries are replaced', async () => {
+    it('gives a provider a cacheStamp only while it is fully cached, and a new cacheStamp whenever its entries are replaced', async () => {
       const { catalogue } = known()
       const ana = await publishedProvider('ana', 3)
       const stamp = () => catalogue.census()[0]?.cacheStamp

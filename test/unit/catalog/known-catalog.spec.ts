@@ -17,7 +17,7 @@ import {
 } from './known-providers.ts'
 
 describe('KnownCatalog', () => {
-  it('wants the pages of a new head, and stores its entries once they arrive', async () => {
+  it('lists the pages of a new head as wanted, and stores its entries once they arrive', async () => {
     const { store, catalogue } = known()
     const ana = await publishedProvider('ana', 600)
     const signed = ana.current as PublishedHead['signed']
@@ -102,7 +102,7 @@ describe('KnownCatalog', () => {
     assert.equal(catalogue.stats().counts['delta-misfit'], 1)
   })
 
-  it('keeps everything on a refresh', async () => {
+  it('reports no change when a provider only refreshes its head', async () => {
     const { catalogue } = known()
     const ana = await publishedProvider('ana', 3)
     catalogue.onHead(ana.current as PublishedHead['signed'], 0, peer('ana'), NOW)

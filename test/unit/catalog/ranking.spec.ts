@@ -109,7 +109,7 @@ describe('rank', () => {
     })
   }
 
-  it('counts each name in the artist as a tag', () => {
+  it('treats each name in a multi-artist tag as a separate tag value', () => {
     const hits = [entry('a/ravel remix.mp3'), { ...entry('b/1.mp3'), tags: { artist: 'Argerich; Ravel' } }]
     assert.equal(
       rank(

@@ -37,7 +37,7 @@ describe('Queries for tags', () => {
     assert.equal(queryText(['artist:bjork ext:mp3']), 'artist:bjork ext:mp3')
   })
 
-  it('include tags in the digest of a receipt', () => {
+  it('include tags in the entry digest of a search receipt', () => {
     assert.notEqual(entriesDigest([TRACK]), entriesDigest([FILE]))
   })
 })

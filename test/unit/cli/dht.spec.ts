@@ -19,7 +19,7 @@ describe('the teaching commands', () => {
     await rm(folder, { recursive: true })
   })
 
-  it('show the DHT', async () => {
+  it('print the DHT routing table, the closest peers, providers and the ring', async () => {
     for (const line of ['dht', 'dht table', 'dht closest summer', `dht providers ${CID}`]) {
       const { code, out } = await cli.command(line)
       assert.equal(code, 0, line)

@@ -19,7 +19,7 @@ describe('suggested commands', () => {
     assert.deepEqual(context.printed, { err: pasteable, out: text + pasteable })
   })
 
-  it('are rewritten for every command, and in a list of commands', () => {
+  it('get the program path for every subcommand, and in a list of commands', () => {
     const context = aProcessContext({ cwd })
     const { commands } = buildProgram(context, () => async () => undefined)
     for (const text of [

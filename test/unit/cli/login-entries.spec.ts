@@ -142,7 +142,7 @@ describe('the LaunchAgent', function () {
     await assert.rejects(serviceOf().start(), /did not start; see its log/)
   })
 
-  it("runs the launcher's node once, for the application, without a login entry", async function () {
+  it('starts a node for the desktop launcher without KeepAlive, and creates no login entry', async function () {
     await launchctl(...EXITS_IMMEDIATELY)
     await startSessionAgent(contextOf(), args, async () => false)
     const agent = parsedPlist(this, join(home, 'loaded'))

@@ -58,7 +58,7 @@ describe('open', () => {
     await assert.rejects(fetch(opened, { redirect: 'manual' }))
   })
 
-  it('does not redirect another user', async function () {
+  it('refuses the login redirect to another local user', async function () {
     requires(this, 'Linux')
     using redirect = await ownerRedirect('http://127.0.0.1/#code', (process.getuid?.() ?? 0) + 1)
     const { status, headers } = await fetch(redirect.url, { redirect: 'manual' })

@@ -208,7 +208,7 @@ describe('the CLI', () => {
     assert.equal((await command('unshare s1')).code, 2)
   })
 
-  it('scan ends its stream with the shares', async () => {
+  it('scan --json ends with a `done` event that lists the shares', async () => {
     assert.deepEqual((await command('scan --json')).objects(), [{ type: 'done', shares: [] }])
   })
 

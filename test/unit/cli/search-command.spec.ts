@@ -3,7 +3,7 @@ import { aHit, hitsToOrder } from '../../support/api-samples.ts'
 import { type CliNode, startCliNode } from '../../support/cli-node.ts'
 import type { FakeNode } from '../../support/fake-node.ts'
 
-describe('the command', () => {
+describe('the CLI', () => {
   let cli: CliNode
   let node: FakeNode
 
@@ -16,7 +16,7 @@ describe('the command', () => {
 
   const command: CliNode['command'] = (...asked) => cli.command(...asked)
 
-  it('search --json prints hits and done', async () => {
+  it('search --json prints hit events, then a `done` event', async () => {
     const { code, objects } = await command([
       'search',
       'foo',
@@ -34,7 +34,7 @@ describe('the command', () => {
     assert.deepEqual(node.calls, [['search', { text: 'foo -bar "exact phrase"', limit: 3 }]])
   })
 
-  it('search prints done and exits with 3 if nothing is found', async () => {
+  it('search prints a `done` event and exits with 3 if nothing is found', async () => {
     node.hits = []
     const { code, objects } = await command('search nothing --json')
     assert.equal(code, 3)
@@ -159,7 +159,7 @@ describe('the command', () => {
     assert.doesNotMatch((await command('search tra* ext:*.c')).err, /at least three letters/)
   })
 
-  it('search does not retry a withheld query as a prefix query', async () => {
+  it('search does not retry as a prefix query if the query was withheld from peers', async () => {
     node.hits = []
     node.doneOverrides = { gaps: [{ reason: 'withheld', count: 0, peers: [] }] }
     assert.match((await command('search banana-waffle')).err, /not sent to peers: add --network/)

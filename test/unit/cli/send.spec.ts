@@ -87,7 +87,7 @@ describe('send', () => {
     )
   })
 
-  it('exits as done when interrupted with --keep, and as interrupted otherwise', async () => {
+  it('exits with 0 when interrupted with --keep, and with 130 otherwise', async () => {
     cli.node.endless = true
     for (const [line, expected] of [
       ['send photo.jpg --keep', EXIT.done],

@@ -145,7 +145,7 @@ describe('commands for shares and wants', () => {
     assert.match((await command('share /music')).err, /being listed and hashed; see: p2pnode shares/)
   })
 
-  it('share warns that followers do not move with a folder', async () => {
+  it('share suggests --moved to keep the followers of a paused share with the same name', async () => {
     const old = await node.share(resolve('/old/music'))
     assert.doesNotMatch((await command('share /other/music')).err, /followers/)
     Object.assign(old, { state: 'paused' })

@@ -67,7 +67,7 @@ describe('start', () => {
     }
   })
 
-  it('prints ready, then events, and done at the end', async () => {
+  it('prints a `ready` line, then events, and a `done` line at the end', async () => {
     node.eventLog = [{ type: 'neighbour:left', peerId: PEER, nickname: 'bob' }]
     proc.stdout.write = text => {
       proc.printed.out += text

@@ -27,14 +27,14 @@ describe('the command line on Windows', () => {
       assert.equal(commandFor(powerShell, "C:\\ana's $", 'stop'), "bin\\p2pnode stop --data 'C:\\ana''s $'")
     })
 
-    it('are rewritten in messages', () => {
+    it('get the program path and the data folder in messages', () => {
       assert.equal(
         withInvocation('see: p2pnode shares', windows(), 'C:\\a b'),
         'see: bin\\p2pnode --data "C:\\a b" shares'
       )
     })
 
-    it('leave other uses of the name unchanged', () => {
+    it('are not confused with other uses of the word p2pnode', () => {
       for (const text of [
         'p2pnode: failed',
         'p2pnode has arrived',

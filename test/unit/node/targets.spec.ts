@@ -45,24 +45,24 @@ async function savedName(cids: string[], delayMs: number, response = LISTED) {
   return name
 }
 
-describe('A search row for a share', () => {
+describe('Resolving the search row of a share', () => {
   it('waits for a slow peer if another row has the same name', async () => {
     assert.equal(await savedName(['x', 'y'], 7_000), 'Notes~x')
   })
 
-  it('is rejected if another row has the same name and the peer does not respond', async () => {
+  it('fails if another row has the same name and the peer does not respond', async () => {
     await assert.rejects(
       savedName(['x', 'y'], 10_000),
       /ana .*did not answer.*: p2pnode get x -o DIRECTORY\/$/
     )
   })
 
-  it('does not wait for the peer if its name is unambiguous', async () => {
+  it("does not wait for the peer if the row's name is unambiguous", async () => {
     assert.equal(await savedName(['x'], 60_000), 'Notes')
     assert.equal(await savedName(['x', 'ana/Notes'], 60_000), 'Notes')
   })
 
-  it('keeps its name if the peer cannot list folders', async () => {
+  it("keeps the row's name if the peer cannot list folders", async () => {
     assert.equal(await savedName(['x', 'y'], 0, { type: 'unsupported' }), 'Notes')
   })
 })

@@ -15,7 +15,7 @@ describe('node labels on the map', () => {
   const layout = mapLayout('me', deliveries, size)
   const widthOf = ({ name, rest }: Text): number => 8 * (name.length + rest.length)
 
-  it('omit the name before the count when space runs out', () => {
+  it('omit the name rather than the count when space runs out', () => {
     const labels = labelsFor(layout, size, () => ({ name: 'a rather long one', rest: '7' }), widthOf)
     assert.ok(labels.some(({ name }) => name !== ''))
     assert.ok(labels.some(({ name }) => name === ''))

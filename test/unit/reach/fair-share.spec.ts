@@ -18,7 +18,7 @@ describe('fair slot eviction', () => {
     assert.deepEqual(fairEvictions(['a1', 'b1', 'a2', 'a3'], 4, networkOf, 'b'), ['a3'])
   })
 
-  it('refuses the largest network, and a network that would merely become the largest', () => {
+  it('refuses the network that holds the most slots, and a network that would then hold the most', () => {
     for (const newcomer of ['a', 'b'])
       assert.equal(fairEvictions(['a1', 'b1', 'a2'], 3, networkOf, newcomer), undefined)
   })
@@ -37,7 +37,7 @@ describe('relay circuits', () => {
     }
   })
 
-  it('of a small network are evicted after a long idle period, but not a short one', () => {
+  it('of a network with few circuits are evicted after a long idle period, but not a short one', () => {
     const paused: Circuit = { ends: ['ben', 'ana'], network: 'home', usedAt: 5_000 }
     const open = [paused, ...circuits(MAX_CIRCUITS - 1, i => `to${i}`)]
     const next = { ends: ['hog', 'eve'], network: 'hog' } as const

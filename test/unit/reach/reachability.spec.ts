@@ -18,7 +18,7 @@ describe('reachability', () => {
     assert.equal(own.verdict, 'unreachable')
   })
 
-  it('retries a lone tester as soon as its rate limit allows, then backs off', () => {
+  it('retries the only dial-back peer as soon as its rate limit allows, then backs off', () => {
     const own = new Reachability()
     const testedAt: number[] = []
     for (let s = 0; s < 1_000; s++)

@@ -40,7 +40,7 @@ describe('CPace matches the draft’s test vectors', () => {
     assert.equal(lvCat(new Uint8Array(128)).subarray(0, 3).toString('hex'), '800100')
   })
 
-  it('for the generator and the shares', () => {
+  it('for the generator and the key shares', () => {
     assert.equal(toHex(generator(VECTORS).toBytes()), VECTORS.g)
     assert.deepEqual([shareOf(ya, VECTORS), shareOf(yb, VECTORS)].map(toHex), [VECTORS.Ya, VECTORS.Yb])
   })

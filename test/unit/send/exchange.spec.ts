@@ -59,7 +59,7 @@ describe('the code exchange', () => {
     assert.deepEqual([sender.isAuthorised('mallory'), sender.wrongTags], [false, 1])
   })
 
-  it('rejects the sender’s own tag when it is reflected', () => {
+  it('rejects the sender’s own confirmation tag when it is reflected', () => {
     const sender = guard()
     const own = initiator('ann', 'ann')
     const share = sender.onRequest('ann', own.request, 0) as Uint8Array
@@ -71,7 +71,7 @@ describe('the code exchange', () => {
 })
 
 describe('a send code', () => {
-  it('is revoked after five wrong tags, even for a peer that knows it', () => {
+  it('is revoked after five wrong confirmation tags, even for a peer that knows it', () => {
     const sender = guard()
     for (let i = 0; i < MAX_WRONG_TAGS; i++) assert.equal(run(sender, `eve${i}`, `fox-${i}`), 'wrong')
     assert.deepEqual([sender.isGuessed, run(sender, 'bob')], [true, 'over'])
@@ -90,7 +90,7 @@ describe('a send code', () => {
     assert.equal(run(sender, 'eve100'), 'over')
   })
 
-  it('releases the attempt of a peer that leaves without a tag, and ignores a tag without an attempt', () => {
+  it('releases the attempt of a peer that leaves without a confirmation tag, and ignores a tag without an attempt', () => {
     const sender = guard()
     for (let i = 0; i < MAX_WRONG_TAGS; i++) sender.onRequest(`eve${i}`, initiator(`eve${i}`).request, 0)
     assert.equal(run(sender, 'bob'), 'busy')
@@ -139,7 +139,7 @@ describe('a send code', () => {
     assert.equal(run(sender, 'bob', SECRET, 1_000), 'proved')
   })
 
-  it('stays usable after an invalid share is rejected', () => {
+  it('stays usable after an invalid CPace key share is rejected', () => {
     const sender = guard()
     const ask = { ...initiator('eve').request, share: new Uint8Array(32) }
     assert.throws(() => sender.onRequest('eve', ask, 0), CpaceError)

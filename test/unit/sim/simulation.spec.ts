@@ -63,7 +63,7 @@ describe('a simulation', () => {
     assert.ok(svg.includes('240 nodes, sessions of 60 minutes, seed 5'))
   })
 
-  it('finds singletons by the index alone @slow', () => {
+  it('finds files with a single provider by the index alone @slow', () => {
     const report = reportOf({ nodes: 500, seed: 1, strategies: [INDEX_ONLY], queries: 10 })
     const [singleton, , , none] = report.strategies[0]?.classes ?? []
     assert.equal(singleton?.success, 1)
@@ -88,7 +88,7 @@ describe('virtual nodes with heavy-tailed libraries', () => {
       assert.deepEqual([allFound, truncated], [1, 0])
   })
 
-  it('find singletons by a sweep of 900 nodes, and show few fakes despite 10 % spammers @slow', function () {
+  it('find files with a single provider by a sweep of 900 nodes, and show few fakes despite 10 % spammers @slow', function () {
     this.timeout(240_000)
     const world = new World({ nodes: 900, filesPerNode: 'heavy', spammers: 0.1 })
     const results = drawQueries(world, 'singleton', 5).flatMap(query => runTogether(world, [query], AUTO))
@@ -134,7 +134,7 @@ describe('a virtual flood', () => {
     assert.ok(free.costs.messages.query > 4_096)
   })
 
-  it('stops at a dropper, which never responds', () => {
+  it('stops at a node that drops queries and never responds', () => {
     const dropping = new World({ nodes: 40, seed: 3, topology: 'line', droppers: 0.3 })
     const dropper = Array.from({ length: 30 }, (_, i) => i + 5).find(
       node => !dropping.isHonest(node) && dropping.isHonest(node - 1)
@@ -167,7 +167,7 @@ describe('virtual liars', () => {
     assert.ok((report.strategies[0]?.classes[0]?.fakesShown ?? 0) > 0.5)
   })
 
-  it('cause no fakes and no missed files in a network that has none @slow', () => {
+  it('cause no fakes and no missed files when their number is zero @slow', () => {
     const report = reportOf({ nodes: 400, seed: 2, strategies: [AUTO], queries: 20 })
     assert.deepEqual(
       report.strategies[0]?.classes.map(({ fakesShown, success }) => [fakesShown, success]),

@@ -5,7 +5,7 @@ import { CrowdBacklog, FirstCopies, Swarm } from '../../../src/swarm/index.ts'
 import { BLOCK_BYTES } from '../../../src/wire/limits.ts'
 
 describe('FirstCopies', () => {
-  it('admits one repeated block at a time while a first copy is being sent', () => {
+  it('admits only one repeat upload of a block while its first upload is in flight', () => {
     const copies = new FirstCopies()
     const first = copies.claim('ann', 'a', true)
     const repeat = copies.claim('bob', 'a', true)
@@ -63,11 +63,11 @@ describe('CrowdBacklog', () => {
   })
 })
 
-describe('a swarm in a crowd', () => {
+describe('a swarm among many concurrent downloaders', () => {
   const requested = (swarm: Swarm, now: number) =>
     swarm.tick(now).flatMap(action => (action.kind === 'request' ? action.blocks : []))
 
-  it('immediately requests another block when one is refused as taken, and backs off when all are', () => {
+  it('immediately requests another block when one is refused as `taken`, and backs off when all are refused', () => {
     const swarm = new Swarm({ blocks: 4 }, seededRandom(1))
     swarm.addSource('seed', 'all', 0)
     const seen: number[] = []

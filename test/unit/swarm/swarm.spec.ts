@@ -39,7 +39,7 @@ function requested(swarm: Swarm, now: number): Map<string, number[]> {
 }
 
 describe('Swarm', () => {
-  it('is covered when its sources together have every missing block', () => {
+  it('reports isCovered when its sources together have every missing block', () => {
     const swarm = new Swarm({ blocks: 4, done: bitsetOf(4, 0) }, seededRandom(1))
     assert.equal(swarm.isCovered, false)
     swarm.addSource('ann', bitsetOf(4, 0, 1), 0)

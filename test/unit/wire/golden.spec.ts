@@ -190,18 +190,18 @@ describe('the wire format', () => {
     golden(message.type, message, AGGREGATE_HEX[message.type], encodeAggregateMessage, decodeAggregateMessage)
   }
 
-  it('derives the id of a question from nonce and names', () => {
+  it('derives the id of an aggregate query from nonce and names', () => {
     assert.equal(questionId(NONCE, ['value', 'ñ']), '3c9ef8aadd52e852b14ac7a2f3303dcd')
     assert.notEqual(questionId(NONCE, ['ab', 'c']), questionId(NONCE, ['a', 'bc']))
   })
 
-  it('prefixes a statement with the protocol and the question id for signing', () => {
+  it('prefixes a statement with the protocol and the aggregate query id for signing', () => {
     const bytes = Buffer.from(bytesToSign(ID_HEX, Uint8Array.of(1, 2)))
     assert.equal(bytes.subarray(0, 25).toString(), '/p2pnode/aggregate/1.0.0\n')
     assert.equal(bytes.subarray(25).toString('hex'), `${ID_HEX}0102`)
   })
 
-  it('derives the id of a query from nonce and text', () => {
+  it('derives the id of a search query from nonce and text', () => {
     assert.equal(queryId(NONCE, 'blue whale'), ID_HEX)
   })
 

@@ -184,7 +184,7 @@ describe('route permissions', () => {
   })
 
   for (const [route, least] of Object.entries(MIN_ROLE)) {
-    it(`open ${route} to ${least}`, async () => {
+    it(`restrict ${route} to the minimum role: ${least}`, async () => {
       if (least === 'all') return assert.notEqual((await request(route)).statusCode, 401)
       assert.equal((await request(route)).statusCode, 401)
       for (const [i, role] of ROLES.entries()) {

@@ -29,11 +29,11 @@ describe('AddressWatch', () => {
   ] as const)
     it(`classifies ${what} as ${verdict}`, () => assert.equal(started().classify(replies, 15_000), verdict))
 
-  it('notices a suspend at the same address', () => {
+  it('detects that the machine was suspended, even if its address is unchanged', () => {
     assert.equal(started().classify(pongs([7, 8, 9]), 3_600_000), 'suspended')
   })
 
-  it('replaces a silent node', () => {
+  it('replaces a DHT node that does not respond to pings', () => {
     const watch = started()
     watch.classify(pongs([7, 0, 9]), 15_000)
     assert.deepEqual(watch.choose(nodes), [nodes[0], nodes[2], nodes[3]])
@@ -56,7 +56,7 @@ describe('AnnounceSchedule', () => {
   const seconds = (pace: AnnounceSchedule, outcome: RoundOutcome, length: number) =>
     Array.from({ length }, () => pace.nextDelayMs(outcome) / 1_000)
 
-  it('repeats quickly after a start or restart, and then only renews', () => {
+  it('announces at short intervals after a start or restart, and then only at the renewal interval', () => {
     const pace = new AnnounceSchedule()
     assert.deepEqual(seconds(pace, 'settled', 6), [1, 2, 4, 8, 600, 600])
     pace.restart()

@@ -14,11 +14,11 @@ describe('the piece states of a download', () => {
     assert.equal(pieces, `21${'0'.repeat(57)}2`)
   })
 
-  it('have the same count for a small file', () => {
+  it('number 60 even for a file of two blocks', () => {
     assert.equal(piecesOf(flags(2, [1]), 2), '0'.repeat(30) + '2'.repeat(30))
   })
 
-  it('are undefined if the flags do not match the block count', () => {
+  it('are undefined if the block bitmap does not match the block count', () => {
     assert.equal(piecesOf(flags(9, []), 120), undefined)
   })
 })

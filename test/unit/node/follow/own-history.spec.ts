@@ -46,7 +46,7 @@ describe('OwnHistory', () => {
     for (const state of ['a', 'c']) assert.ok(!knows(await start().record('s', state, 12), lost), state)
   })
 
-  it('resets the history after a move', async () => {
+  it('resets the history when the path of the share changes', async () => {
     const run = start()
     const before = await run.record('s', 'a', 10)
     path = '/elsewhere'

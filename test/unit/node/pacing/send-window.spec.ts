@@ -31,7 +31,7 @@ function saturate(rateAt: (now: number) => number, rttAt: (now: number) => numbe
 describe('SendWindow', () => {
   for (const rate of [16_000, 125_000, 6_000_000])
     for (const rttMs of [1, 40, 300])
-      it(`fills ${rate} bytes/s at ${rttMs} ms with a short queue`, () => {
+      it(`saturates a link of ${rate} bytes/s with a round trip of ${rttMs} ms, and keeps the queue short`, () => {
         const { used, queueMs } = saturate(
           () => rate,
           () => rttMs

@@ -45,7 +45,7 @@ describe('nodes that store replicas for each other', () => {
       await eventually(async () => cy.has.has(file.order.cid) && (await isSafe()), WITHIN)
     })
 
-    it(`ignore forwarded orders and drops, and cancel unfinished replicas, when their author ${port}`, async () => {
+    it(`ignore forwarded replica orders and drops, and cancel unfinished replicas, when their author ${port}`, async () => {
       const excluded = new Set<string>()
       const cluster = test.use(new ReplicaCluster())
       const ann = await cluster.add()

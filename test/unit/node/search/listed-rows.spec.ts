@@ -66,7 +66,7 @@ describe('ListedRows', () => {
     assert.equal(await nameOf(1, 'one'), 'a')
   })
 
-  it('serves rows without a terminal, as saved by earlier versions, to every terminal', async () => {
+  it('serves legacy rows, which have no terminal id, to every terminal', async () => {
     saved = [row('old')]
     assert.deepEqual([await nameOf(1, 'one'), await nameOf(1)], ['old', 'old'])
   })

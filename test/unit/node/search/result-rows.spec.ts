@@ -55,7 +55,7 @@ describe('Result rows', () => {
       assert.equal(albumOf(album), album)
   })
 
-  it("keep an album with an artwork-like name, and hide an artist's picture", () => {
+  it("keep an album named like an artwork folder, and hide an artist's picture", () => {
     const ana = [
       'M/Larks/artist.jpg',
       'M/Larks/single.mp3',

@@ -106,7 +106,7 @@ describe('Searches: coverage', () => {
     }
   })
 
-  it('dials a provider beyond the reach of a flood, or reports the horizon', async () => {
+  it('dials a provider beyond the reach of a flood, or reports a `horizon` gap if dialling is off', async () => {
     const songs = [...new Array(8).fill(0), 2]
     await using dialling = netOf(songs)
     assert.deepEqual(outcomeOf(await dialling.search(SONG)), [2])
@@ -262,7 +262,7 @@ describe('Searches: gaps', () => {
     })
   }
 
-  it('sends a withheld query to no peer, not even with `from`', async () => {
+  it('sends a query that is withheld as a possible secret to no peer, not even with `from`', async () => {
     await using net = netOf([1, 1, 1])
     assert.deepEqual(outcomeOf(await net.search(SONG, { isLocal: true })), [1, 'withheld n1 n2'])
     const directed = await net.search({ ...SONG, from: net.node(1).id }, { isLocal: true })
@@ -482,7 +482,7 @@ describe('Searches in a large network', () => {
     return net
   }
 
-  it('queries only the 32 largest providers in the background, and reports the rest as beyond the horizon', async () => {
+  it('queries only the 32 largest providers in the background, and reports the rest as a `horizon` gap', async () => {
     await using net = largeNet()
     const { done } = await net.search({ ...SONG, limit: 100 }, { isBackground: true })
     assert.deepEqual([queriedNodes(net).length, Math.min(...queriedNodes(net))], [32, 10])
@@ -492,7 +492,7 @@ describe('Searches in a large network', () => {
     )
   })
 
-  it('continues with a flood if the index lacks more providers than it can dial', async () => {
+  it('falls back to a flood if more providers are missing from the index than it can dial', async () => {
     await using net = largeNet()
     assert.deepEqual(outcomeOf(await net.search(SONG)), [40])
     assert.deepEqual(

@@ -9,7 +9,7 @@ import { MemoryEntryStore } from '../../../support/memory-entry-store.ts'
 import { entry } from '../../catalog/fixtures.ts'
 
 describe('UnlistedMatches', () => {
-  it('returns the catalog without waiting for a slow source, and then each match once, in steps @slow', async () => {
+  it('returns the catalog matches without waiting for a slow source, and then each unlisted match once, in steps @slow', async () => {
     const store = new MemoryEntryStore()
     store.putPage('me', 'page', [entry('listed song')])
     const search = new StoreSearch({

@@ -48,7 +48,7 @@ describe('the clock of a node', () => {
     assert.ok(clock.steadyNow() - before >= 3_600_000)
   })
 
-  it('does not repeat an interval that the supplied timers run in real time', async () => {
+  it('does not fire an interval twice if the supplied timers run in real time', async () => {
     let [supplied, fired] = [0, 0]
     const every: typeof systemClock.timers.every = (ms, task) =>
       systemClock.timers.every(ms, () => {
@@ -61,7 +61,7 @@ describe('the clock of a node', () => {
     assert.ok(fired < supplied * 1.5, `${fired} for ${supplied}`)
   })
 
-  it('does not advance in real time with an exclusive clock', async () => {
+  it('does not advance in real time if it wraps a ManualClock', async () => {
     const clock = nodeClock(new ManualClock())
     const before = clock.steadyNow()
     clock.timers.after(1, assert.fail)

@@ -80,7 +80,7 @@ describe('SearchEngine: drops', () => {
     assert.equal(node.drops.get('cancelled'), 3)
   })
 
-  it('closes the oldest round when too many are waiting for reports @slow', () => {
+  it('closes the oldest forwarded query when too many are waiting for reports @slow', () => {
     const limits = { ...FLOOD_LIMITS, rate: undefined }
     const node = new SearchEngine<number>({ respond: () => [], sizeOf, random: seededRandom(1), limits }, 0)
     for (const peer of [1, 2]) node.addNeighbour(peer, 0)

@@ -57,7 +57,7 @@ describe('A sweep', () => {
       assert.ok(forwarded.greedy <= 32 + 6 * 60, `${forwarded.greedy}`)
     })
 
-  it('is accepted from another feeder when the first has used its share', () => {
+  it('is accepted from another feeder when the first has used its share of the sweep rate limit', () => {
     const engine = node()
     for (let i = 0; i < 32; i++) engine.onMessage(3, sweep(3), 0)
     const late = sweep(3)

@@ -232,7 +232,7 @@ describe('SearchEngine: a neighbour that floods', () => {
 })
 
 describe('SearchEngine: a neighbour that repeats a query', () => {
-  it('is charged 1 per duplicate, the full cost once over its rate, and eventually gets a strike', () => {
+  it('is charged one token per duplicate, and the full cost when over its rate, and eventually gets a strike', () => {
     const node = engine(2)
     const again = query({ ttl: 2, budget: 500 })
     node.onMessage(1, again, 0)

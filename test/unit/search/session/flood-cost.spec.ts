@@ -47,7 +47,7 @@ describe('peersByHop', () => {
 })
 
 describe('the cost of a flood', () => {
-  it('counts only neighbours by hop without a trace, and gives a total for the other peers', () => {
+  it('has a per-hop count only for the neighbours if there is no trace, and a total for the other peers', () => {
     const { peersByHop, peersUntold } = charged({ nodes: 61 }, 8)
     assert.deepEqual([peersByHop, peersUntold], [[8], 53])
   })

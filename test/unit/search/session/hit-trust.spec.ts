@@ -108,7 +108,7 @@ describe('HitTrust', () => {
     assert.deepEqual(due(100, true), ['ann'])
   })
 
-  it('shows a peer’s held hits once it passes, and its later hits immediately', () => {
+  it('shows a peer’s held hits once it passes the decoy test, and its later hits immediately', () => {
     const { send, due, answer, reputation } = search()
     send('a', 'ann')
     send('b', 'ann')
@@ -143,7 +143,7 @@ describe('HitTrust', () => {
     assert.deepEqual(answer('ann', 0), ['a'])
   })
 
-  it('does not count a liar as the second peer', () => {
+  it('does not let a liar corroborate another peer’s hit', () => {
     const { send, due, lies } = search()
     send('x', 'liar')
     due(1_000)
@@ -168,7 +168,7 @@ describe('HitTrust', () => {
     }
   })
 
-  it('passes a neighbour that stays silent on a decoy for twice the latency of its hits', () => {
+  it('trusts a neighbour that stays silent on a decoy for twice the latency of its hits', () => {
     for (const { tookMs, patienceMs } of [
       { tookMs: 10, patienceMs: 200 },
       { tookMs: 300, patienceMs: 600 },
@@ -260,7 +260,7 @@ describe('HitTrust', () => {
 })
 
 describe('Reputation', () => {
-  it('forgets a pass after minutes and a lie after an hour, so that peers are tested again', () => {
+  it('forgets a passed decoy test after minutes and a lie after an hour, so that peers are tested again', () => {
     const reputation = new Reputation(0)
     reputation.record('ann', 'passed', 1_000)
     reputation.record('liar', 'liar', 1_000)
@@ -270,14 +270,14 @@ describe('Reputation', () => {
     assert.equal(reputation.isLiar('liar', 1_000 + LIAR_MS), false)
   })
 
-  it('keeps a peer marked as a liar even if it passes later', () => {
+  it('keeps a peer marked as a liar even if it passes a later decoy test', () => {
     const reputation = new Reputation(0)
     reputation.record('liar', 'liar', 0)
     reputation.record('liar', 'passed', 1_000)
     assert.equal(reputation.verdictOf('liar', 1_000), 'liar')
   })
 
-  it('uses bounded memory, and never evicts a liar for peers that passed', () => {
+  it('uses bounded memory, and never evicts a liar for peers that passed a decoy test', () => {
     const reputation = new Reputation(0)
     reputation.record('liar', 'liar', 0)
     for (let i = 0; i < 20_000; i++) reputation.record(`peer ${i}`, 'passed', 0)

@@ -72,7 +72,7 @@ describe('SearchSession: confirmation', () => {
     )
   })
 
-  it('queries connected catalog providers first, and lets their denial override the connection', () => {
+  it('queries connected catalog providers first, and marks them as denied if they deny having the file', () => {
     const search = session()
     const hits = [known('a', ['p1'], ['p2'], ['live', true])]
     assert.deepEqual(confirmsOf(search.begin({ ...canConfirm(), hits })), [{ cid: 'a', peer: 'live' }])

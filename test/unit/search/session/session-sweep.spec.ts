@@ -53,7 +53,7 @@ describe('SearchSession: sweeps', () => {
     assert.equal(done(session.tick(3_200))?.hits, 2)
   })
 
-  it('report a busy gap if no link has rate left, and are retried by the next page', () => {
+  it('report a `busy` gap if every link is at its rate limit, and are retried by the next page', () => {
     const { session, flood, progress } = page()
     session.onQuerySent(flood, { queries: 0, bytes: 0 })
     assert.deepEqual(

@@ -181,7 +181,7 @@ describe('SearchSession: the word index', () => {
     assert.equal(done(end)?.hits, 0)
   })
 
-  it('lookup keeps the search open for neighbours that respond after the probe deadline', () => {
+  it('keeps the search open, while it is queried, for neighbours that respond after the probe deadline', () => {
     const search = session()
     search.begin(withIndex())
     search.tick(200)

@@ -73,7 +73,7 @@ describe('RemoteLookup', () => {
     assert.equal(search.holders, 0)
   })
 
-  it('queries the other word last, because a word that is not full has no pairs', () => {
+  it('queries the second word after the pair, because a word that is not full has no pairs', () => {
     const servers = new VirtualServers(60)
     for (const peer of servers.nearest(WORD, 3)) servers.set(peer, answer({ found: 2, full: true }))
     const search = lookup(servers, KEYS, servers.peers)
@@ -94,7 +94,7 @@ describe('RemoteLookup', () => {
     assert.equal(search.holders, 3)
   })
 
-  it('counts no holders if all of them are full, because they may have omitted a match', () => {
+  it('counts no holder as conclusive if all of them are full, because they may have omitted a match', () => {
     const servers = new VirtualServers(20)
     for (const peer of servers.peers) servers.set(peer, answer({ full: true }))
     const search = lookup(servers)
@@ -102,7 +102,7 @@ describe('RemoteLookup', () => {
     assert.equal(search.holders, 0)
   })
 
-  it('counts the holders that are not full, even if another holder is', () => {
+  it('counts the holders that are not full as conclusive, even if another holder is full', () => {
     const servers = new VirtualServers(60)
     servers.set(servers.nearest(WORD, 1)[0] as number, answer({ found: 2, full: true }))
     const search = lookup(servers, [WORD])

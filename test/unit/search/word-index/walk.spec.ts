@@ -132,7 +132,7 @@ describe('IndexWalk', () => {
     assert.equal(walk.isDone, true)
   })
 
-  it('picks one holder per group, so that a single subnet cannot supply them all', () => {
+  it('picks one holder per subnet, so that a single subnet cannot supply them all', () => {
     const servers = new VirtualServers(300)
     const nearest = servers.nearest(KEY, 8)
     const owned = new Set(nearest.slice(0, 6))
@@ -144,7 +144,7 @@ describe('IndexWalk', () => {
     assert.deepEqual(walk.holders, [nearest[0], ...nearest.slice(6, 8)])
   })
 
-  it('queries the next server of a group if the closest one fails', () => {
+  it('queries the next server in a subnet if the closest one fails', () => {
     const servers = new VirtualServers(300)
     const nearest = servers.nearest(KEY, 4)
     servers.set(nearest[0], { kind: 'error', afterMs: 5 })

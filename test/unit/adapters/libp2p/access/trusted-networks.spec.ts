@@ -190,7 +190,7 @@ describe('LAN trust on macOS', () => {
       'the node restarts': laptop => laptop.start()
     }
     for (const [event, happen] of Object.entries(endings))
-      it(`warns, and ends when ${event}`, async () => {
+      it(`is temporary, with a warning, and ends when ${event}`, async () => {
         const laptop = await new Laptop({}).start()
         await laptop.pass(120)
         assert.equal(laptop.trustsPeer, true)

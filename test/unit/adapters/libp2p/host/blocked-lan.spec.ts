@@ -92,8 +92,8 @@ async function discover(
   return discovery
 }
 
-describe('a blocked LAN', () => {
-  it('names the macOS permission once, until a packet is sent', async () => {
+describe('LAN diagnostics', () => {
+  it('warn once about the macOS permission, until a packet is sent', async () => {
     await using resources = new AsyncDisposableStack()
     let code: string | undefined = 'EHOSTUNREACH'
     const discovery = await discover(resources, 'darwin', [WIFI, IPV6], () => code)
@@ -104,7 +104,7 @@ describe('a blocked LAN', () => {
     await eventually(() => discovery.warnings().length === 0)
   })
 
-  it('reports a failed socket until its replacement is ready', async () => {
+  it('report a failed socket until its replacement is ready', async () => {
     await using resources = new AsyncDisposableStack()
     const sockets: StubSocket[] = []
     const discovery = await discover(resources, 'linux', [WIFI], () => undefined, sockets)
@@ -113,19 +113,19 @@ describe('a blocked LAN', () => {
     await eventually(() => discovery.warnings().length === 0)
   })
 
-  it('names the firewall on other systems, also on a LAN without IPv4', async () => {
+  it('point to the firewall on systems other than macOS, also on a LAN without IPv4', async () => {
     await using resources = new AsyncDisposableStack()
     const discovery = await discover(resources, 'linux', [IPV6], () => 'EHOSTUNREACH')
     assert.match(discovery.warnings().join(), /from fe80::5 .*firewall or VPN/)
   })
 
-  it('is not reported for a tunnel or an IPv6-only interface beside a working LAN', async () => {
+  it('report nothing for a tunnel or an IPv6-only interface beside a working LAN', async () => {
     await using resources = new AsyncDisposableStack()
     const codeFor = (from: string): string | undefined => (from === WIFI.address ? undefined : 'EHOSTUNREACH')
     assert.deepEqual((await discover(resources, 'darwin', [WIFI, TUNNEL, IPV6], codeFor)).warnings(), [])
   })
 
-  it('names the macOS permission when a LAN address cannot be dialled', () => {
+  it('point to the macOS permission when a LAN address cannot be dialled', () => {
     const failure = (endpoint: string, platform: NodeJS.Platform): string => {
       const text = `connection error ${endpoint}: connect EHOSTUNREACH ${endpoint} - Local (10.1.1.5:50000)`
       return dialFailure(new AggregateError([new Error(text)]), platform).message

@@ -130,7 +130,7 @@ describe('the download scheduler', () => {
     assert.deepEqual(outcomes([...busy, download('a', 'a'), download('e', 'e')]).slice(-2), ['limit', 'run'])
   })
 
-  it('searches for a download from another offline peer before more downloads from the same peer', () => {
+  it('gives a source search to a download from another offline peer before further downloads from the same peer', () => {
     const searching = many('song', '', 8, { group: 'a', status: 'searching', startedAt: 90_000 })
     const decided = outcomes([
       ...searching,
@@ -140,7 +140,7 @@ describe('the download scheduler', () => {
     assert.deepEqual(decided.slice(-3), ['no-source', 'no-source', 'search'])
   })
 
-  it('ends a search after its time slice if another download is waiting to search', () => {
+  it('ends a source search after its time slice if another download is waiting to search', () => {
     const at = (startedAt: number) => [
       ...many('song', '', 8, { group: 'a', status: 'searching', startedAt }),
       download('next', '', { group: 'a' })

@@ -109,7 +109,7 @@ describe('SourcePool', () => {
     await pool.close()
   })
 
-  it('counts a source whose earlier dial failed, so that overload does not cause ever more dials', async () => {
+  it('counts a source whose earlier dial failed towards its source limit, so that overload does not cause ever more dials', async () => {
     let now = 0
     const pool = await poolWithAnn({ blocks: () => 1, clock: completeClock({ now: () => now }) })
     assert.ok(pool.join('ben'))

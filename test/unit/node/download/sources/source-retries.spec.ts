@@ -51,7 +51,7 @@ describe('SourceRetries', () => {
     assert.equal(retries.due(60_000).length, 256)
   })
 
-  it('retries a source that refused quickly at first, because it may be about to serve the file', () => {
+  it('retries soon after the first refusal by a source, which may be about to serve the file', () => {
     const retries = new SourceRetries()
     retries.onLeft('ann', 'refused', false, 0)
     assert.equal(retries.mayTry('ann', 1_000), true)
