@@ -16,7 +16,7 @@ function withGlobalCompletions(info: CommandInfo, program: CommandInfo): Command
   const flags = new Map([...program.flags, ...info.flags].map(flag => [flag.names[0], flag]))
   const subcommands =
     program.subcommands.includes(info) && info.names[0] === 'help'
-      ? program.subcommands.map(command => ({ ...command, flags: [], words: [] }))
+      ? program.subcommands.map(command => ({ ...command, flags: [], subcommands: [] }))
       : info.subcommands.map(inner => withGlobalCompletions(inner, program))
   return { ...info, flags: [...flags.values()], subcommands }
 }

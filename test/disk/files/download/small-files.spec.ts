@@ -84,7 +84,7 @@ describe('small files', () => {
 })
 
 /** Places files in a worker, and returns its file system calls, in order, and its responses. */
-async function placeInWorker(files: FileToPlace[]): Promise<{ calls: string[]; answers: PlaceResponse[] }> {
+async function placeInWorker(files: FileToPlace[]): Promise<{ calls: string[]; results: PlaceResponse[] }> {
   const script = new URL('../../../../src/adapters/files/download/write-worker.ts', import.meta.url)
   const recorder = new URL('small-write-calls.ts', import.meta.url)
   const worker = new Worker(script, { execArgv: ['--import', recorder.href] })
@@ -92,7 +92,7 @@ async function placeInWorker(files: FileToPlace[]): Promise<{ calls: string[]; a
   try {
     worker.postMessage([1, files])
     for await (const [message] of on(worker, 'message')) {
-      if (Array.isArray(message)) return { calls, answers: message[1].answers }
+      if (Array.isArray(message)) return { calls, results: message[1].results }
       calls.push(`${message.call} ${message.path}`)
     }
     throw new Error('it ended')
@@ -106,7 +106,7 @@ describe('files that a worker places', () => {
 
   it('are all synced before any is placed, and a file that fails to sync is not placed', async () => {
     await using folder = await temporaryFolder()
-    const { calls, answers } = await placeInWorker(
+    const { calls, results } = await placeInWorker(
       names.map(name => ({
         part: folder.join(`${name}.part`),
         target: folder.join(name),
@@ -123,7 +123,7 @@ describe('files that a worker places', () => {
     assert.deepEqual(calls.slice(3, 6).sort(), parts.map(part => `synced ${part}`).sort())
     assert.deepEqual(calls.slice(6), ['place a.part', 'place b.part'])
     assert.deepEqual(
-      answers.map(response => 'fault' in response),
+      results.map(response => 'fault' in response),
       [false, true, false]
     )
     assert.deepEqual((await readdir(folder.path)).sort(), ['a', 'b'])
