@@ -340,7 +340,7 @@ describe('a group folder', function () {
     ['downloads/Holiday', 'ben', false],
     ['Pictures/Summer', 'ana', true]
   ] as const)
-    it(`continues on a new device named ${name}, with ${copy ?? 'no copy'}${isMarked ? '' : ', unmarked'}`, async () => {
+    it(`continues on a new device named ${name}, with ${copy ?? 'no copy'}${isMarked ? '' : ', without its hidden files'}`, async () => {
       await using net = await SendNodes.create()
       const { ana } = await family(net)
       const invited = { dial: true, join: (await ana.node.group.invite('ben')).link }

@@ -147,14 +147,14 @@ export class Library {
         query,
         cursor,
         usesTags: usesTags && this.collections(viewer, isUnannounced).some(({ hasTags }) => hasTags),
-        includes: section => isIncluded(this.#visibilityOf(filter, section)?.exposure, isUnannounced),
+        includes: section => isIncluded(this.#visibilityOf(filter, section)?.visibility, isUnannounced),
         take: row => {
           const visible = this.#visibilityOf(filter, row.section)
           const entry: ListedEntry =
-            usesTags && visible?.shelf.hasTags ? withTags(row.entry, row.tags) : row.entry
+            usesTags && visible?.collection.hasTags ? withTags(row.entry, row.tags) : row.entry
           if (visible === undefined || isBlocked(entry.cid) || !matches(query, entry)) return true
           if (found.length === limit) return false
-          if (visible.exposure === 'restricted') entry.restricted = true
+          if (visible.visibility === 'restricted') entry.restricted = true
           return found.push({ provider: self, entry }) > 0
         }
       })
@@ -227,12 +227,12 @@ export class Library {
     const filter = filterFor(viewer, 'cid')
     try {
       for (const { section, file } of index.withCid(cid)) {
-        const options = this.#visibilityOf(filter, section)?.shelf.holdOptions
+        const options = this.#visibilityOf(filter, section)?.collection.holdOptions
         if (options !== undefined && file !== undefined)
           yield { content: new IndexedFile(index, cid, file), options }
       }
       for (const folder of index.foldersWithCid(cid)) {
-        const options = this.#visibilityOf(filter, folder.section)?.shelf.holdOptions
+        const options = this.#visibilityOf(filter, folder.section)?.collection.holdOptions
         if (options !== undefined) yield { content: this.#served(folder, cid), options }
       }
     } catch (error) {
@@ -271,11 +271,11 @@ export class Library {
   #visibilityOf(
     filter: VisibilityFilter,
     section: string
-  ): { shelf: Collection; exposure: Visibility } | undefined {
+  ): { collection: Collection; visibility: Visibility } | undefined {
     const [id, isFile] = collectionOf(section)
     const collection = this.#collections.get(id)
-    const exposure = collection?.isShown ? filter(collection, isFile) : undefined
-    return collection && exposure && { shelf: collection, exposure }
+    const visibility = collection?.isShown ? filter(collection, isFile) : undefined
+    return collection && visibility && { collection: collection, visibility }
   }
 
   #served(folder: FolderMatch, cid: string): ServedFile {

@@ -38,7 +38,7 @@ export function entriesSection(collection: string): string {
   return collection + ENTRIES
 }
 
-export function collectionOf(section: string): [shelf: string, isFile: boolean] {
+export function collectionOf(section: string): [collection: string, isFile: boolean] {
   return section.endsWith(ENTRIES) ? [section.slice(0, -1), false] : [section, true]
 }
 

@@ -25,7 +25,7 @@ describe('option value parsing', () => {
     ['', undefined]
   ]
   for (const [text, ms] of durations) {
-    it(`parses the duration ${JSON.stringify(text)} as ${ms ?? 'nonsense'}`, () => {
+    it(`parses the duration ${JSON.stringify(text)} as ${ms ?? 'invalid'}`, () => {
       if (ms === undefined) assert.throws(() => parseDurationMs('--timeout', text, HOUR))
       else assert.equal(parseDurationMs('--timeout', text, HOUR), ms)
     })
@@ -45,7 +45,7 @@ describe('option value parsing', () => {
     ['big', undefined]
   ]
   for (const [text, bytes] of sizes) {
-    it(`parses the size ${JSON.stringify(text)} as ${bytes ?? 'nonsense'}`, () => {
+    it(`parses the size ${JSON.stringify(text)} as ${bytes ?? 'invalid'}`, () => {
       if (bytes === undefined) assert.throws(() => parseSizeBytes('--pledge', text))
       else assert.equal(parseSizeBytes('--pledge', text), bytes)
     })
@@ -62,7 +62,7 @@ describe('option value parsing', () => {
     ['http://localhost:1', undefined]
   ]
   for (const [text, expected] of addresses) {
-    it(`parses the API address ${text} as ${JSON.stringify(expected) ?? 'nonsense'}`, () => {
+    it(`parses the API address ${text} as ${JSON.stringify(expected) ?? 'invalid'}`, () => {
       if (expected === undefined) assert.throws(() => parseHostPort('--api', text))
       else assert.deepEqual(parseHostPort('--api', text), expected)
     })

@@ -190,7 +190,7 @@ describe('resolving a peer name', () => {
     '': []
   }
   for (const [text, expected] of Object.entries(cases))
-    it(`${JSON.stringify(text)} resolves to ${expected.join(' or ') || 'nobody'}`, () =>
+    it(`${JSON.stringify(text)} resolves to ${expected.join(' or ') || 'no peer'}`, () =>
       assert.deepEqual(
         peersNamed(text, peers).map(({ peerId }) => peerId),
         expected

@@ -203,7 +203,7 @@ describe('CatalogPulls', () => {
   })
 
   for (const isOld of [false, true])
-    it(`pulls many small catalogs from ${isOld ? 'an older teller one by one' : 'one teller with one request'}`, async () => {
+    it(`pulls many small catalogs from ${isOld ? 'a legacy peer one by one' : 'one peer with one request'}`, async () => {
       const hub = new KnownCatalog({ self: BOB, store: new MemoryEntryStore(), now: NOW })
       const store = new MemoryEntryStore()
       const known = new KnownCatalog({ self: SELF, store, now: NOW })
