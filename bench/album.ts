@@ -10,8 +10,8 @@ import Vips from 'wasm-vips'
 import { eventually, type LanHost, type ProcessNode } from '../src/testnet/index.ts'
 import { findChromium, launchChromium } from '../test/support/chromium.ts'
 import { sound, writeFiles } from '../test/support/page-samples.ts'
-import { counter, printTable, scratch, shapedLan, startNodes, timed } from './lines/lab.ts'
-import { machine } from './machine.ts'
+import { interfaceBytes, printTable, scratch, shapedLan, startNodes, timed } from './lines/lab.ts'
+import { describeMachine } from './machine.ts'
 
 const KBIT = 2_000
 const PHOTOS = 200
@@ -51,12 +51,12 @@ export async function main(): Promise<void> {
   const waitForCount = (selector: string, count: number) =>
     eventually(async () => (await page.locator(selector).count()) >= count, WITHIN)
 
-  console.log(`${machine()}\n`)
+  console.log(`${describeMachine()}\n`)
   const print = printTable(['measurement', 'result'])
-  const sentBefore = await counter(anaHost, 'tx')
+  const sentBefore = await interfaceBytes(anaHost, 'tx')
   const first = await timed(() => open('Photos').then(() => waitForCount('.tile img', 1)))
   const rest = await timed(() => waitForCount('.tile img', SCREEN_TILES))
-  const sent = (await counter(anaHost, 'tx')) - sentBefore
+  const sent = (await interfaceBytes(anaHost, 'tx')) - sentBefore
   print(`first tile of ${PHOTOS} photos of ${(photo.length / 1e6).toFixed(1)} MB`, `${first.toFixed(1)} s`)
   print(`${SCREEN_TILES} tiles`, `${(first + rest).toFixed(1)} s, ${Math.round(sent / 1_000)} KB`)
   const opened = await timed(async () => {

@@ -12,7 +12,7 @@ import { Library } from '../src/node/library/library.ts'
 import type { NewRow } from '../src/node/library/ports.ts'
 import { PublicLibrary } from '../src/node/library/public-library.ts'
 import { StoreSearch } from '../src/search/index.ts'
-import { Names, wordNumber } from './names.ts'
+import { Names, wordOfRank } from './names.ts'
 import { Times } from './times.ts'
 
 interface QueryStats {
@@ -74,12 +74,12 @@ library.add({
 })
 
 const queries = {
-  rare: (i: number) => wordNumber(20_000 + 97 * i),
-  common: (i: number) => wordNumber(50 + i),
-  'very common': (i: number) => ['share', 'ext:mp4', wordNumber(0), wordNumber(1)][i % 4] as string,
-  'two common': (i: number) => `${wordNumber(i % 10)} ${wordNumber(10 + (i % 7))}`,
-  'common and large': (i: number) => `${wordNumber(i % 10)} size:>${Math.floor(entries / 2)}`,
-  'common and among the largest': (i: number) => `${wordNumber(i % 10)} size:>${entries - 1_000}`
+  rare: (i: number) => wordOfRank(20_000 + 97 * i),
+  common: (i: number) => wordOfRank(50 + i),
+  'very common': (i: number) => ['share', 'ext:mp4', wordOfRank(0), wordOfRank(1)][i % 4] as string,
+  'two common': (i: number) => `${wordOfRank(i % 10)} ${wordOfRank(10 + (i % 7))}`,
+  'common and large': (i: number) => `${wordOfRank(i % 10)} size:>${Math.floor(entries / 2)}`,
+  'common and among the largest': (i: number) => `${wordOfRank(i % 10)} size:>${entries - 1_000}`
 }
 // Times the same steps as a real search: lookup, grouping by cid, and ranking.
 const clock = { now: () => 1_750_000_000_000 }

@@ -6,7 +6,7 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs, promisify } from 'node:util'
-import { machine } from './machine.ts'
+import { describeMachine } from './machine.ts'
 
 const STORE = join(import.meta.dirname, 'catalog-store.ts')
 
@@ -28,7 +28,7 @@ export async function main(args: string[]): Promise<void> {
   })
   const folder = await mkdtemp(join(tmpdir(), 'p2pnode-bench-'))
   try {
-    console.log(`${machine()}\n`)
+    console.log(`${describeMachine()}\n`)
     for (const count of values.entries.split(',').filter(Boolean)) {
       const command = [...process.execArgv, '--expose-gc', STORE, folder, count]
       printStore(JSON.parse((await promisify(execFile)(process.execPath, command)).stdout))

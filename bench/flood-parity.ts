@@ -15,7 +15,7 @@ import { Graph } from '../src/sim/topology.ts'
 import { drawQueries } from '../src/sim/workload.ts'
 import { World } from '../src/sim/world.ts'
 import { Testnet } from '../src/testnet/index.ts'
-import { at } from './search-figures.ts'
+import { percentile } from './search-stats.ts'
 
 const QUERIES = 5
 /** A threshold of zero peers, so that every network counts as large. */
@@ -41,7 +41,7 @@ export async function main(args: string[]): Promise<void> {
   const graph = await graphOf(net)
   const degrees = net.nodes.map((_, i) => graph.neighboursOf(i).length)
   console.log(
-    `neighbours: ${[0, 0.1, 0.5, 0.9, 1].map(part => at(degrees, part)).join(', ')} (min, p10, median, p90, max)`
+    `neighbours: ${[0, 0.1, 0.5, 0.9, 1].map(part => percentile(degrees, part)).join(', ')} (min, p10, median, p90, max)`
   )
   const world = new World({ nodes }, graph)
   const ratios: number[] = []

@@ -10,7 +10,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import { eventually, Lan, type ProcessNode } from '../src/testnet/index.ts'
 import { linkOf, printTable, scratch, startNodes, timed } from './lines/lab.ts'
-import { machine } from './machine.ts'
+import { describeMachine } from './machine.ts'
 
 const LONG = { within: 1_800_000 }
 const MS_PER_TICK = 10
@@ -26,7 +26,7 @@ export async function main(args: string[]): Promise<void> {
       edits: { type: 'string', default: '20' }
     }
   })
-  console.log(`${machine()}\nCPU and growth of the data folder: author / follower.\n`)
+  console.log(`${describeMachine()}\nCPU and growth of the data folder: author / follower.\n`)
   const row = printTable([
     'layout',
     'files',

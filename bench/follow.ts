@@ -11,8 +11,8 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import { eventually, Lan, type ProcessNode } from '../src/testnet/index.ts'
-import { counter, linkOf, printTable, runOn, scratch, startNodes, timed } from './lines/lab.ts'
-import { machine } from './machine.ts'
+import { interfaceBytes, linkOf, printTable, runOn, scratch, startNodes, timed } from './lines/lab.ts'
+import { describeMachine } from './machine.ts'
 import { programs } from './programs.ts'
 import { startSyncthing } from './syncthing.ts'
 import { median } from './transfer/peers.ts'
@@ -66,7 +66,7 @@ export async function main(args: string[]): Promise<void> {
     restricted: startP2pnode(true),
     syncthing: async (...args) => (await startSyncthing(...args)).startOthers
   }
-  console.log(`${machine()}\nChanges: median (longest) time, and the largest traffic per follower.\n`)
+  console.log(`${describeMachine()}\nChanges: median (longest) time, and the largest traffic per follower.\n`)
   const row = printTable(['program', 'first sync', 'next change', ...Object.keys(CHANGES)])
   for (const name of [...values.programs.split(','), ...versions.slice(1).map(([commit]) => commit)]) {
     const start = starts[name]
@@ -85,7 +85,7 @@ async function measure(start: Start, files: number, followers: number, runs: num
     writeFileSync(join(original, `${i % FOLDERS}`, `${Math.floor(i / FOLDERS)}.bin`), randomBytes(FILE_BYTES))
   }
   const traffic = async (): Promise<number> =>
-    (await Promise.all(lan.hosts.map(host => counter(host, 'tx')))).reduce((sum, bytes) => sum + bytes)
+    (await Promise.all(lan.hosts.map(host => interfaceBytes(host, 'tx')))).reduce((sum, bytes) => sum + bytes)
   const untilQuiet = async (): Promise<void> => {
     for (let before = -Infinity; (await traffic()) - before > QUIET_BYTES; await sleep(3_000))
       before = await traffic()

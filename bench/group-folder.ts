@@ -11,7 +11,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import { eventually, Lan, type ProcessNode } from '../src/testnet/index.ts'
 import { printTable, runOn, scratch, startNodes, timed } from './lines/lab.ts'
-import { machine } from './machine.ts'
+import { describeMachine } from './machine.ts'
 import { median } from './transfer/peers.ts'
 
 const FILE_BYTES = 50_000
@@ -27,7 +27,7 @@ export async function main(args: string[]): Promise<void> {
       runs: { type: 'string', default: '3' }
     }
   })
-  console.log(`${machine()}\n`)
+  console.log(`${describeMachine()}\n`)
   await using stack = new AsyncDisposableStack()
   const folder = stack.use(await scratch()).path
   const lan = stack.use(await Lan.create({ hosts: Number(values.members) }))

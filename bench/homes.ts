@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { eventually, type ProcessNode, type RouterKind, whyNoMapping } from '../src/testnet/index.ts'
 import { findsAndFetches, HomeNodes, waitUntilReachable } from '../test/network/home-nodes.ts'
-import { machine } from './machine.ts'
+import { describeMachine } from './machine.ts'
 
 const PAIRS: Array<[RouterKind, RouterKind]> = [
   ['plain', 'plain'],
@@ -26,7 +26,7 @@ export async function main(args: string[]): Promise<void> {
   })
   const why = await whyNoMapping()
   if (why !== undefined) throw new Error(why)
-  console.log(`${machine()}\n`)
+  console.log(`${describeMachine()}\n`)
   console.log(
     `| routers | path | 3 MB, each way | \`send\` of a folder, each way | ${values.mb} MB, each way |`
   )

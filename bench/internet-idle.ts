@@ -12,7 +12,7 @@ import { eventually, Internet, startPrivateDht } from '../src/testnet/index.ts'
 import type { LanHost } from '../src/testnet/namespaces.ts'
 import { BIN, ProgramRun } from '../src/testnet/program-run.ts'
 import { whyNoHomes } from '../test/network/internet-homes.ts'
-import { machine } from './machine.ts'
+import { describeMachine } from './machine.ts'
 
 const DHT_NODES = 100
 const START_MS = 120_000
@@ -77,7 +77,7 @@ export async function main(args: string[]): Promise<void> {
   let starting = programs.length
   const started = Promise.withResolvers<void>()
   const rows = await Promise.all(programs.map(measure))
-  console.log(`${machine()}\n`)
+  console.log(`${describeMachine()}\n`)
   console.log('| program | lone member, bytes/s | two connected members, bytes/s | a later member joins in |')
   console.log(['| --- | --- | --- | --- |', ...rows].join('\n'))
 }

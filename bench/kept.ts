@@ -11,7 +11,7 @@ import { parseArgs } from 'node:util'
 import { openClient } from '../src/client/client.ts'
 import { eventually, type ProcessNode, Testnet } from '../src/testnet/index.ts'
 import { printTable, timed } from './lines/lab.ts'
-import { machine } from './machine.ts'
+import { describeMachine } from './machine.ts'
 import { Meter } from './meter.ts'
 import { musicTree, RARE_WORD } from './music-tree.ts'
 import { median } from './transfer/peers.ts'
@@ -26,7 +26,7 @@ export async function main(args: string[]): Promise<void> {
     args,
     options: { members: { type: 'string', default: '5' }, files: { type: 'string', default: '100000' } }
   })
-  console.log(`${machine()}\n`)
+  console.log(`${describeMachine()}\n`)
   const print = printTable(['measurement', 'result'])
   await using net = await Testnet.start({ nodes: 1, isolation: 'process' })
   const keeper = (): ProcessNode => net.node(0) as ProcessNode

@@ -15,8 +15,8 @@ import {
   type TestNode,
   Testnet
 } from '../src/testnet/index.ts'
-import { machine } from './machine.ts'
-import { both } from './search-figures.ts'
+import { describeMachine } from './machine.ts'
+import { formatP50P99 } from './search-stats.ts'
 
 const MATCHES = 500
 /** Lets the rate limits of links and providers recover between two searches, ms. */
@@ -28,7 +28,7 @@ export async function main(args: string[]): Promise<void> {
     options: { files: { type: 'string', default: '100000' }, runs: { type: 'string', default: '5' } }
   })
   const [files, runs] = [Number(values.files), Number(values.runs)]
-  console.log(`${machine()}\n`)
+  console.log(`${describeMachine()}\n`)
   await using net = await Testnet.start({ nodes: 4, topology: line, isolation: 'process' })
   const [requester, neighbour, , owner] = net.nodes as [TestNode, ProcessNode, TestNode, TestNode]
   await owner.share(writeLibrary(join(owner.folder, 'music'), files))
@@ -51,7 +51,7 @@ export async function main(args: string[]): Promise<void> {
     const hits = Math.min(...outcomes.map(({ done }) => done.hits))
     const gaps = new Set(outcomes.flatMap(({ done }) => done.gaps.map(({ reason }) => reason)))
     console.log(
-      `| ${name} | ${hits} | ${[...gaps].join(', ') || 'none'} | ${both(outcomes.map(({ ms }) => ms))} |`
+      `| ${name} | ${hits} | ${[...gaps].join(', ') || 'none'} | ${formatP50P99(outcomes.map(({ ms }) => ms))} |`
     )
   }
   await measure('a rare word', { text: 'nocturne' })

@@ -17,7 +17,7 @@ import {
   whyNoNamespaces
 } from '../src/testnet/index.ts'
 import { crowdCost, joinedAt, LanNodes, untilNeighbours } from '../test/network/lan-nodes.ts'
-import { machine } from './machine.ts'
+import { describeMachine } from './machine.ts'
 
 const WAIT_OPTIONS = { within: 600_000 }
 const SETTLE_MS = 60_000
@@ -28,7 +28,7 @@ const PARTS: Record<string, () => Promise<void>> = { pair, crowd, lan, multicast
 export async function main(args: string[]): Promise<void> {
   const unknown = args.find(name => !Object.hasOwn(PARTS, name))
   if (unknown !== undefined) throw new Error(`unknown part ${unknown}: use ${Object.keys(PARTS).join(', ')}`)
-  console.log(`${machine()}\n\n| what | measured | limit | |\n| --- | --- | --- | --- |`)
+  console.log(`${describeMachine()}\n\n| what | measured | limit | |\n| --- | --- | --- | --- |`)
   for (const [name, part] of Object.entries(PARTS)) if (args.length === 0 || args.includes(name)) await part()
 }
 

@@ -15,7 +15,7 @@ import { crowd } from './lines/crowd.ts'
 import { UPLINK_KBIT } from './lines/lab.ts'
 import { queue } from './lines/queue.ts'
 import { outage, slow } from './lines/slow.ts'
-import { machine } from './machine.ts'
+import { describeMachine } from './machine.ts'
 
 export async function main(args: string[]): Promise<void> {
   const { values } = parseArgs({
@@ -55,7 +55,7 @@ export async function main(args: string[]): Promise<void> {
     },
     changes
   }
-  console.log(machine())
+  console.log(describeMachine())
   for (const name of values.scenario.split(',')) {
     const scenario = scenarios[name]
     if (scenario === undefined) throw new Error(`no scenario ${name}; choose from ${Object.keys(scenarios)}`)

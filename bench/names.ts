@@ -19,7 +19,7 @@ for (let k = 0, sum = 0; k < WORDS; k++) {
 }
 
 /** Returns the word of rank k. Lower ranks are more frequent. */
-export function wordNumber(k: number): string {
+export function wordOfRank(k: number): string {
   return `w${k.toString(36)}`
 }
 
@@ -32,7 +32,7 @@ export class Names {
 
   /** Returns a random file name that ends in `number` and an extension. */
   next(number: number): string {
-    const words = Array.from({ length: WORDS_PER_NAME }, () => wordNumber(this.#zipf()))
+    const words = Array.from({ length: WORDS_PER_NAME }, () => wordOfRank(this.#zipf()))
     return `${words.join(' ')} ${number}.${EXTENSIONS[number % EXTENSIONS.length]}`
   }
 

@@ -14,9 +14,9 @@ import { parseArgs, promisify } from 'node:util'
 import { type ApiAccess, readApiFile } from '../src/adapters/http/index.ts'
 import { eventually, type ProcessNode } from '../src/testnet/index.ts'
 import { BIN } from '../src/testnet/program-run.ts'
-import { machine } from './machine.ts'
+import { describeMachine } from './machine.ts'
 import { Meter } from './meter.ts'
-import { hashedCid, quietNode } from './transfer/nodes.ts'
+import { hashedCid, startIsolatedNode } from './transfer/nodes.ts'
 import { noiseFile, noiseFolder } from './transfer/noise.ts'
 import { interleaved, median } from './transfer/peers.ts'
 
@@ -28,11 +28,11 @@ export async function main(args: string[]): Promise<void> {
     args,
     options: { runs: { type: 'string', default: '15' }, files: { type: 'string', default: '100000' } }
   })
-  console.log(machine())
+  console.log(describeMachine())
   await using stack = new AsyncDisposableStack()
   const folder = await mkdtemp(join(tmpdir(), 'p2pnode-bench-'))
   stack.defer(() => rm(folder, { recursive: true, force: true, maxRetries: 5 }))
-  const node = stack.use(await quietNode(folder, 'idle', {}))
+  const node = stack.use(await startIsolatedNode(folder, 'idle', {}))
   const data = join(node.folder, 'data')
   await measureCommands(data, Number(values.runs))
   const api = (await readApiFile(data)) as ApiAccess
@@ -120,7 +120,7 @@ async function measureRestart(folder: string, files: number): Promise<void> {
   const times: number[] = []
   for (let run = 0; run <= 5; run++) {
     const start = performance.now()
-    await using node = await quietNode(folder, 'large', { shares: [share] })
+    await using node = await startIsolatedNode(folder, 'large', { shares: [share] })
     if (run > 0) times.push(performance.now() - start)
     else {
       await hashedCid(node)

@@ -13,7 +13,7 @@ import { parseArgs } from 'node:util'
 import { sample, seededRandom } from '../src/base/random.ts'
 import { eventually, star, type TestNode, Testnet } from '../src/testnet/index.ts'
 import { printTable } from './lines/lab.ts'
-import { machine } from './machine.ts'
+import { describeMachine } from './machine.ts'
 import { median } from './transfer/peers.ts'
 
 const PROVIDERS = 5
@@ -48,7 +48,7 @@ export async function main(args: string[]): Promise<void> {
   const each = Math.ceil(found.length / PROVIDERS)
   const paths = found.map((path, i) => `library${Math.floor(i / each)}/${path}`)
   const central = centralIndex(paths)
-  console.log(`${machine()}\n${paths.length} paths of ${values.from} at ${PROVIDERS} providers.\n`)
+  console.log(`${describeMachine()}\n${paths.length} paths of ${values.from} at ${PROVIDERS} providers.\n`)
 
   const cachedEntries = CACHED_PROVIDERS * (each + 1)
   await using net = await Testnet.start({

@@ -13,7 +13,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs, promisify } from 'node:util'
 import { eventually, type ProcessNode, type RouterKind, whyNoRouters } from '../src/testnet/index.ts'
 import { HomeNodes, waitUntilReachable } from '../test/network/home-nodes.ts'
-import { machine } from './machine.ts'
+import { describeMachine } from './machine.ts'
 import { median } from './transfer/peers.ts'
 
 const NODES = 20
@@ -42,7 +42,7 @@ export async function main(args: string[]): Promise<void> {
   const network = new RecoveryNetwork(net)
   for (let index = 0; index < NODES; index++) await waitUntilReachable(await network.launch(index))
   console.log(
-    `${machine()}\n\n| event | found, s: median, most | fetched, s: median, most |\n| --- | --- | --- |`
+    `${describeMachine()}\n\n| event | found, s: median, most | fetched, s: median, most |\n| --- | --- | --- |`
   )
   const events: Record<string, [title: string, times: number, run: (i: number) => Promise<Times>]> = {
     restart: ['each node is killed and started again', NODES, i => network.restart(i)],

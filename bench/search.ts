@@ -16,8 +16,8 @@ import {
   type Topology
 } from '../src/testnet/index.ts'
 import { MAX_HEAD_HOPS } from '../src/wire/limits.ts'
-import { machine } from './machine.ts'
-import { at, both } from './search-figures.ts'
+import { describeMachine } from './machine.ts'
+import { formatP50P99, percentile } from './search-stats.ts'
 
 const LAN_NODES = 10
 
@@ -29,7 +29,7 @@ export async function main(args: string[]): Promise<void> {
       queries: { type: 'string', default: '20' }
     }
   })
-  console.log(`${machine()}\n`)
+  console.log(`${describeMachine()}\n`)
   const [nodes, queries] = [Number(values.nodes), Number(values.queries)]
   await benchNetwork('each linked with six or so others', nodes, random(3), queries)
   await benchNetwork('in a ring, the file six links away', nodes, ring, queries)
@@ -80,10 +80,10 @@ async function benchNetwork(
       }
     }
     const cost = [...costs].map(
-      ([stage, { messages, bytes }]) => `${stage} ${at(messages, 0.5)}, ${at(bytes, 0.5)}`
+      ([stage, { messages, bytes }]) => `${stage} ${percentile(messages, 0.5)}, ${percentile(bytes, 0.5)}`
     )
     console.log(
-      `| ${name} | ${firsts.length}/${queries} | ${both(firsts)} | ${both(ends)} | ${cost.join('; ')} |`
+      `| ${name} | ${firsts.length}/${queries} | ${formatP50P99(firsts)} | ${formatP50P99(ends)} | ${cost.join('; ')} |`
     )
   }
   console.log()
@@ -116,8 +116,10 @@ async function benchLan(): Promise<void> {
     fresh.push(performance.now() - start)
   }
   console.log(`${LAN_NODES} processes on one machine, all linked\n\n| | p50 / p99 |\n| - | - |`)
-  console.log(`| a file that is known, until the first hit | ${both(known)} |`)
-  console.log(`| a file that is new, from its writing until it is found elsewhere | ${both(fresh)} |\n`)
+  console.log(`| a file that is known, until the first hit | ${formatP50P99(known)} |`)
+  console.log(
+    `| a file that is new, from its writing until it is found elsewhere | ${formatP50P99(fresh)} |\n`
+  )
 }
 
 async function shareFile(node: TestNode, name: string): Promise<void> {

@@ -13,13 +13,13 @@ import { parseArgs } from 'node:util'
 import { openClient } from '../src/client/client.ts'
 import { eventually, Lan, type ProcessNode } from '../src/testnet/index.ts'
 import { printTable, scratch } from './lines/lab.ts'
-import { machine } from './machine.ts'
+import { describeMachine } from './machine.ts'
 import { type Cost, costOf, Meter } from './meter.ts'
 import { ARTIST_FILES, BOX_SET, musicTree, RARE_WORD } from './music-tree.ts'
 import { programs } from './programs.ts'
-import { both, ms } from './search-figures.ts'
+import { formatP50P99, ms } from './search-stats.ts'
 import { startSyncthing } from './syncthing.ts'
-import { quietNode } from './transfer/nodes.ts'
+import { startIsolatedNode } from './transfer/nodes.ts'
 
 const POLL_MS = 250
 /** The interval between searches, which avoids the rate limits, and between API calls. Syncthing scans without this load. */
@@ -48,7 +48,7 @@ export async function main(args: string[]): Promise<void> {
   await using top = await scratch()
   const sizes = values.files.split(',').map(Number)
   const paths = programs(values.against)
-  console.log(`${machine()}\n`)
+  console.log(`${describeMachine()}\n`)
   const row = printTable(['files', 'program', 'step', 'time, s', 'CPU, s', 'peak memory, MiB', 'answers'])
   for (const files of sizes) {
     const share = musicTree(values.trees ?? top.path, files)
@@ -93,9 +93,9 @@ async function measureNode(
   for (const start of STARTS) {
     await using stack = new AsyncDisposableStack()
     let began = performance.now()
-    const owner = await quietNode(folder, 'owner', { shares: [share], program })
+    const owner = await startIsolatedNode(folder, 'owner', { shares: [share], program })
     stack.defer(() => owner.stop())
-    await using requester = await quietNode(folder, start, { bootstrap: [owner.address], program })
+    await using requester = await startIsolatedNode(folder, start, { bootstrap: [owner.address], program })
     const measure = async (
       step: string,
       work: Promise<unknown>,
@@ -145,7 +145,7 @@ async function timesDuring(
   const ended = work.then(() => true)
   do times.push((await timed(request))[0])
   while (!(await Promise.race([ended, wait(pauseMs, false)])))
-  return `${both(times)} / ${ms(Math.max(...times))}`
+  return `${formatP50P99(times)} / ${ms(Math.max(...times))}`
 }
 
 async function measureFirstFetch(requester: ProcessNode, owner: ProcessNode, report: Report): Promise<void> {

@@ -10,7 +10,7 @@ import { parseArgs } from 'node:util'
 import { seededRandom } from '../src/base/random.ts'
 import { eventually, type ProcessNode, type RouterKind, whyNoRouters } from '../src/testnet/index.ts'
 import { HomeNodes } from '../test/network/home-nodes.ts'
-import { machine } from './machine.ts'
+import { describeMachine } from './machine.ts'
 
 const SERVERS = 2
 /** The router of each home network. Nodes connect directly, except behind routers that use random ports. */
@@ -41,7 +41,7 @@ export async function main(args: string[]): Promise<void> {
   const why = await whyNoRouters()
   if (why !== undefined) throw new Error(why)
   process.env.NODE_OPTIONS = `--import=${import.meta.resolve('../test/support/heap-reporter.js')}`
-  console.log(`${machine()}\n`)
+  console.log(`${describeMachine()}\n`)
   await using soak = await Soak.start()
   process.exitCode = (await soak.run(WARM_UP_MINUTES + minutes)) ? 0 : 1
 }

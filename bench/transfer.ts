@@ -10,7 +10,7 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
-import { machine } from './machine.ts'
+import { describeMachine } from './machine.ts'
 import { native } from './transfer/native.ts'
 import type { Scenario } from './transfer/scenario.ts'
 import { single } from './transfer/single.ts'
@@ -30,7 +30,7 @@ export async function main(args: string[]): Promise<void> {
       against: { type: 'string' }
     }
   })
-  console.log(machine())
+  console.log(describeMachine())
   for (const name of values.scenario.split(',')) {
     const scenario = SCENARIOS[name]
     if (scenario === undefined) throw new Error(`there is no ${name}, only ${Object.keys(SCENARIOS)}`)

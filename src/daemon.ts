@@ -23,7 +23,7 @@ import { packageFolder, packageVersion } from './adapters/system/version.ts'
 import { reasonOf } from './base/reasons.ts'
 import { createCore } from './daemon/core/core.ts'
 import { type Feature, loadOnly, type Notify } from './daemon/core/feature.ts'
-import { Gate, nodeOf } from './daemon/core/gate.ts'
+import { Gate, mergeFeatureApis } from './daemon/core/gate.ts'
 import { joinAtStart } from './daemon/core/joining.ts'
 import { type NodeOptions, parseOptions } from './daemon/core/library-options.ts'
 import { checkAddresses } from './daemon/core/listening.ts'
@@ -83,7 +83,7 @@ async function assemble(
   const base = { ...core, ...shares, ...downloads }
   const { list, ...controls } = featuresOf(base, shares, downloads)
   features.push(...core.jobs, ...list, createSummary(base, [...core.jobs, ...list]))
-  return { ...core, ...controls, features, node: nodeOf(features) }
+  return { ...core, ...controls, features, node: mergeFeatureApis(features) }
 }
 
 /** Creates all features, listed in start order. */
@@ -203,7 +203,7 @@ export async function runDaemon(options: DaemonOptions): Promise<RunningDaemon> 
     options: context.options,
     closed: running.closed.then(stop),
     failure: running.failure,
-    adjust: ({ logLevel, api: _api, ...changed }) => {
+    applyLiveOptions: ({ logLevel, api: _api, ...changed }) => {
       log.level = logLevel
       const { data, listen } = settings.given
       settings.given = { ...settings.given, ...changed, data, listen }

@@ -9,7 +9,7 @@ import { dirname, join } from 'node:path'
 import { eventually, type LanHost, type ProcessNode } from '../../src/testnet/index.ts'
 import { writeNoise } from '../../test/support/noise-file.ts'
 import {
-  counter,
+  interfaceBytes,
   linkOf,
   printTable,
   runOn,
@@ -49,7 +49,8 @@ export async function changes(): Promise<void> {
 
   const links = new Map<string, string>()
   const cost = async (work: () => Promise<unknown>): Promise<string> => {
-    const bytes = async (): Promise<number> => (await counter(from, 'tx')) + (await counter(to, 'tx'))
+    const bytes = async (): Promise<number> =>
+      (await interfaceBytes(from, 'tx')) + (await interfaceBytes(to, 'tx'))
     const before = await bytes()
     const seconds = await timed(work)
     return `${(((await bytes()) - before) / 1e6).toFixed(2)} MB, ${seconds.toFixed(1)} s`

@@ -12,9 +12,9 @@ import { type Cost, costOf, Meter, privateMiB } from '../meter.ts'
 import { programs } from '../programs.ts'
 import { interleaved, median } from '../transfer/peers.ts'
 import {
-  counter,
+  interfaceBytes,
   linkOf,
-  PAYLOAD,
+  PAYLOAD_FRACTION,
   printTable,
   runOn,
   scratch,
@@ -127,7 +127,7 @@ async function measure(
   }
   const { pids, start } = await program(lan, path, folder, stack)
   await untilIdle(pids)
-  const before = await counter(source, 'tx')
+  const before = await interfaceBytes(source, 'tx')
   const meters = await Promise.all(pids.map(pid => Meter.start({ pid })))
   let outcomes: Array<PromiseSettledResult<string>> = []
   const seconds = await timed(async () => {
@@ -136,12 +136,12 @@ async function measure(
   })
   const costs = await Promise.all(meters.map(meter => meter.read()))
   const privateSizes = await Promise.all(pids.map(privateMiB))
-  const copies = (((await counter(source, 'tx')) - before) * PAYLOAD) / BYTES
+  const copies = (((await interfaceBytes(source, 'tx')) - before) * PAYLOAD_FRACTION) / BYTES
   for (const outcome of outcomes)
     if (outcome.status === 'fulfilled') await runOn(source, 'diff', '-r', '-x', '.*', path, outcome.value)
     else console.error(String(outcome.reason))
   return {
-    ratio: seconds / (BYTES / ((kbit * 1_000 * PAYLOAD) / 8)),
+    ratio: seconds / (BYTES / ((kbit * 1_000 * PAYLOAD_FRACTION) / 8)),
     cpuSeconds: median(costs.map(({ cpuSeconds }) => cpuSeconds)),
     peakMiB: median(costs.map(({ peakMiB }) => peakMiB)),
     privateMiB: median(privateSizes),

@@ -12,7 +12,7 @@ import { eventually, Lan, type LanHost, type ProcessNode, startProcessNode } fro
 /** 2 MB/s of TCP payload. */
 export const UPLINK_KBIT = 16_750
 /** The fraction of an Ethernet frame that is TCP payload. */
-export const PAYLOAD = 1448 / 1514
+export const PAYLOAD_FRACTION = 1448 / 1514
 
 export async function runOn({ namespace }: LanHost, ...command: string[]): Promise<string> {
   return (await promisify(execFile)('ip', ['netns', 'exec', namespace, ...command])).stdout
@@ -34,7 +34,7 @@ export function spawnOn(
 }
 
 /** Returns the bytes that a host has sent or received, including all headers. */
-export async function counter(host: LanHost, direction: 'tx' | 'rx'): Promise<number> {
+export async function interfaceBytes(host: LanHost, direction: 'tx' | 'rx'): Promise<number> {
   return Number(await runOn(host, 'cat', `/sys/class/net/eth0/statistics/${direction}_bytes`))
 }
 

@@ -7,7 +7,16 @@ import { dirname, join } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
 import { eventually, type LanHost, type ProcessNode } from '../../src/testnet/index.ts'
 import { BIN } from '../../src/testnet/program-run.ts'
-import { linkOf, PAYLOAD, printTable, scratch, shapedLan, spawnOn, startNodes, timed } from './lab.ts'
+import {
+  linkOf,
+  PAYLOAD_FRACTION,
+  printTable,
+  scratch,
+  shapedLan,
+  spawnOn,
+  startNodes,
+  timed
+} from './lab.ts'
 
 const KBIT = 2_000
 const ALBUMS = ['First', 'Second', 'Third', 'Fourth']
@@ -37,7 +46,7 @@ interface Fixture {
 const CASES: Record<string, (fixture: Fixture) => Promise<string>> = {
   'first album, relative to its own transfer time': async ({ queueAlbums }) => {
     const took = await timed(async () => await (await queueAlbums()).first)
-    return (took / ((TRACKS * TRACK_BYTES) / ((KBIT * 1_000 * PAYLOAD) / 8))).toFixed(2)
+    return (took / ((TRACKS * TRACK_BYTES) / ((KBIT * 1_000 * PAYLOAD_FRACTION) / 8))).toFixed(2)
   },
 
   'track of 900 kbit/s: start, and silence after that': async ({

@@ -17,7 +17,16 @@ import {
 } from '../../src/testnet/index.ts'
 import { HomeNodes, waitUntilReachable } from '../../test/network/home-nodes.ts'
 import { sha256Of, writeNoise } from '../../test/support/noise-file.ts'
-import { counter, linkOf, PAYLOAD, printTable, runOn, scratch, spawnOn, timed } from './lab.ts'
+import {
+  interfaceBytes,
+  linkOf,
+  PAYLOAD_FRACTION,
+  printTable,
+  runOn,
+  scratch,
+  spawnOn,
+  timed
+} from './lab.ts'
 
 interface Path {
   routers: [RouterKind, RouterKind]
@@ -109,7 +118,7 @@ export async function outage(paths: string[]): Promise<void> {
 }
 
 function bytesPerSecond(kbit: number): number {
-  return (kbit * 1_000 * PAYLOAD) / 8
+  return (kbit * 1_000 * PAYLOAD_FRACTION) / 8
 }
 
 async function measureInChildProcess(testCase: Case): Promise<Outcome> {
@@ -169,8 +178,8 @@ async function measure({ path, kbit, rttMs, seconds, hasOutage }: Case): Promise
     await internet.line(1, 'down')
     await wait(OUTAGE_MS)
     await internet.line(1, 'up')
-    const before = await counter(receiver, 'rx')
-    const flows = async (): Promise<boolean> => (await counter(receiver, 'rx')) - before > 64 * 1024
+    const before = await interfaceBytes(receiver, 'rx')
+    const flows = async (): Promise<boolean> => (await interfaceBytes(receiver, 'rx')) - before > 64 * 1024
     return { recoveryS: await timed(() => eventually(flows, { within: 120_000, what: 'bytes flow' })) }
   }
   const run = async (

@@ -5,7 +5,7 @@ import type { ChildProcess } from 'node:child_process'
 import { once } from 'node:events'
 
 /** Disconnects a child process and waits for it to exit by itself, so that a profiler in it can write its output. */
-export async function end(child: ChildProcess): Promise<void> {
+export async function stopChild(child: ChildProcess): Promise<void> {
   if (child.exitCode !== null || !child.connected) return
   const exit = once(child, 'exit')
   child.disconnect()
@@ -13,7 +13,7 @@ export async function end(child: ChildProcess): Promise<void> {
 }
 
 /** Resolves with the child's next IPC message. Rejects if the child exits first. */
-export async function message<T>(child: ChildProcess): Promise<T> {
+export async function nextMessage<T>(child: ChildProcess): Promise<T> {
   const ended = new AbortController()
   const exit = once(child, 'exit', { signal: ended.signal }).then(([code]) => {
     throw new Error(`a process ended with ${code}`)

@@ -12,7 +12,7 @@ import { sha256Of } from '../../test/support/noise-file.ts'
 import { Meter } from '../meter.ts'
 import { programs } from '../programs.ts'
 import { startRivals } from './native-rivals.ts'
-import { hashedCid, knows, quietNode, typedGet } from './nodes.ts'
+import { hashedCid, runGetCommand, startIsolatedNode, waitForProviders } from './nodes.ts'
 import { type NoiseFile, noiseFile } from './noise.ts'
 import { interleaved, median, transferBetween } from './peers.ts'
 import type { Scenario } from './scenario.ts'
@@ -76,12 +76,12 @@ class Swarm {
   ): Promise<Swarm> {
     const seeds: ProcessNode[] = []
     for (let i = 0; i < count; i++)
-      seeds.push(stack.use(await quietNode(folder, `seed${i}`, { shares: [file.path], program })))
+      seeds.push(stack.use(await startIsolatedNode(folder, `seed${i}`, { shares: [file.path], program })))
     const [cid = ''] = await Promise.all(seeds.map(hashedCid))
     const downloader = stack.use(
-      await quietNode(folder, 'getter', { bootstrap: seeds.map(({ address }) => address), program })
+      await startIsolatedNode(folder, 'getter', { bootstrap: seeds.map(({ address }) => address), program })
     )
-    await knows(downloader, count)
+    await waitForProviders(downloader, count)
     return new Swarm(downloader, seeds, { ...file, cid })
   }
 
@@ -91,7 +91,7 @@ class Swarm {
     this.#idleMiB ??= meter.idleMiB
     const output = join(target, 'file')
     const start = performance.now()
-    await typedGet(this.#downloader, this.#file.cid, output)
+    await runGetCommand(this.#downloader, this.#file.cid, output)
     const seconds = (performance.now() - start) / 1_000
     const { cpuSeconds, peakMiB } = await meter.read()
     const seeds = (await Promise.all(seedMeters.map(each => each.read()))).reduce(

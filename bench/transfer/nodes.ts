@@ -20,7 +20,7 @@ export interface QuietOptions {
 }
 
 /** Starts a node that dials only its `bootstrap` peers and does not reshare its downloads. */
-export async function quietNode(
+export async function startIsolatedNode(
   folder: string,
   name: string,
   { program, ...options }: QuietOptions
@@ -36,7 +36,11 @@ export async function quietNode(
 }
 
 /** Runs `p2pnode get` as a new process, so that the measurement includes the command's startup. */
-export async function typedGet({ folder, run }: ProcessNode, target: string, output: string): Promise<void> {
+export async function runGetCommand(
+  { folder, run }: ProcessNode,
+  target: string,
+  output: string
+): Promise<void> {
   await promisify(execFile)(process.execPath, [
     run.program,
     'get',
@@ -57,7 +61,7 @@ export async function hashedCid(node: ProcessNode): Promise<string> {
   return (await eventually(hashed, { within: HASH_TIMEOUT_MS, what: 'all is hashed' })) as string
 }
 
-export async function knows(node: ProcessNode, providers: number): Promise<void> {
+export async function waitForProviders(node: ProcessNode, providers: number): Promise<void> {
   const isKnown = async (): Promise<boolean> => (await node.status()).catalogue.providers >= providers
   await eventually(isKnown, { within: SETTLE_MS, what: `${providers} providers known` })
 }

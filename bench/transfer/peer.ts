@@ -37,7 +37,7 @@ const clock = systemClock
  * `ours` is p2pnode's protocol with TLS directly on the socket's handle, `stock` is the same protocol over libp2p's TLS, and
  * `bare` is a plain stream over libp2p's TLS.
  */
-export type Way = 'ours' | 'stock' | 'bare'
+export type TransferVariant = 'ours' | 'stock' | 'bare'
 
 /** The download that the parent process requests. The child responds with a `Report`. */
 export interface Job {
@@ -56,7 +56,7 @@ export interface Report {
 }
 
 async function createHost(
-  transferVariant: Way,
+  transferVariant: TransferVariant,
   address: string,
   windowBytes: number | undefined
 ): Promise<Libp2p> {
@@ -203,7 +203,7 @@ function usage(): { cpuSeconds: number; rssMiB: number } {
   return { cpuSeconds: (userCPUTime + systemCPUTime) / 1e6, rssMiB: maxRSS / 1024 }
 }
 
-type Arguments = ['seed' | 'get', Way, string, string, string]
+type Arguments = ['seed' | 'get', TransferVariant, string, string, string]
 const [role, variant, address, windowText, path] = process.argv.slice(2) as Arguments
 const windowBytes = windowText === 'default' ? undefined : Number(windowText) * 1024 * 1024
 const node = await createHost(variant, address, windowBytes)

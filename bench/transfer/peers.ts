@@ -5,11 +5,11 @@ import { type ChildProcess, fork } from 'node:child_process'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { sample, seededRandom } from '../../src/base/random.ts'
-import { end, message } from './children.ts'
+import { nextMessage, stopChild } from './children.ts'
 import type { NoiseFile } from './noise.ts'
-import type { Job, Report, Way } from './peer.ts'
+import type { Job, Report, TransferVariant } from './peer.ts'
 
-export type { Way } from './peer.ts'
+export type { TransferVariant } from './peer.ts'
 
 export interface Sample extends Report {
   seedCpuSeconds: number
@@ -18,7 +18,7 @@ export interface Sample extends Report {
 
 /** @param options.window - the stream window of p2pnode's protocol, in MiB; a bare stream uses libp2p's default */
 export async function transferBetween(
-  variant: Way,
+  variant: TransferVariant,
   file: NoiseFile,
   options: { window: string; folder: string }
 ): Promise<Sample> {
@@ -28,16 +28,16 @@ export async function transferBetween(
     fork(join(import.meta.dirname, 'peer.ts'), [role, variant, '127.0.0.1', window, file.path])
   const [seed, getter] = [start('seed'), start('get')]
   try {
-    const { addresses, root } = await message<{ addresses: string[]; root: string }>(seed)
+    const { addresses, root } = await nextMessage<{ addresses: string[]; root: string }>(seed)
     const job: Job = { addresses, root, size: file.size, folder: target }
     getter.send(job)
-    const report = await message<Report>(getter)
+    const report = await nextMessage<Report>(getter)
     if (report.sha256 !== file.sha256) throw new Error(`${variant} got other bytes`)
     seed.send('usage')
-    const { cpuSeconds, rssMiB } = await message<Report>(seed)
+    const { cpuSeconds, rssMiB } = await nextMessage<Report>(seed)
     return { ...report, seedCpuSeconds: cpuSeconds, seedRssMiB: rssMiB }
   } finally {
-    await Promise.all([seed, getter].map(end))
+    await Promise.all([seed, getter].map(stopChild))
     await rm(target, { recursive: true })
   }
 }

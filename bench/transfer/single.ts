@@ -4,23 +4,23 @@
  */
 import { join } from 'node:path'
 import { type NoiseFile, noiseFile } from './noise.ts'
-import { interleaved, median, type Sample, transferBetween, type Way } from './peers.ts'
+import { interleaved, median, type Sample, type TransferVariant, transferBetween } from './peers.ts'
 import type { Scenario } from './scenario.ts'
 
 export const single: Scenario = async ({ folder, sizeMiB = 1024, runs, window, only }) => {
   const file = await noiseFile(join(folder, 'source'), sizeMiB)
-  const variants = (only as Way[] | undefined) ?? ['ours', 'stock', 'bare']
+  const variants = (only as TransferVariant[] | undefined) ?? ['ours', 'stock', 'bare']
   const samples = await interleaved(variants, runs, variant =>
     transferBetween(variant, file, { window, folder })
   )
   for (const [variant, list] of samples) print(variant, list, file)
-  const secondsOf = (variant: Way): number =>
+  const secondsOf = (variant: TransferVariant): number =>
     median((samples.get(variant) ?? []).map(({ seconds }) => seconds))
   for (const variant of variants.filter(variant => variant !== 'bare' && variants.includes('bare')))
     console.log(`ratio ${(secondsOf('bare') / secondsOf(variant)).toFixed(2)} (${variant} / bare, in speed)`)
 }
 
-function print(variant: Way, samples: Sample[], { size }: NoiseFile): void {
+function print(variant: TransferVariant, samples: Sample[], { size }: NoiseFile): void {
   const of = (key: keyof Omit<Sample, 'sha256'>): number => median(samples.map(sample => sample[key]))
   const seconds = of('seconds')
   console.log(

@@ -9,7 +9,7 @@ import { printTable, timed } from '../lines/lab.ts'
 import { type Cost, Meter, whyNoMeter } from '../meter.ts'
 import { programs } from '../programs.ts'
 import { hasLibtorrent, startTorrent } from './native-rivals.ts'
-import { hashedCid, quietNode, typedGet } from './nodes.ts'
+import { hashedCid, runGetCommand, startIsolatedNode } from './nodes.ts'
 import { noiseFolder } from './noise.ts'
 import { interleaved, median } from './peers.ts'
 import type { Scenario } from './scenario.ts'
@@ -95,12 +95,12 @@ async function startPair(
   program: string,
   stack: AsyncDisposableStack
 ): Promise<Variant> {
-  const seed = stack.use(await quietNode(folder, 'seed', { shares: [source], program }))
+  const seed = stack.use(await startIsolatedNode(folder, 'seed', { shares: [source], program }))
   const target = `p2p:${await hashedCid(seed)}?p=${encodeURIComponent(seed.address)}`
-  const getter = stack.use(await quietNode(folder, 'getter', { bootstrap: [seed.address], program }))
+  const getter = stack.use(await startIsolatedNode(folder, 'getter', { bootstrap: [seed.address], program }))
   return async output => {
     const meters = { getter: await Meter.start(getter), seed: await Meter.start(seed) }
-    const seconds = await timed(() => typedGet(getter, target, output))
+    const seconds = await timed(() => runGetCommand(getter, target, output))
     return { seconds, getter: await meters.getter.read(), seed: await meters.seed.read() }
   }
 }

@@ -31,11 +31,11 @@ export function moveInto(target: Uint8Array): (chunk: Uint8Array) => void {
       uncopied = source.byteLength
     }
     uncopied -= chunk.length
-    if (uncopied === 0 && filled.has(source)) free(source as ArrayBuffer)
+    if (uncopied === 0 && filled.has(source)) freeBuffer(source as ArrayBuffer)
   }
 }
 
-export function free(buffer: ArrayBuffer): void {
+export function freeBuffer(buffer: ArrayBuffer): void {
   try {
     buffer.transfer(0)
   } catch {

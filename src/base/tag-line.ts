@@ -9,7 +9,7 @@ export function tagLine({
 }
 
 /** Formats duration and bitrate, e.g. `4:07 320 kbit/s`. Empty if neither is known. */
-export function soundLine({
+export function formatDurationAndBitrate({
   duration,
   bitrate
 }: Partial<Record<'duration' | 'bitrate', number | undefined>>): string {

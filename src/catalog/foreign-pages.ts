@@ -89,7 +89,7 @@ export class ForeignPages {
   }
 
   /** Returns the providers whose catalogs should be pulled: those that are incompletely cached, fit in the cache and are not malformed. */
-  wanted(): PeerKey[] {
+  providersToPull(): PeerKey[] {
     const fits = this.#allocator.fitPredicate()
     return [...this.#incomplete].filter(provider => {
       const content = this.#contents.get(provider) as ProviderCache

@@ -232,7 +232,7 @@ export class KnownCatalog {
   wanted(
     skip: (provider: PeerKey, senders: readonly PeerKey[]) => boolean = () => false
   ): Generator<PendingPull> {
-    const byHops = Map.groupBy(this.#pages.wanted(), provider => this.#heads.get(provider)?.hops)
+    const byHops = Map.groupBy(this.#pages.providersToPull(), provider => this.#heads.get(provider)?.hops)
     const distances = Array.from({ length: MAX_HEAD_HOPS }, (_, i) => byHops.get(i + 1) ?? [])
     return this.#wantedOf(distances, skip)
   }

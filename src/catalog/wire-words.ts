@@ -39,7 +39,7 @@ const FOLDED_LETTER = new RegExp(`[${Object.keys(FOLDED).join('')}]`, 'gu')
 /** Returns the words of `text` in order, including duplicates. */
 export function wireWordsOf(text: string): string[] {
   if (ONLY_ASCII.test(text)) return asciiRuns(text)
-  return runsOf(text).flatMap(run => (STARTS_CJK.test(run) ? pairs(run) : run))
+  return runsOf(text).flatMap(run => (STARTS_CJK.test(run) ? bigramsOf(run) : run))
 }
 
 /**
@@ -66,7 +66,7 @@ export function fold(text: string): string {
 }
 
 /** Returns the overlapping bigrams of a run, or its only character. */
-export function pairs(run: string): string[] {
+export function bigramsOf(run: string): string[] {
   const characters = [...run]
   if (characters.length === 1) return characters
   return characters.slice(1).map((character, i) => `${characters[i]}${character}`)

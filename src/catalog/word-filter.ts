@@ -17,7 +17,7 @@ const PREFIX_LENGTHS = [5, 3]
 export type WordFilter = Uint8Array
 
 /** Returns a predicate on a block's Bloom filter: whether the block may contain an entry that matches the query, ignoring tags. */
-export function filterTest(query: ParsedQuery): (filter: WordFilter) => boolean {
+export function wordFilterPredicate(query: ParsedQuery): (filter: WordFilter) => boolean {
   if (requiredTags(query).size > 0) return () => false
   const choices = choicesOf(query).map(keys => keys.map(bitsOf))
   return filter => choices.every(choice => choice.some(bits => hasAll(filter, bits)))
@@ -38,7 +38,7 @@ function prefixKeys(word: string): string[] {
   return PREFIX_LENGTHS.filter(length => length <= word.length).map(length => `${word.slice(0, length)}*`)
 }
 
-export function filterOf(entries: readonly EntryKey[]): WordFilter {
+export function wordFilterOf(entries: readonly EntryKey[]): WordFilter {
   const filter = new Uint8Array(FILTER_BITS / 8)
   const words = [...new Set(entries.flatMap(({ path }) => [...wordsOf(path), ...loosePathWords(path)]))]
   for (const key of [...words, ...words.flatMap(prefixKeys), ...entries.map(({ cid }) => cid)])

@@ -6,7 +6,7 @@
  * yields the parts of its words (`summer` in `SummerPlan`) and joined forms (`dont` for `Don't`).
  */
 import { asciiDigits } from '../base/ascii-digits.ts'
-import { asciiRuns, fold, ONLY_ASCII, pairs, wireWordsOf } from './wire-words.ts'
+import { asciiRuns, bigramsOf, fold, ONLY_ASCII, wireWordsOf } from './wire-words.ts'
 
 /** Scripts written without spaces. `UNSPACED` adds the kana long-vowel sign and voicing marks, which belong to none of them. */
 const SCRIPTS = ['Han', 'Hiragana', 'Katakana', 'Hangul', 'Thai', 'Lao', 'Khmer', 'Myanmar']
@@ -130,7 +130,7 @@ function compoundsOf(text: string, { inside, compound }: typeof UNICODE_PATTERNS
 
 function tokenise(text: string): string[] {
   const runs = fold(text).match(RUN) ?? []
-  return runs.flatMap(run => (STARTS_UNSPACED.test(run) ? pairs(run) : run))
+  return runs.flatMap(run => (STARTS_UNSPACED.test(run) ? bigramsOf(run) : run))
 }
 
 /** Removes invisible characters and replaces look-alike characters with their most commonly typed form. Preserves case. */

@@ -58,11 +58,11 @@ export function watchConfig(
 async function apply(
   options: DaemonOptions,
   before: DaemonOptions,
-  { node, adjust, setShares }: RunningDaemon,
+  { node, applyLiveOptions, setShares }: RunningDaemon,
   context: Context
 ): Promise<void> {
   const { out, signal } = context
-  adjust(options)
+  applyLiveOptions(options)
   await warnOfSecrets(
     context,
     options.shares.filter(path => !before.shares.includes(path))

@@ -2,7 +2,7 @@
  * Prompts for confirmation before sharing the home folder or one of its ancestors, because most users intend to share less.
  */
 
-import { firstHoldingHome, holdsHome } from '../adapters/system/home-folder.ts'
+import { containsHomeFolder, findPathContainingHome } from '../adapters/system/home-folder.ts'
 import { formatBytes } from '../base/format-bytes.ts'
 import type { ApiClient } from '../client/client.ts'
 import { CliError } from '../client/errors.ts'
@@ -17,7 +17,7 @@ import { count } from './render/units.ts'
 /** The time limit for counting files, in ms, so that a large disk does not delay the prompt. */
 const COUNT_MS = 10_000
 
-export { holdsHome }
+export { containsHomeFolder }
 
 /**
  * Shows the size of the share and prompts for confirmation.
@@ -53,7 +53,7 @@ export async function confirmHome(
   verb: 'send' | 'put',
   paths: readonly string[]
 ): Promise<boolean> {
-  const path = await firstHoldingHome(paths, context.proc.home)
+  const path = await findPathContainingHome(paths, context.proc.home)
   if (path === undefined) return false
   const warning = `${safe(path)} contains your entire home folder`
   await confirm(context, `${warning}\n${verb} all of it?`, `${warning}. To ${verb} it, add --yes`)

@@ -12,7 +12,7 @@ import { type ApiClient, openClient } from '../client/client.ts'
 import { CliError, errorReport } from '../client/errors.ts'
 import { type DaemonOptions, secondNodeListen, TEMPORARY } from '../daemon/core/options.ts'
 import { inData } from '../node/stored-state.ts'
-import { interruptible, logUncaughtErrors, stopWithTimeout } from './commands/start.ts'
+import { awaitStartUnlessAborted, logUncaughtErrors, stopWithTimeout } from './commands/start.ts'
 import type { Context } from './context.ts'
 import { enclosingShare } from './enclosing-share.ts'
 import { daemonOptions, type StartFlags } from './input/start-options.ts'
@@ -244,7 +244,7 @@ async function start(
   const { runDaemon } = await import('../daemon.ts')
   const logTo = { write: (line: string) => out.log(line) }
   const logLevel = out.verbose ? options.logLevel : 'error'
-  const daemon = await interruptible(runDaemon({ ...options, logLevel, logTo }), signal)
+  const daemon = await awaitStartUnlessAborted(runDaemon({ ...options, logLevel, logTo }), signal)
   if (daemon === undefined) throw new CliError('interrupted', 'interrupted')
   starting.use(logUncaughtErrors(out))
   starting.defer(async () => void (await stopWithTimeout(daemon)))

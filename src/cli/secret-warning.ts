@@ -3,7 +3,7 @@
  */
 
 import { basename, sep } from 'node:path'
-import { holdsCredentials, secretIn } from '../adapters/files/share/secrets.ts'
+import { detectSecret, holdsCredentials } from '../adapters/files/share/secrets.ts'
 import { stat } from '../adapters/os/user-fs.ts'
 import { realPathOrOriginal } from '../adapters/system/home-folder.ts'
 import type { Context } from './context.ts'
@@ -18,7 +18,7 @@ export async function secretAt(path: string): Promise<string | undefined> {
   const paths = [path, await realPathOrOriginal(path)]
   const isCredential = paths.some(each => holdsCredentials(each.replaceAll(sep, '/'), stats.isDirectory()))
   if (!stats.isFile()) return isCredential ? 'a credentials folder' : undefined
-  const secret = await secretIn(
+  const secret = await detectSecret(
     path,
     paths.map(each => basename(each)),
     true

@@ -67,7 +67,7 @@ export class ApiClient {
   }
 
   /** Returns a client for the same node at another URL. */
-  at(url: string): ApiClient {
+  withUrl(url: string): ApiClient {
     return new ApiClient({ ...this.#access, url }, this.#advice, this.#signal, this.#terminal)
   }
 

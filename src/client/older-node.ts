@@ -42,7 +42,7 @@ export function routeOf({ paths }: ApiDescription, name: string): Route | undefi
  */
 export function supportedCall(description: ApiDescription, name: string, call: HttpCall): HttpCall {
   const route = routeOf(description, name)
-  if (route === undefined) throw tooOld('this command')
+  if (route === undefined) throw nodeTooOldError('this command')
   const parameters = (route.parameters ?? []).filter(each => each.in === 'query')
   const schemas: Record<'query' | 'body', Schema> = {
     query: { properties: Object.fromEntries(parameters.map(({ name, schema = {} }) => [name, schema])) },
@@ -53,7 +53,8 @@ export function supportedCall(description: ApiDescription, name: string, call: H
     if (call[part] == null) continue
     const fields = Object.entries(call[part]).filter(([key, value]) => {
       const lacking = findUnsupported(schemas[part], { [key]: value })
-      if (lacking !== undefined && !DISPENSABLE[name as OperationName]?.includes(key)) throw tooOld(lacking)
+      if (lacking !== undefined && !DISPENSABLE[name as OperationName]?.includes(key))
+        throw nodeTooOldError(lacking)
       return lacking === undefined
     })
     supported[part] = Object.fromEntries(fields)
@@ -82,7 +83,7 @@ function findUnsupported(schema: Schema, value: unknown, field = ''): string | u
   return isKnown ? undefined : `the option "${field}" with this value`
 }
 
-export function tooOld(lacking: string): CliError {
+export function nodeTooOldError(lacking: string): CliError {
   return new CliError(
     'conflict',
     `the running node is an older version that does not support ${lacking}; to restart it with this version: p2pnode restart --upgrade`

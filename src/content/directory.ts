@@ -39,7 +39,7 @@ export const isSharded: ShardRule = (fileBytes, folderBytes) =>
   EMPTY_NODE_BYTES + fileBytes + folderBytes > SHARD_ABOVE_BYTES
 
 /** The rule of version 0.1.0, which counted subfolder links only once the node exceeded the size that peers accept. */
-export const wasSharded: ShardRule = (fileBytes, folderBytes) =>
+export const isShardedLegacy: ShardRule = (fileBytes, folderBytes) =>
   isSharded(fileBytes, 0) || EMPTY_NODE_BYTES + fileBytes + folderBytes > MAX_DIRECTORY_NODE_BYTES
 
 /** Provides a folder's entries. The caller retains them, so that they are in memory only once. */

@@ -11,8 +11,8 @@ export {
   type DirectoryEntry,
   type DirectorySource,
   isSharded,
-  type ShardRule,
-  wasSharded
+  isShardedLegacy,
+  type ShardRule
 } from './directory.ts'
 export { type DirectoryLink, decodeDirectoryNode, isDirectoryNode, linkBytes } from './directory-node.ts'
 export { DirectoryVerifier } from './directory-verifier.ts'

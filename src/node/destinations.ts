@@ -72,7 +72,7 @@ export class Destinations {
   }
 
   /** Marks a local copy as being written by a download, until the result is disposed. */
-  write(copy: string | undefined): Disposable {
+  markAsWriting(copy: string | undefined): Disposable {
     const update = { copy }
     this.#updates.add(update)
     return { [Symbol.dispose]: () => void this.#updates.delete(update) }

@@ -93,8 +93,9 @@ export class FetchRequests {
   }
 
   get #encrypted(): EncryptedFiles {
-    const remember = async (link: string): Promise<void> => void (await this.#ports.targets.resolve(link))
-    return new EncryptedFiles({ ...this.#ports, remember })
+    const recordAddresses = async (link: string): Promise<void> =>
+      void (await this.#ports.targets.resolve(link))
+    return new EncryptedFiles({ ...this.#ports, recordAddresses })
   }
 }
 

@@ -184,7 +184,7 @@ export class Lookups {
     const { terminal, ...browseOptions } = options
     const { peer, path } = await this.#ports.targets.resolvePeerPath(target, { ...options, rows })
     const entries = this.#ports.peerFolders.entries(peer, cleanPath(path), browseOptions)
-    yield* terminal === undefined ? entries : rows.number(entries, peer, options)
+    yield* terminal === undefined ? entries : rows.numberEntries(entries, peer, options)
   }
 }
 

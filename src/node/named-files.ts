@@ -117,7 +117,7 @@ function queryFor(name: string): string {
  * @param folders - the folders to suggest if no file matches
  * @throws NodeError `bad-input` if no file matches, or several may match
  */
-export function onlyFile(
+export function requireSingleFile(
   name: string,
   { files, gaps }: NamedFiles,
   what: 'file' | 'folder',

@@ -1,7 +1,7 @@
 import type { CatalogSync } from './announce/catalog-sync.ts'
 import type { Contact, Peer } from './api/api.ts'
 import { NodeError, notFound } from './api/errors.ts'
-import { checkMultiaddr, EXAMPLE_ADDRESS } from './api/typed-values.ts'
+import { EXAMPLE_ADDRESS, parseMultiaddr } from './api/typed-values.ts'
 import type { HostView, NeighbourLinks } from './node-ports.ts'
 import type { Supervisor } from './peers/supervisor.ts'
 import { refuseSecrets } from './secrets.ts'
@@ -44,7 +44,7 @@ export class PeerRequests {
   async connect(typed: string, { signal }: { signal: AbortSignal }): Promise<Contact> {
     // Text that is neither a multiaddr nor a URL may be resolved as a host name, which would leak a secret to the DNS server.
     if (!/^\s*(\/|\w+:\/\/)/.test(typed)) refuseSecrets('address', typed)
-    const address = checkMultiaddr('address', typed, EXAMPLE_ADDRESS)
+    const address = parseMultiaddr('address', typed, EXAMPLE_ADDRESS)
     this.#checkAddress(address)
     try {
       const peerId = await this.#ports.supervisor.connect(address, signal)

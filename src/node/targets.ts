@@ -37,7 +37,7 @@ import { FOLDER_MIME } from './library/folder-pages.ts'
 import type { KeptContent } from './listings/kept-content.ts'
 import { cleanPath, type Listings } from './listings/listings.ts'
 import type { PeerFolders } from './listings/peer-folders.ts'
-import { filesNamed, foldersMatching, onlyFile } from './named-files.ts'
+import { filesNamed, foldersMatching, requireSingleFile } from './named-files.ts'
 import type { HostView } from './node-ports.ts'
 import type { Contacts } from './peers/ports.ts'
 import type { ListedRows } from './search/listed-rows.ts'
@@ -425,7 +425,7 @@ export class Targets {
     const mayBeFolder = named.files.length === 0 && named.hasOthers && !isFolderOfPeer && !isLocal
     const folders =
       mayBeFolder && searchRows ? await foldersMatching(searchRows, text, { signal, publicOnly }) : []
-    const file = onlyFile(text, named, isFolderOfPeer ? 'folder' : 'file', folders)
+    const file = requireSingleFile(text, named, isFolderOfPeer ? 'folder' : 'file', folders)
     const gaps = named.gaps.filter(({ count, reason }) => count > 0 || reason !== 'withheld')
     const sources = others(file)
     if (isFolderOfPeer && sources.length > 1) {

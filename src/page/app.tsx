@@ -6,7 +6,7 @@ import { useEffect, useRef, useState } from 'preact/hooks'
 import type { Problem } from '../base/reasons.ts'
 import type { Group } from '../node/api/group-shapes.ts'
 import { isAdmin, isViewer, session } from './api/client.ts'
-import { arrivals, decisions, groupSubfolders } from './api/folders.ts'
+import { arrivals, groupSubfolders, pendingDecisionCount } from './api/folders.ts'
 import {
   activeTransferCount,
   connectionState,
@@ -21,7 +21,7 @@ import { Field, SearchLink } from './find/field.tsx'
 import { Find } from './find/find.tsx'
 import { Consent } from './group/consent.tsx'
 import { IncomingOfferPrompts } from './group/offers.tsx'
-import { GetQuestion } from './list/actions.tsx'
+import { DownloadConfirmation } from './list/actions.tsx'
 import { playlist } from './player/playback.ts'
 import { clear as clearSearch, isShown as showsResults } from './search/search.ts'
 import { Settings } from './settings.tsx'
@@ -71,7 +71,7 @@ export function App() {
         <View />
       </main>
       {playlist.value !== 'none' && <Player />}
-      <GetQuestion />
+      <DownloadConfirmation />
       <DropZone />
       {picking.value !== undefined && <FolderPicker key={picking.value} />}
     </>
@@ -129,9 +129,9 @@ function Header() {
             onClick={name === 'find' ? leaveResults : undefined}
           >
             {name === 'find' ? w.home.title : w[name]}
-            {name === 'find' && decisions.value > 0 && (
+            {name === 'find' && pendingDecisionCount.value > 0 && (
               <span class="count" title={w.home.decisions}>
-                {decisions.value}
+                {pendingDecisionCount.value}
               </span>
             )}
             {name === 'transfers' && activeTransferCount.value > 0 && (

@@ -79,7 +79,7 @@ export function isAuditDue(
 }
 
 /** Returns the replicas that a holder should rehash on its own, because their authors are offline or never request an audit. */
-export function unaudited<File extends ReplicatedFile>(
+export function replicasDueForRehash<File extends ReplicatedFile>(
   replicas: readonly File[],
   now: number,
   checkMs: number

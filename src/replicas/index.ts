@@ -6,12 +6,13 @@ export {
   type BlockRef,
   isAuditDue,
   type RemoteReplica,
-  unaudited
+  replicasDueForRehash
 } from './audit.ts'
 export { REPLICA_DEFAULTS, type ReplicaOptions } from './options.ts'
 export { chooseHolders, type HolderCandidate, inPlacementOrder } from './placement.ts'
 export {
   addHolder,
+  applyPollResponse,
   expiryReasonOf,
   type Holder,
   isInProgress,
@@ -20,9 +21,8 @@ export {
   isVerified,
   keyOf,
   type OwnReplica,
-  onResponse,
-  onSilence,
   type ReplicatedFile,
+  recordMissedPoll,
   remoteReplicaCount,
   repairPlanOf
 } from './replicated-file.ts'

@@ -159,7 +159,7 @@ export function remoteReplicaCount({ holders }: ReplicatedFile): number {
 }
 
 /** Applies a holder's response to a poll. */
-export function onResponse(file: ReplicatedFile, peer: PeerKey, { state, bytes }: KeptItem): void {
+export function applyPollResponse(file: ReplicatedFile, peer: PeerKey, { state, bytes }: KeptItem): void {
   const holder = file.holders.find(each => each.peer === peer)
   if (holder === undefined) return
   // A replica that was damaged, or has been repaired, needs a new verdict.
@@ -170,7 +170,7 @@ export function onResponse(file: ReplicatedFile, peer: PeerKey, { state, bytes }
 }
 
 /** Records that a holder did not respond to a poll. `elapsedMs` is the time since the previous poll. */
-export function onSilence(
+export function recordMissedPoll(
   file: ReplicatedFile,
   peer: PeerKey,
   elapsedMs: number,

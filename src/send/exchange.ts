@@ -62,7 +62,7 @@ export class ExchangeInitiator {
   }
 
   /** Whether the sender's tag proves that it also knows the code. */
-  isProof(tag: Uint8Array): boolean {
+  isValidSenderTag(tag: Uint8Array): boolean {
     return this.#expected !== undefined && isSameTag(this.#expected, tag)
   }
 }
@@ -101,14 +101,14 @@ export class CodeGuard {
     return this.#wrongTags
   }
 
-  get isGuessed(): boolean {
+  get hasTooManyWrongTags(): boolean {
     return this.#wrongTags >= MAX_WRONG_TAGS
   }
 
   /** Reserves an attempt, and returns the sender's share. @throws CpaceError if the initiator's share is invalid */
   onRequest(initiator: PeerKey, { sid, share }: ExchangeRequest, now: number): Uint8Array | Refusal {
     const { secret, self, keep, endsAt, random } = this.#options
-    if (this.isGuessed || now >= endsAt) return 'over'
+    if (this.hasTooManyWrongTags || now >= endsAt) return 'over'
     if (!keep && this.#receivers.size > 0 && !this.#receivers.has(initiator)) return 'used'
     const isFull =
       this.#wrongTags + this.#runs.size >= MAX_WRONG_TAGS ||

@@ -154,7 +154,7 @@ export function classReport(queryClass: QueryClass, results: readonly QueryResul
     class: queryClass,
     queries,
     success: queries === 0 ? null : succeeded / queries,
-    successInterval: queries === 0 ? null : wilson(succeeded, queries),
+    successInterval: queries === 0 ? null : wilsonInterval(succeeded, queries),
     targetFound: shareOf(results, isFound),
     targetFoundAtBest: shareOf(results, ({ matches }) => Math.min(1, DEFAULT_LIMIT / matches)),
     withinPage: { queries: withinPage.length, targetFound: shareOf(withinPage, isFound) },
@@ -190,7 +190,7 @@ function fetchReport(results: readonly FetchResult[]): FetchReport {
   const fetchable = results.filter(({ path }) => path !== 'none').length
   return {
     fetchable: fetchable / results.length,
-    fetchableInterval: wilson(fetchable, results.length),
+    fetchableInterval: wilsonInterval(fetchable, results.length),
     direct: share(({ path }) => path === 'direct'),
     relayed: share(({ path }) => path === 'relayed'),
     none: share(({ path }) => path === 'none'),
@@ -209,7 +209,7 @@ export function quantiles(values: ReadonlyArray<number | null>): Quantiles {
 }
 
 /** Returns the 95 % Wilson score interval for `count` successes in `trials` trials (E. B. Wilson, 1927). */
-export function wilson(count: number, trials: number): [low: number, high: number] {
+export function wilsonInterval(count: number, trials: number): [low: number, high: number] {
   const z = 1.96
   const proportion = count / trials
   const middle = proportion + (z * z) / (2 * trials)

@@ -53,7 +53,7 @@ export class Routers {
   }
 
   /** Whether two connected nodes get a direct path: by a dial, a dial-back or hole punching. */
-  allowDirect(a: number, b: number): boolean {
+  allowsDirectPath(a: number, b: number): boolean {
     if (this.isDialable(a) || this.isDialable(b)) return true
     return this.routerOf(a) === 'punchable' && this.routerOf(b) === 'punchable'
   }

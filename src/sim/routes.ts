@@ -28,7 +28,7 @@ export class Routes {
     this.#requester = requester
   }
 
-  learn(provider: number, ageMs: number): void {
+  recordAddressAge(provider: number, ageMs: number): void {
     this.#addressAgeMs.set(provider, Math.min(ageMs, this.#addressAgeMs.get(provider) ?? ageMs))
   }
 
@@ -60,7 +60,7 @@ export class Routes {
     const relay =
       this.#nat.reservationsOf(provider).find(each => this.#isNeighbour(each)) ?? this.knownRelay(provider)
     if (relay === undefined) return 'none'
-    if (routers.allowDirect(this.#requester, provider)) return 'direct'
+    if (routers.allowsDirectPath(this.#requester, provider)) return 'direct'
     const networks = [routers.networkOf(this.#requester), routers.networkOf(provider)]
     return new RelayQuota(DEFAULT_RELAY_BYTES, 0).grant(networks, 0).bytes >= bytes ? 'relayed' : 'none'
   }

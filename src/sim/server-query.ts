@@ -44,7 +44,8 @@ export function queryServer(
     if (response === undefined) return
     const bytes = foundBytes(response)
     requests.respond('found', peer, bytes, () => {
-      for (const [provider, ageMs] of response.addresses ?? []) requests.routes?.learn(provider, ageMs)
+      for (const [provider, ageMs] of response.addresses ?? [])
+        requests.routes?.recordAddressAge(provider, ageMs)
       onResponse(response, bytes)
     })
   })

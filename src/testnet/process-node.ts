@@ -137,9 +137,9 @@ export async function remoteApi(
   prefix: readonly string[] = []
 ): Promise<TestApi> {
   const own = await openClient(data, new AbortController().signal)
-  const client = prefix.length === 0 ? own : own.at(await relay(run, own.url, data, prefix))
+  const client = prefix.length === 0 ? own : own.withUrl(await relay(run, own.url, data, prefix))
   return {
-    ...testApi(remoteNode(client, async signal => (await openClient(data, signal)).at(client.url))),
+    ...testApi(remoteNode(client, async signal => (await openClient(data, signal)).withUrl(client.url))),
     browse: async peer => (await client.request('GET /browse/:peer', { params: { peer } })).entries
   }
 }

@@ -64,7 +64,8 @@ function checkCid(bytes: Uint8Array, field: string): void {
     return version === 1 ? CID.createV1(code, multihash.create(id.code, id.digest)).bytes : undefined
   })
   // Rejects non-minimal encodings of the varints in a cid.
-  if (shortest === undefined || !equal(shortest, bytes)) throw new WireError({ code: 'malformed', field })
+  if (shortest === undefined || !equalBytes(shortest, bytes))
+    throw new WireError({ code: 'malformed', field })
 }
 
 /** Converts a PeerId to bytes: the multihash of its key. */
@@ -89,13 +90,13 @@ function checkPeer(bytes: Uint8Array, field: string): void {
   const { code, digest, bytes: given } = orMalformed(field, () => multihash.decode(bytes))
   const isKey = code === IDENTITY && digest.length > 0
   const isHashedKey = code === SHA2_256 && digest.length === HASH_BYTES
-  if (!(isKey || isHashedKey) || !equal(multihash.create(code, digest).bytes, given)) {
+  if (!(isKey || isHashedKey) || !equalBytes(multihash.create(code, digest).bytes, given)) {
     throw new WireError({ code: 'malformed', field })
   }
 }
 
 /** Whether two arrays hold the same bytes. */
-export function equal(a: Uint8Array, b: Uint8Array): boolean {
+export function equalBytes(a: Uint8Array, b: Uint8Array): boolean {
   if (a.length !== b.length) return false
   for (let i = 0; i < a.length; i++) if (a[i] !== b[i]) return false
   return true

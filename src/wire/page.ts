@@ -10,7 +10,7 @@ import { WireError } from './errors.ts'
 import { checkCount, checkLength, hashesToBytes } from './fields.ts'
 import { type FrameRules, parseFrame } from './frame.ts'
 import * as pb from './generated/catalog.js'
-import { cidSortKey, cidToBytes, equal } from './ids.ts'
+import { cidSortKey, cidToBytes, equalBytes } from './ids.ts'
 import { HASH_BYTES, MAX_PAGE_BYTES, MAX_PAGE_ENTRIES } from './limits.ts'
 
 const RULES: FrameRules<pb.Page> = {
@@ -72,7 +72,7 @@ export function decodePage(bytes: Uint8Array): Entry[] {
   const { entries: wires } = parseFrame(pb.Page, bytes, RULES)
   const entries = wires.map(entryFromWire)
   checkOrder(wires.map(wire => keyOf(wire.cid, wire.path)))
-  if (!equal(writePage(wires), bytes)) {
+  if (!equalBytes(writePage(wires), bytes)) {
     throw new WireError({ code: 'malformed', field: 'page' })
   }
   return entries

@@ -108,7 +108,7 @@ describe('A share with unavailable published paths', () => {
     ])
     assert.equal((await net.shares.locate(root)).unavailable, 1)
     beforeHash = () => {}
-    await net.shares.settled(root, { signal: AbortSignal.timeout(30_000) })
+    await net.shares.locateAfterScan(root, { signal: AbortSignal.timeout(30_000) })
     assert.deepEqual([marks(), net.paths.length, onlyShare(net).waiting], [[], 4, undefined])
   })
 

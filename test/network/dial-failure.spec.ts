@@ -12,7 +12,7 @@ import { generateKeyPair } from '@libp2p/crypto/keys'
 import { peerIdFromString } from '@libp2p/peer-id'
 import { multiaddr } from '@multiformats/multiaddr'
 import { HostContacts } from '../../src/adapters/libp2p/host/contacts.ts'
-import { dialFailure } from '../../src/adapters/libp2p/host/dial-failure.ts'
+import { userFacingDialError } from '../../src/adapters/libp2p/host/dial-failure.ts'
 import { DialPolicy } from '../../src/adapters/libp2p/host/dial-policy.ts'
 import { createHost } from '../../src/adapters/libp2p/host/host.ts'
 import { Traffic } from '../../src/adapters/libp2p/host/traffic.ts'
@@ -113,5 +113,5 @@ describe('connect', () => {
 })
 
 it("suggests checking the clock when a peer's certificate has expired", () => {
-  assert.match(dialFailure(new Error('the peer certificate has expired')).message, /check the clock/)
+  assert.match(userFacingDialError(new Error('the peer certificate has expired')).message, /check the clock/)
 })

@@ -6,7 +6,7 @@ import pino from 'pino'
 import { PutKeyFiles } from '../../src/adapters/files/index.ts'
 import { loadIdentity } from '../../src/adapters/libp2p/host/identity.ts'
 import { GroupStorage } from '../../src/daemon/core/group-storage.ts'
-import { backUpFolder, restoreFolder } from '../../src/daemon/features/group.ts'
+import { backUpDataFolder, restoreDataFolder } from '../../src/daemon/features/group.ts'
 import type { RunningNode } from '../../src/daemon.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { peerToBytes } from '../../src/wire/ids.ts'
@@ -53,14 +53,14 @@ describe('a founder on a new machine', function () {
     const putKey = { key: new Uint8Array(32).fill(7), name: 'will.txt' }
     await new PutKeyFiles(join(dataOf('ana'), 'put-keys')).save('0123456789abcdef.p2pe', putKey)
     await ana.stop()
-    await backUpFolder(dataOf('ana'), file, false, log)
+    await backUpDataFolder(dataOf('ana'), file, false, log)
     const moved = [{ from: dirname(photos), to: join(nodes.folder, 'elsewhere') }]
     await rename(moved[0]!.from, moved[0]!.to)
     await writeFile(join(moved[0]!.to, 'Photos', 'b.txt'), 'b')
-    assert.partialDeepStrictEqual((await restoreFolder(dataOf('new'), file, {}, log)).shares, [
+    assert.partialDeepStrictEqual((await restoreDataFolder(dataOf('new'), file, {}, log)).shares, [
       { isMissing: true }
     ])
-    assert.partialDeepStrictEqual((await restoreFolder(dataOf('new'), file, { moved }, log)).shares, [
+    assert.partialDeepStrictEqual((await restoreDataFolder(dataOf('new'), file, { moved }, log)).shares, [
       { isMissing: false }
     ])
     const restored = await start('new')
@@ -84,7 +84,7 @@ describe('a founder on a new machine', function () {
       { from: dirname(photos), to: join(nodes.folder, 'elsewhere') },
       { from: photos, to }
     ]
-    assert.equal((await restoreFolder(dataOf('new'), file, { moved }, log)).shares[0]?.path, to)
+    assert.equal((await restoreDataFolder(dataOf('new'), file, { moved }, log)).shares[0]?.path, to)
   })
 
   it('learns of later removals, and can remove later members, after an old backup is restored into a running node', async () => {
@@ -136,7 +136,7 @@ describe('a founder on a new machine', function () {
     await ana.node.scan(undefined, { signal })
     assert.ok(ana.node.entries().every(({ name }) => name !== 'family.key'))
     await assert.rejects(
-      restoreFolder(dataOf('new'), join(photos, 'family.key'), {}, log),
+      restoreDataFolder(dataOf('new'), join(photos, 'family.key'), {}, log),
       /inside the share/
     )
   })
@@ -199,7 +199,7 @@ describe('a founder on a new machine', function () {
     await ana.stop()
     await writeFile(join(dataOf('ana'), 'group.json'), '{')
     await rm(join(dataOf('ana'), 'key'))
-    const { replaced = '' } = await restoreFolder(dataOf('ana'), file, {}, log)
+    const { replaced = '' } = await restoreDataFolder(dataOf('ana'), file, {}, log)
     assert.ok(existsSync(join(replaced, 'group.json')))
     assert.equal((await start('ana')).peerId, ana.peerId)
   })

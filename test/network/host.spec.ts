@@ -19,9 +19,9 @@ import { Libp2pHostView } from '../../src/adapters/libp2p/host/host-view.ts'
 import { loadIdentity } from '../../src/adapters/libp2p/host/identity.ts'
 import {
   forgetIfNeverConnected,
-  forgetOldest,
   recentPeers,
-  recordConnection
+  recordConnection,
+  trimPeerStore
 } from '../../src/adapters/libp2p/host/recent-peers.ts'
 import { scopesFor } from '../../src/adapters/libp2p/host/reported-addresses.ts'
 import { Traffic } from '../../src/adapters/libp2p/host/traffic.ts'
@@ -175,7 +175,7 @@ describe('the libp2p host', () => {
     await forgetIfNeverConnected(host, early)
     await forgetIfNeverConnected(host, neverConnected)
     assert.deepEqual(await remembered(3), [late, early].map(String))
-    await forgetOldest(host, 1)
+    await trimPeerStore(host, 1)
     assert.deepEqual(await remembered(3), [String(late)])
   })
 
@@ -286,7 +286,7 @@ describe('the libp2p host', () => {
     exchange.remember({ peer, addresses: found.addresses }, untrustedPeer)
     assert.equal(exchange.canReach(peer), cid.getConnections(ann.peerId).length > 0)
     exchange.remember({ peer, addresses: found.addresses }, found.from)
-    await exchange.reach(peer, signal)
+    await exchange.ensureConnected(peer, signal)
     assert.equal(exchange.isConnected(peer), true)
   })
 
@@ -304,7 +304,7 @@ describe('the libp2p host', () => {
     await bob.peerStore.merge(ann.peerId, { multiaddrs: ann.getMultiaddrs() })
     assert.equal(exchange.canReach(peer), false)
     assert.equal(await exchange.loadAddresses(peer), true)
-    await exchange.reach(peer, AbortSignal.timeout(30_000))
+    await exchange.ensureConnected(peer, AbortSignal.timeout(30_000))
     assert.equal(exchange.isConnected(peer), true)
   })
 })

@@ -60,15 +60,15 @@ export async function startSearchNode(
   const sent: SearchMessage[] = []
   const protocols = openProtocols(host, (peer, reason) => links.strike(peer, reason))
   const library = new LibraryStreams({ host, protocols, connect: undefined })
-  const own = () => ({ files: store.count(id), listing: 'whole' as const })
+  const ownSummary = () => ({ files: store.count(id), listing: 'whole' as const })
   const searches = new Searches({
     self: id,
     nickname,
     nicknameOf: peer => links.nickname(peer),
     store,
     catalog: {
-      own,
-      census: () => ({ own: own(), providers: [], isJoining: false, hasHorizon: false }),
+      ownSummary,
+      census: () => ({ own: ownSummary(), providers: [], isJoining: false, hasHorizon: false }),
       readPages: () => Promise.reject(new Error('these hosts exchange no catalogs'))
     },
     library,

@@ -174,7 +174,7 @@ export class TimedNet implements AsyncDisposable {
       nicknameOf: peer => nicknameOf(this.#numberOf(peer)),
       store,
       catalog: {
-        own: () => ({ files: store.count(id), listing: 'whole' }),
+        ownSummary: () => ({ files: store.count(id), listing: 'whole' }),
         census: () => censusOf(index),
         readPages: () => Promise.reject(new Error('nobody runs a released version'))
       },

@@ -8,7 +8,7 @@ import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { run } from '../../src/cli/main.ts'
 import { formatEncryptedLink } from '../../src/encryption/index.ts'
-import { inAddress, readTyped } from '../../src/page/ui/typed.ts'
+import { classifyInput, queryForUrl } from '../../src/page/ui/typed.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { parseTarget } from '../../src/typed/parse-target.ts'
 import { aProcessContext } from '../support/cli-context.ts'
@@ -81,7 +81,7 @@ describe('typed and pasted targets', () => {
     prompt: (text, output) => command(['get', '-', '-o', output, '--timeout', `${timeoutOf(text)}ms`], text),
     API: (target, output) => fetched(target, output),
     page: (text, output) => {
-      const typed = readTyped(text, ben.node.peers())
+      const typed = classifyInput(text, ben.node.peers())
       assert.equal(typed.action, 'fetch', text)
       return fetched(typed.target, output)
     }
@@ -208,7 +208,7 @@ describe('typed and pasted targets', () => {
         'family',
         text
       )
-      assert.equal(readTyped(text).action, 'join')
+      assert.equal(classifyInput(text).action, 'join')
       const { reason, message } = await command(['get', '--', text])
       assert.equal(reason, 'misplaced-secret')
       assert.match(message as string, /group join LINK$/)
@@ -217,7 +217,7 @@ describe('typed and pasted targets', () => {
 
   it('are never sent as a query, unless they are plain words', async () => {
     for (const text of textsOf('code', 'encrypted', 'invitation', 'damaged')) {
-      assert.notEqual(readTyped(text).action, 'search', text)
+      assert.notEqual(classifyInput(text).action, 'search', text)
       for (const words of [['search'], ['want', 'add'], ['dht', 'closest'], ['follow'], ['browse']]) {
         // `dht closest` accepts a truncated public link like any other key.
         if (words[0] === 'dht' && text.startsWith('p2p:')) continue
@@ -233,12 +233,12 @@ describe('typed and pasted targets', () => {
         ['withheld', ['catalogue']],
         text
       )
-      assert.equal(inAddress(text), '')
+      assert.equal(queryForUrl(text), '')
       for (const words of [['dht', 'closest'], ['follow'], ['browse']])
         assert.equal((await command([...words, '--', text])).code, 'bad-input', `${words} ${text}`)
     }
     for (const text of textsOf('words')) {
-      assert.deepEqual(readTyped(text, ben.node.peers()), { action: 'search', text })
+      assert.deepEqual(classifyInput(text, ben.node.peers()), { action: 'search', text })
       assert.equal((await command(['search', '--timeout', '0.05s', '--', text])).type, 'done', text)
     }
   })

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { mkdir, readdir, readFile, stat, writeFile } from 'node:fs/promises'
 import { dirname, join, sep } from 'node:path'
-import { buildDirectory, type DirectoryEntry, sha256, wasSharded } from '../../src/content/index.ts'
+import { buildDirectory, type DirectoryEntry, isShardedLegacy, sha256 } from '../../src/content/index.ts'
 import type { Download } from '../../src/node/api/api.ts'
 import type { TestNode } from '../../src/testnet/index.ts'
 import { eventually, line, Testnet } from '../../src/testnet/index.ts'
@@ -123,7 +123,7 @@ describe('A folder download', () => {
       return { name, codec: 'dag-pb', digest, dagSize, isFolder: true }
     })
     assert.equal(buildDirectory(entries).cid, today)
-    const { cid: before } = buildDirectory(entries, wasSharded)
+    const { cid: before } = buildDirectory(entries, isShardedLegacy)
     assert.notEqual(before, today)
     for (const cid of [today, before]) {
       const output = join(bob.folder, cid)

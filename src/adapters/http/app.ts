@@ -21,7 +21,7 @@ import { type Account, Accounts } from './accounts/accounts.ts'
 import { guestView } from './accounts/guest-view.ts'
 import { checkRole, minimumRole } from './accounts/rights.ts'
 import { accountKey, userHandlers } from './accounts/user-routes.ts'
-import { limitBodies } from './body-timeout.ts'
+import { addBodyTimeout } from './body-timeout.ts'
 import { HEARTBEAT_MS } from './constants.ts'
 import { rejectUnparsableRequest, sendError } from './error-responses.ts'
 import { HttpError } from './errors.ts'
@@ -163,7 +163,7 @@ export function buildApi(options: ApiOptions): Api {
     if (ENDS_SESSIONS.test(request.routeOptions.url ?? '')) running.release(reply)
     done()
   })
-  limitBodies(app, ({ routeOptions }) => routeOptions.schema?.consumes !== undefined)
+  addBodyTimeout(app, ({ routeOptions }) => routeOptions.schema?.consumes !== undefined)
   app.addHook('onSend', (_request, reply, _payload, done) => {
     reply.header('x-content-type-options', 'nosniff')
     // A keep-alive connection would delay the server's shutdown.
@@ -172,7 +172,7 @@ export function buildApi(options: ApiOptions): Api {
   })
   app.setNotFoundHandler((request, reply) => {
     const message = `no route for ${request.method} ${request.url.split('?', 1)[0]}`
-    const allowed = methods.of(request.url)
+    const allowed = methods.allowedFor(request.url)
     if (allowed.length === 0) throw new HttpError('not-found', message)
     reply.header('allow', allowed.join(', '))
     throw new HttpError('method-not-allowed', `${message}; use ${allowed.join(' or ')}`)
@@ -181,8 +181,8 @@ export function buildApi(options: ApiOptions): Api {
 
   app.addHook('onReady', async () => {
     await sessions.endStale(accounts).catch(error => onError?.(error))
-    sessions.onChange(() => running.endOrphans())
-    const expiry = setInterval(() => running.endOrphans(), EXPIRY_CHECK_MS).unref()
+    sessions.onChange(() => running.interruptEndedSessions())
+    const expiry = setInterval(() => running.interruptEndedSessions(), EXPIRY_CHECK_MS).unref()
     closing.signal.addEventListener('abort', () => clearInterval(expiry))
   })
   app.addHook('preClose', async () => closing.abort())

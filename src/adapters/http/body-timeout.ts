@@ -8,7 +8,7 @@ import { rejectUnparsableRequest } from './error-responses.ts'
 import type { Api } from './operations.ts'
 
 /** @param isExempt - whether a request's route has no time limit */
-export function limitBodies(app: Api, isExempt: (request: FastifyRequest) => boolean): void {
+export function addBodyTimeout(app: Api, isExempt: (request: FastifyRequest) => boolean): void {
   const timers = new WeakMap<FastifyRequest, NodeJS.Timeout>()
   const end = (request: FastifyRequest): void => clearTimeout(timers.get(request))
   app.server.headersTimeout = REQUEST_TIMEOUT_MS

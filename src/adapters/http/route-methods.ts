@@ -12,7 +12,7 @@ export class RouteMethods {
   }
 
   /** Returns the allowed methods, or none if the path does not exist. @param url - the URL as requested */
-  of(url: string): string[] {
+  allowedFor(url: string): string[] {
     const [path = ''] = url.split('?')
     const matching = this.#routes.filter(({ pattern }) => pattern.test(path))
     return [...new Set(matching.flatMap(({ methods }) => methods))]

@@ -32,7 +32,7 @@ export async function startApi(options: ApiServerOptions): Promise<ApiServer> {
   return {
     url: `${options.tls === undefined ? 'http' : 'https'}://${host}:${port}`,
     close: () => {
-      closed ??= close(app)
+      closed ??= closeServer(app)
       return closed
     }
   }
@@ -69,7 +69,7 @@ function portsFrom(port: number): number[] {
 }
 
 /** Closes a server: gives responses a grace period, then closes all connections. */
-export async function close(app: Pick<Api, 'server' | 'close'>): Promise<void> {
+export async function closeServer(app: Pick<Api, 'server' | 'close'>): Promise<void> {
   using _graceTimer = setTimeout(() => app.server.closeAllConnections(), CLOSE_GRACE_MS)
   await app.close()
 }

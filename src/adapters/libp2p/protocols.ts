@@ -61,7 +61,7 @@ export class Protocols {
         await handler(frames, { peer, connection, signal: registered.signal })
       } catch (error) {
         frames.abort('the request failed')
-        this.report(protocol, peer, error)
+        this.reportFailure(protocol, peer, error)
       }
     }
     await this.#options.host.handle(id, onStream, {
@@ -105,13 +105,13 @@ export class Protocols {
       return protocol.decode(bytes)
     } catch (error) {
       frames?.abort('the request failed')
-      this.report(protocol, connection.remotePeer.toString(), error)
+      this.reportFailure(protocol, connection.remotePeer.toString(), error)
       throw error
     }
   }
 
   /** Logs a failed exchange. A malformed message counts as a strike against the peer. */
-  report({ id }: Protocol, peer: PeerKey, err: unknown): void {
+  reportFailure({ id }: Protocol, peer: PeerKey, err: unknown): void {
     this.#options.onFailure?.({ protocol: id, peer, err })
     if (isMalformed(err)) this.#options.onStrike?.(peer, 'malformed')
   }

@@ -52,7 +52,7 @@ export class DiskGate {
   }
 
   /** Resolves when the disk accepts calls. */
-  async responding(): Promise<void> {
+  async untilResponding(): Promise<void> {
     await this.#outage?.promise
   }
 
@@ -72,7 +72,7 @@ export class DiskGate {
   }
 
   /** Like `run`, but for a request to a worker, which needs no thread of the pool. */
-  supervise<T>(request: () => Promise<T>): Promise<T> {
+  runWithHangTimeout<T>(request: () => Promise<T>): Promise<T> {
     return this.#unlessHung(() => this.#start(request, 0))
   }
 
@@ -191,6 +191,6 @@ export function shortenDiskTimeouts(): Disposable {
   return { [Symbol.dispose]: () => void stoppingNodes-- }
 }
 
-export function hasPendingCalls(): boolean {
+export function hasPendingDiskCalls(): boolean {
   return busy.size > 0
 }

@@ -96,7 +96,7 @@ export function mountOf(real: string): string {
   )
 }
 
-export function hungDisks(): Error[] {
+export function hungDiskErrors(): Error[] {
   const mounted = new Set(networkMounts()?.map(({ gate }) => gate) ?? gates.values())
   return [...mounted].flatMap(gate => (gate.isHung ? gate.error : []))
 }

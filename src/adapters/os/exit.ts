@@ -2,13 +2,13 @@
  * Ends the process while threads are stuck on a disk: `process.exit` would wait for them.
  */
 import { readdirSync, readlinkSync } from 'node:fs'
-import { hasPendingCalls } from './disk-gate.ts'
+import { hasPendingDiskCalls } from './disk-gate.ts'
 import { gateOfReal } from './disks.ts'
 import { exitByReplacement } from './programs.ts'
 
 export function abandonDisksOnExit(): void {
   process.once('exit', code => {
-    if (!hasPendingCalls()) return
+    if (!hasPendingDiskCalls()) return
     // Replacing the process image (execve) keeps the exit code, but is unavailable on Windows and blocks until open files are
     // closed. In those cases the process kills itself instead.
     if (process.platform === 'win32' || hasOpenNetworkFile())

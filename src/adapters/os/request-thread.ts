@@ -34,7 +34,7 @@ export class RequestThread<Request, Result, Notice = never> {
     this.#idleMs = idleMs
   }
 
-  get open(): number {
+  get pendingCount(): number {
     return this.#pending.size
   }
 
@@ -61,7 +61,7 @@ export class RequestThread<Request, Result, Notice = never> {
    */
   request(request: Request, transfer: readonly ArrayBuffer[] = [], gate?: DiskGate): Promise<Result> {
     const send = (): Promise<Result> => this.#send(request, transfer, gate)
-    return gate === undefined ? send() : gate.supervise(send)
+    return gate === undefined ? send() : gate.runWithHangTimeout(send)
   }
 
   async #send(

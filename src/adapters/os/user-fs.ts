@@ -95,7 +95,7 @@ function gateFile(file: FileHandle, gate: DiskGate): FileHandle {
     gate.run(close).catch(error => {
       if (!isHungDisk(error)) throw error
       // Closes the file once the disk responds. Until then, an abandoned write may still use the descriptor.
-      void Promise.allSettled([gate.responding().then(file.close)])
+      void Promise.allSettled([gate.untilResponding().then(file.close)])
     })
   return file
 }

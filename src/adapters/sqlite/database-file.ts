@@ -150,7 +150,7 @@ export class DatabaseFile implements Disposable {
 
   /** Like `use`, but in one transaction. */
   write(run: () => void): void {
-    using _writing = this.writing()
+    using _writing = this.guardWrite()
     this.use(() => inTransaction(this.connection, run))
   }
 
@@ -181,7 +181,7 @@ export class DatabaseFile implements Disposable {
    * Returns a guard to hold during every commit; any other change to the files counts as damage. Both acquiring and releasing it
    * may set the files aside.
    */
-  writing(): Disposable {
+  guardWrite(): Disposable {
     this.#check()
     this.#writers++
     return { [Symbol.dispose]: () => void (--this.#writers === 0 && this.#checkForExternalChanges(true)) }

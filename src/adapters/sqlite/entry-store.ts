@@ -250,7 +250,7 @@ export class SqliteEntryStore implements KeptStore {
 
   batch<Result>(run: () => Result): Result {
     if (this.#batch !== undefined) return run()
-    using _writing = this.#file.writing()
+    using _writing = this.#file.guardWrite()
     this.#batch = []
     try {
       this.#attempt(() => this.#database.exec('begin immediate'))

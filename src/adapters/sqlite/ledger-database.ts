@@ -153,7 +153,7 @@ export class LedgerDatabase {
   /** @throws NodeError `disk`; the changes then remain in effect, but are not durable */
   commit(): void {
     this.#wrapErrors('write', () => {
-      using _writing = this.#file.writing()
+      using _writing = this.#file.guardWrite()
       if (this.#isChanged) {
         this.state.commits++
         this.#withMemoryFallback(() => {

@@ -130,7 +130,7 @@ export class SqlitePlacedIndex implements PlacedIndex {
   }
 
   create(copy: LocalCopy): void {
-    using _writing = this.#file.writing()
+    using _writing = this.#file.guardWrite()
     const open = this.#opened()
     const { lastInsertRowid } = this.#guarded(() =>
       this.#file.sql('insert into copies (json) values (?)').run(JSON.stringify(copy))
@@ -140,7 +140,7 @@ export class SqlitePlacedIndex implements PlacedIndex {
   }
 
   write(id: string, change: IndexChange): void {
-    using _writing = this.#file.writing()
+    using _writing = this.#file.guardWrite()
     const open = this.#opened()
     const entry = open.copies.get(id)
     if (entry === undefined) throw conflict('the record of the downloaded files was lost; try again')
@@ -175,7 +175,7 @@ export class SqlitePlacedIndex implements PlacedIndex {
   }
 
   readonly sync = batchPerTick<void, void>(async () => {
-    using _writing = this.#file.writing()
+    using _writing = this.#file.guardWrite()
     this.#opened()
     this.#guarded(() => {
       using _durable = this.#withFullSync()
@@ -192,7 +192,7 @@ export class SqlitePlacedIndex implements PlacedIndex {
   }
 
   drop(id: string): void {
-    using _writing = this.#file.writing()
+    using _writing = this.#file.guardWrite()
     const open = this.#existing()
     const { number } = open?.copies.get(id) ?? {}
     if (open === undefined || number === undefined) return

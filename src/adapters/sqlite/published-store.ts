@@ -80,7 +80,7 @@ export class SqlitePublishedStore implements PublishedStore {
     const query = 'select 1 from published where share = ? and cid = ?'
     return this.#database.use(() => {
       try {
-        using _writing = this.#database.writing()
+        using _writing = this.#database.guardWrite()
         this.#database.sql(CID_INDEX).run()
       } catch (error) {
         // The query also works without the index.

@@ -2,11 +2,14 @@ import { isInside } from '../../node/share/share-refusals.ts'
 import { realpath } from '../os/user-fs.ts'
 
 /** Whether an absolute path is the home folder or contains it. `home` is empty for a user who has none. */
-export async function holdsHome(path: string, home: string): Promise<boolean> {
-  return (await firstHoldingHome([path], home)) !== undefined
+export async function containsHomeFolder(path: string, home: string): Promise<boolean> {
+  return (await findPathContainingHome([path], home)) !== undefined
 }
 
-export async function firstHoldingHome(paths: readonly string[], home: string): Promise<string | undefined> {
+export async function findPathContainingHome(
+  paths: readonly string[],
+  home: string
+): Promise<string | undefined> {
   if (home === '') return undefined
   const realHome = await realPathOrOriginal(home)
   const real = await Promise.all(paths.map(realPathOrOriginal))

@@ -65,7 +65,7 @@ export async function showNotice(
 }
 
 /** Runs `work`, and shows its failure in the browser before it is reported as usual. */
-export async function showingFailure(context: Context, work: () => Promise<number>): Promise<number> {
+export async function withFailureNotice(context: Context, work: () => Promise<number>): Promise<number> {
   try {
     return await work()
   } catch (error) {

@@ -18,7 +18,7 @@ export async function startInBackground(context: Context, options: DaemonOptions
   const startedAt = Date.now()
   const path = logPath(dataFolder)
   await spawnNode(context, startArguments(options), startVariables(options))
-  const { ready, shares, group } = await readyNode(context)
+  const { ready, shares, group } = await fetchReadyNode(context)
   const { SavedSettings } = await import('../../daemon/core/saved-settings.ts')
   const withSaved = { ...options, ...(await SavedSettings.open(options)).options() }
   const warnings = await startWarnings(context)
@@ -32,7 +32,7 @@ export async function startInBackground(context: Context, options: DaemonOptions
 }
 
 /** Fetches the information that a node in another process would print when it is ready. */
-export async function readyNode({ client, dataFolder }: Context): Promise<ReadyNode> {
+export async function fetchReadyNode({ client, dataFolder }: Context): Promise<ReadyNode> {
   const node = await client()
   const { peerId, nickname, addresses, group } = await node.request('GET /status')
   const { shares } = await node.request('GET /shares')

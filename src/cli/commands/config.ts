@@ -4,7 +4,7 @@
 
 import type { Command } from 'commander'
 import { checkFormat } from '../../adapters/system/data-format.ts'
-import { tooOld } from '../../client/older-node.ts'
+import { nodeTooOldError } from '../../client/older-node.ts'
 import { type DaemonOptions, nicknameOf, settingsOf } from '../../daemon/core/options.ts'
 import type { SavedSettings } from '../../daemon/core/saved-settings.ts'
 import { hostPort, type NamedSetting, SETTING_ROWS, type SettingKey } from '../../daemon/core/settings.ts'
@@ -21,7 +21,7 @@ import {
 import { t } from '../language/language.ts'
 import { runningNode } from '../node-process.ts'
 import { safe } from '../render/safe-text.ts'
-import { pairs, table } from '../render/table.ts'
+import { formatPairs, table } from '../render/table.ts'
 
 /** Formatters for the settings that are shown by their effective value instead of their raw value. */
 const EFFECTS: Partial<Record<SettingKey, (options: DaemonOptions) => unknown>> = {
@@ -60,7 +60,7 @@ async function set(context: Context, name: string, words: string[] | null): Prom
   // A node that is too old for a setting is detected here, because the API description does not list the names of settings.
   const known = (await node?.request('GET /settings'))?.settings
   const isSaved = SETTING_ROWS.some(row => row.name === name && row.savedAs !== undefined)
-  if (isSaved && known?.every(each => each.name !== name)) throw tooOld(`the setting ${name}`)
+  if (isSaved && known?.every(each => each.name !== name)) throw nodeTooOldError(`the setting ${name}`)
   const setting =
     (await node?.request('PUT /settings/:name', { params: { name }, body: { value } })) ??
     (await setOffline(context, name, value))
@@ -110,7 +110,7 @@ async function show(
           { title: 'VALUE', of: ({ value }) => text(value) },
           { title: 'FROM', of: ({ origin }) => origin }
         ])
-      : pairs(rows.filter(isListed).map(({ name, value }) => [name, text(value)]))
+      : formatPairs(rows.filter(isListed).map(({ name, value }) => [name, text(value)]))
   )
 }
 

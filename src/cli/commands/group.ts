@@ -345,7 +345,7 @@ async function backup(context: Context, typed: string, { force = false }: Switch
   const node = await runningNode(context)
   const saved =
     node === undefined
-      ? await (await import('../../daemon/features/group.ts')).backUpFolder(
+      ? await (await import('../../daemon/features/group.ts')).backUpDataFolder(
           dataFolder,
           path,
           force,
@@ -374,7 +374,7 @@ async function restore(context: Context, typed: string, flags: RestoreFlags): Pr
   const node = await runningNode(context)
   const restored =
     node === undefined
-      ? await (await import('../../daemon/features/group.ts')).restoreFolder(
+      ? await (await import('../../daemon/features/group.ts')).restoreDataFolder(
           dataFolder,
           path,
           options,

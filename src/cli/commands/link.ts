@@ -13,7 +13,7 @@ import { noteOnlyLan } from '../reach-notes.ts'
 import { qrCode } from '../render/qr-code.ts'
 import { safe } from '../render/safe-text.ts'
 import { ifAvailable } from '../still-public.ts'
-import { pathOf } from './shares.ts'
+import { resolveSharePath } from './shares.ts'
 
 /** The maximum number of paths listed when several files have the same name. */
 const MAX_NAMED = 5
@@ -29,7 +29,7 @@ async function link({ client, out, proc }: Context, typed: string) {
   const target = typed === '-' ? await pasted(proc) : typed
   const node = await client()
   await refuseUnsharedSecret(node, target, proc)
-  const cidOrPath = (await cidIn(target)) ?? (await pathOf(node, target, proc))
+  const cidOrPath = (await cidIn(target)) ?? (await resolveSharePath(node, target, proc))
   const view = await linkTo(node, cidOrPath).catch(error => linkToNamed(node, target, error))
   // An older node that is still running after an update returns only the old link format.
   const { plainLink = view.link } = view
@@ -54,7 +54,7 @@ async function link({ client, out, proc }: Context, typed: string) {
 async function refuseUnsharedSecret(node: ApiClient, target: string, proc: ProcessContext): Promise<void> {
   const { parseText } = await import('../../typed/parse-target.ts')
   if (!['code', 'encrypted', 'invitation', 'fragment'].includes(parseText(target).kind)) return
-  const localPath = await pathOf(node, target, proc)
+  const localPath = await resolveSharePath(node, target, proc)
   const { shares } = await node.request('GET /shares')
   if (shares.some(({ path }) => localPath === path || localPath.startsWith(path + sep))) return
   const { entries } = await node.request('GET /entries')

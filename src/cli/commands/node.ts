@@ -13,7 +13,7 @@ import { stopNode } from '../node-process.ts'
 import { eventLine } from '../render/event-line.ts'
 import { networkName } from '../render/network-name.ts'
 import { safe } from '../render/safe-text.ts'
-import { pairs, table } from '../render/table.ts'
+import { formatPairs, table } from '../render/table.ts'
 import { count, formatDuration, ratesText } from '../render/units.ts'
 import { ifAvailable } from '../still-public.ts'
 import { olderNode, upgradeNode, warnOfOlderNode } from '../upgrade.ts'
@@ -43,7 +43,7 @@ async function id({ client, out }: Context) {
   const { peerId, nickname, addresses } = await (await client()).request('GET /status')
   const rows = addresses.map(address => ['address', address] as const)
   out.result({ peerId, nickname, addresses }, () =>
-    pairs([['name', peerName({ peerId, nickname })], ['id', peerId], ...rows])
+    formatPairs([['name', peerName({ peerId, nickname })], ['id', peerId], ...rows])
   )
 }
 
@@ -94,7 +94,7 @@ function statusText(nodeStatus: Status, now: number): string {
     ['downloads', nodeStatus.downloads],
     ...nodeStatus.warnings.map(warning => ['warning', warning] as [string, string])
   ]
-  return pairs(rows.map(([name, value]) => [t(name), value]))
+  return formatPairs(rows.map(([name, value]) => [t(name), value]))
 }
 
 async function stats({ client, out }: Context) {

@@ -11,7 +11,7 @@ import { errorReport } from '../../client/errors.ts'
 import { EXIT } from '../../client/exit-codes.ts'
 import { startArguments, startVariables } from '../../daemon/core/start-arguments.ts'
 import { inData } from '../../node/stored-state.ts'
-import { showingFailure, showNotice } from '../browser/notice.ts'
+import { showNotice, withFailureNotice } from '../browser/notice.ts'
 import { showInBrowser } from '../browser/opener.ts'
 import { ownerRedirect, SOCKET_TABLE } from '../browser/owner-redirect.ts'
 import type { Context, Runner } from '../context.ts'
@@ -46,7 +46,7 @@ export function addOpenCommand(program: Command, run: Runner): void {
     .addOption(new Option('--desktop').hideHelp())
     .action(
       run((context, flags: OpenFlags) =>
-        flags.desktop ? showingFailure(context, () => open(context, flags)) : open(context, flags)
+        flags.desktop ? withFailureNotice(context, () => open(context, flags)) : open(context, flags)
       )
     )
 }

@@ -7,7 +7,7 @@ import type { ApiClient } from '../../client/client.ts'
 import type { GroupMember, Peer } from '../../node/api/api.ts'
 import { peerName } from '../../typed/peer-name.ts'
 import type { Context, Runner } from '../context.ts'
-import { hostAddress } from '../input/host-address.ts'
+import { parseHostAddress } from '../input/host-address.ts'
 import { t } from '../language/language.ts'
 import { presenceText } from '../render/presence.ts'
 import { safe } from '../render/safe-text.ts'
@@ -97,7 +97,7 @@ function addressText({ direction, address, peerId }: Peer): string {
 }
 
 async function connect({ client, out, signal }: Context, address: string) {
-  const body = { address: await hostAddress('address', address, signal) }
+  const body = { address: await parseHostAddress('address', address, signal) }
   const contact = await (await client()).request('POST /peers', { body })
   out.result(contact, () => `connected to ${safe(contact.peerId)}\n`)
 }

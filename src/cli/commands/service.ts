@@ -5,18 +5,18 @@ import type { Command } from 'commander'
 import { CliError } from '../../client/errors.ts'
 import { EXIT } from '../../client/exit-codes.ts'
 import { startArguments } from '../../daemon/core/start-arguments.ts'
-import { showingFailure } from '../browser/notice.ts'
+import { withFailureNotice } from '../browser/notice.ts'
 import type { Context, Runner } from '../context.ts'
 import { addStartOptions, daemonOptions, type StartFlags } from '../input/start-options.ts'
 import { commandFor } from '../invocation.ts'
 import { runningNode } from '../node-process.ts'
 import { readyText } from '../render/ready-text.ts'
 import { safe } from '../render/safe-text.ts'
-import { pairs } from '../render/table.ts'
+import { formatPairs } from '../render/table.ts'
 import { warnOfSecrets } from '../secret-warning.ts'
 import { LoginService } from '../service/login-service.ts'
 import { dataFolderOf } from '../service/manager.ts'
-import { readyNode, startWarnings } from './background.ts'
+import { fetchReadyNode, startWarnings } from './background.ts'
 import { explainLan } from './lan.ts'
 
 export function addServiceCommands(program: Command, run: Runner): void {
@@ -67,11 +67,11 @@ async function install(context: Context, flags: StartFlags): Promise<void> {
         ? new CliError(cause.code, `${cause.message}\n${undo}`, { cause })
         : cause
     })
-  const node = await readyNode(context)
+  const node = await fetchReadyNode(context)
   out.result({ ...node.ready, unit: manager.location }, () =>
     isLeftRunning
       ? 'the service is installed; the running node is unchanged, and the service starts at your next login\n'
-      : readyText({ ...node, log: manager.logOf(dataFolder) }, options, proc)
+      : readyText({ ...node, log: manager.logLocation(dataFolder) }, options, proc)
   )
   await warnOfSecrets(context, options.shares)
   for (const warning of await startWarnings(context)) out.warn(safe(warning))
@@ -101,13 +101,13 @@ async function status(context: Context): Promise<number> {
   const data = dataFolderOf((await manager.read()) ?? { args: [] }) ?? context.dataFolder
   const idle = hasFailed ? 'failed' : enabled ? 'starts at your next login' : 'disabled'
   context.out.result({ installed, enabled, running, unit: manager.location }, () =>
-    pairs(
+    formatPairs(
       installed
         ? [
             ['service', running ? 'running' : `not running (${idle})`],
             ['entry', manager.location],
             ['data', data],
-            ['log', manager.logOf(data)]
+            ['log', manager.logLocation(data)]
           ]
         : [['service', 'not installed']]
     )
@@ -116,7 +116,7 @@ async function status(context: Context): Promise<number> {
 }
 
 function atLogin(context: Context): Promise<number> {
-  return showingFailure(context, async () => {
+  return withFailureNotice(context, async () => {
     const { manager } = new LoginService(context)
     if (!(await manager.state()).running) await manager.start()
     return EXIT.done

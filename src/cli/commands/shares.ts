@@ -21,12 +21,12 @@ import { ALSO_PUBLIC, DOWNLOADS_UNSHARED, MOVED_INTO_SHARE } from '../../node/sh
 import { peerName, peersNamed } from '../../typed/peer-name.ts'
 import { changeAudience } from '../audience-change.ts'
 import type { Context, Runner } from '../context.ts'
-import { confirmHomeShare, holdsHome } from '../home-confirmation.ts'
+import { confirmHomeShare, containsHomeFolder } from '../home-confirmation.ts'
 import { nextLine } from '../input/next-line.ts'
 import { typedPath } from '../input/paths.ts'
 import { collect } from '../input/values.ts'
 import { expandWildcards } from '../input/wildcards.ts'
-import { number, t } from '../language/language.ts'
+import { formatInteger, t } from '../language/language.ts'
 import { noteLeftOut } from '../left-out-count.ts'
 import type { ProcessContext, Screen } from '../process-context.ts'
 import { hashProgressText } from '../render/progress.ts'
@@ -196,7 +196,7 @@ async function share(context: Context, paths: string[], flags: ShareFlags) {
   try {
     const code = await forEachArgument(context, paths, async typed => {
       const path = typedPath('path', typed, proc)
-      const isHome = await holdsHome(path, proc.home)
+      const isHome = await containsHomeFolder(path, proc.home)
       if (isHome && flags.yes !== true) await confirmHomeShare(context, node, { path, ...included })
       const { includeReceived, tags } = flags
       const body = {
@@ -254,8 +254,8 @@ async function move(
       t`--moved takes exactly two paths and cannot change other share settings: p2pnode share --moved OLD NEW`
     )
   const node = await client()
-  const [id, path] = [await pathOf(node, old, proc), typedPath('path', typed, proc)]
-  const isHome = await holdsHome(path, proc.home)
+  const [id, path] = [await resolveSharePath(node, old, proc), typedPath('path', typed, proc)]
+  const isHome = await containsHomeFolder(path, proc.home)
   if (isHome && flags.yes !== true) await confirmHomeShare(context, node, { path })
   const request = (terms?: { ifRelated: true }): Promise<Share> =>
     node.request('POST /shares/:id/move', {
@@ -365,7 +365,7 @@ async function unshare(context: Context, targets: string[]) {
   const { client, out, proc } = context
   const node = await client()
   return await forEachArgument(context, targets, async target => {
-    const path = await pathOf(node, target, proc)
+    const path = await resolveSharePath(node, target, proc)
     const remove = (id: string): Promise<Share> => node.request('DELETE /shares/:id', { params: { id } })
     const share = await remove(path).catch(async error => {
       if (error.code !== 'not-found') throw error
@@ -397,7 +397,11 @@ async function unshare(context: Context, targets: string[]) {
  * Resolves a share id or name to the share's path. Anything else is treated as a path, and a path inside a share takes precedence
  * over a name.
  */
-export async function pathOf(node: ApiClient, target: string, proc: ProcessContext): Promise<string> {
+export async function resolveSharePath(
+  node: ApiClient,
+  target: string,
+  proc: ProcessContext
+): Promise<string> {
   const { shares } = await node.request('GET /shares')
   const byId = shares.find(({ id }) => id === target)
   if (byId !== undefined) return byId.path
@@ -423,7 +427,7 @@ async function shares(context: Context, flags: SharesFlags) {
       : await withProgress(context, node, confirm(node, flags.confirm, proc))
   if (flags.recover !== undefined)
     await node.request('POST /shares/:id/recover', {
-      params: { id: await pathOf(node, flags.recover, proc) }
+      params: { id: await resolveSharePath(node, flags.recover, proc) }
     })
   if (flags.forgetDisk !== undefined) {
     const { id } = await node.request('POST /shares/forget-disk', {
@@ -451,7 +455,7 @@ type Confirmed = NonNullable<Share['confirmed']>
 
 /** Confirms the withheld changes, and returns the absolute paths that were published or deleted. */
 async function confirm(node: ApiClient, scope: true | string, proc: ProcessContext): Promise<Confirmed> {
-  const body = scope === true ? undefined : { share: await pathOf(node, scope, proc) }
+  const body = scope === true ? undefined : { share: await resolveSharePath(node, scope, proc) }
   const { shares } = await node.request('POST /shares/confirm', { body })
   // Until its next scan, a share still lists those files as withheld.
   for (const { id, confirmed } of shares)
@@ -510,7 +514,7 @@ async function scan(context: Context, target: string | undefined, flags: ScanFla
     )
     return
   }
-  const body = target === undefined ? {} : { id: await pathOf(node, target, proc) }
+  const body = target === undefined ? {} : { id: await resolveSharePath(node, target, proc) }
   const list = await withProgress(context, node, node.request('POST /shares/scan', { body }), shares =>
     out.event(Object.assign({ type: 'progress' }, { shares }))
   )
@@ -576,7 +580,7 @@ function shareTable(shares: readonly Share[], screen: Screen, known: Nicknames):
     [
       { title: 'ID', of: share => share.id },
       { title: 'NAME', of: share => share.name, spare: true },
-      { title: 'FILES', of: share => number(share.files), right: true },
+      { title: 'FILES', of: share => formatInteger(share.files), right: true },
       { title: 'SIZE', of: share => formatBytes(share.bytes), right: true },
       {
         title: 'STATE',

@@ -17,7 +17,7 @@ interface Flags {
 const MAX_NODES = 100_000
 
 export async function simulateReplicas({ out, proc, signal }: Context, flags: Flags): Promise<void> {
-  const { MONTH_DEFAULTS, replicaMonth } = await import('../../sim/replicas/month.ts')
+  const { MONTH_DEFAULTS, simulateReplicaMonth } = await import('../../sim/replicas/month.ts')
   const { nodes = String(MONTH_DEFAULTS.nodes), seed = String(MONTH_DEFAULTS.seed) } = flags
   const given = {
     ...MONTH_DEFAULTS,
@@ -29,7 +29,7 @@ export async function simulateReplicas({ out, proc, signal }: Context, flags: Fl
   const rows: MonthReport[] = []
   for (const copies of wanted) {
     out.note(`${copies} copies of each file`)
-    const days = replicaMonth({ ...given, copies })
+    const days = simulateReplicaMonth({ ...given, copies })
     for (;;) {
       const day = days.next()
       if (day.done === true) {

@@ -13,7 +13,7 @@ import { startArguments } from '../../daemon/core/start-arguments.ts'
 import type { DaemonOptions, RunningDaemon } from '../../daemon.ts'
 import { boundedLog } from '../bounded-log.ts'
 import type { Context, Runner } from '../context.ts'
-import { hostAddress } from '../input/host-address.ts'
+import { parseHostAddress } from '../input/host-address.ts'
 import { addStartOptions, daemonOptions, type StartFlags } from '../input/start-options.ts'
 import { commandFor } from '../invocation.ts'
 import { eventLine } from '../render/event-line.ts'
@@ -63,7 +63,7 @@ async function start(context: Context, flags: RunFlags) {
     .flat()
     .flatMap(text => String(text).split(','))
     .filter(Boolean)
-  for (const text of typed) await hostAddress('--bootstrap', text, context.signal)
+  for (const text of typed) await parseHostAddress('--bootstrap', text, context.signal)
   await warnOfSecrets(context, options.shares)
   try {
     if (flags.background === true) return await startInBackground(context, options)
@@ -108,7 +108,10 @@ export async function runNode(
   const { out, signal, proc, configFile } = context
   proc.outlivesOutput = true
   const logTo = { write: (line: string) => out.log(line) }
-  const daemon = await interruptible(runDaemon({ protectedHome: proc.home, ...options, logTo }), signal)
+  const daemon = await awaitStartUnlessAborted(
+    runDaemon({ protectedHome: proc.home, ...options, logTo }),
+    signal
+  )
   if (daemon === undefined) return EXIT.done
   using _config =
     configFile === undefined
@@ -168,7 +171,7 @@ export function logUncaughtErrors(out: Context['out']): Disposable {
  * Awaits a starting node, or returns undefined if `signal` aborts. The node is then stopped as soon as it has started, or
  * abandoned after a timeout.
  */
-export async function interruptible(
+export async function awaitStartUnlessAborted(
   starting: Promise<RunningDaemon>,
   signal: AbortSignal
 ): Promise<RunningDaemon | undefined> {

@@ -16,7 +16,7 @@ import { peerName } from '../../typed/peer-name.ts'
 import type { Context, Runner } from '../context.ts'
 import { enclosingShare } from '../enclosing-share.ts'
 import { type PathContext, typedOutput } from '../input/paths.ts'
-import { rowsOf, type SelectedRow } from '../input/row-ranges.ts'
+import { parseRowRanges, type SelectedRow } from '../input/row-ranges.ts'
 import { collect, parseDurationMs } from '../input/values.ts'
 import { t } from '../language/language.ts'
 import type { Output } from '../output.ts'
@@ -28,7 +28,7 @@ import {
   withNode
 } from '../own-node.ts'
 import { noteRelayed } from '../reach-notes.ts'
-import { causeOf } from '../render/coverage.ts'
+import { gapCauseText } from '../render/coverage.ts'
 import { downloadTable, SHORT_ID_LENGTH, savedName } from '../render/download-table.ts'
 import { commandProgress, pipedStateText, progressText } from '../render/progress.ts'
 import { safe } from '../render/safe-text.ts'
@@ -159,7 +159,7 @@ async function print(context: Context, words: string[], flags: GetFlags): Promis
 }
 
 async function get(context: Context, words: string[], flags: GetFlags): Promise<number> {
-  const rows = rowsOf(words.join(' '))
+  const rows = parseRowRanges(words.join(' '))
   if (rows !== undefined) return await getRows(context, rows, flags)
   const { target, isSent } = await targetOf(words, context, flags)
   if (isSent && flags.output === '-') {
@@ -281,7 +281,7 @@ async function download(
       out.event(event)
       if (event.gaps !== undefined && running === undefined)
         out.warn(
-          t`the search was incomplete, so other files may have this name: ${event.gaps.map(causeOf).join('; ')}`
+          t`the search was incomplete, so other files may have this name: ${event.gaps.map(gapCauseText).join('; ')}`
         )
       if (event.type === 'progress') {
         if (event.waiting !== undefined && running?.waiting === undefined) {

@@ -14,7 +14,7 @@ import { typedPath } from '../input/paths.ts'
 import { collect, parseDurationMs } from '../input/values.ts'
 import { t } from '../language/language.ts'
 import { safe } from '../render/safe-text.ts'
-import { pairs, table } from '../render/table.ts'
+import { formatPairs, table } from '../render/table.ts'
 import { count, formatDuration } from '../render/units.ts'
 
 interface NameFlags {
@@ -125,7 +125,7 @@ const aggregateAction =
       timeout === undefined ? undefined : parseDurationMs('--timeout', timeout, MAX_QUESTION_MS)
     const answers = await queryAggregates(await client(), op, names, { audit, timeoutMs })
     if (answers.length > 1 && !out.json) {
-      out.result(answers, () => pairs(answers.map(({ name, value }) => [name, value ?? t`none`])))
+      out.result(answers, () => formatPairs(answers.map(({ name, value }) => [name, value ?? t`none`])))
     }
     for (const answer of answers) {
       if (answers.length === 1 || out.json) out.result(answer, () => `${answer.value ?? t`none`}\n`)

@@ -29,7 +29,7 @@ export function configError(message: string): CliError {
 }
 
 /** Normalises a setting name: `uploadRate`, `upload_rate` and `P2PNODE_UPLOAD_RATE` all become `upload-rate`. */
-export function normalName(name: string): string {
+export function normaliseSettingName(name: string): string {
   return name
     .trim()
     .replace(/([a-z])([A-Z])/g, '$1-$2')

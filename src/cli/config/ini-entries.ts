@@ -1,7 +1,13 @@
 /**
  * Reads `NAME = VALUE` lines below optional sections: INI, `.env`, Java properties and simple TOML.
  */
-import { type ConfigEntry, type ConfigValue, configError, type LineLabeler, normalName } from './entries.ts'
+import {
+  type ConfigEntry,
+  type ConfigValue,
+  configError,
+  type LineLabeler,
+  normaliseSettingName
+} from './entries.ts'
 
 const QUOTED = /\s*(?:"([^"]*)"|'([^']*)')\s*(?:,|$|(?=[#;\]]))/y
 
@@ -12,7 +18,7 @@ export function iniEntries(text: string, labelLine: LineLabeler): ConfigEntry[] 
     if (line === '' || /^(#|;|\/\/)/.test(line)) return []
     const header = /^\[([^\]]*)\]\s*(?:[#;].*)?$/.exec(line)
     if (header !== null) {
-      section = normalName(header[1] as string)
+      section = normaliseSettingName(header[1] as string)
       return []
     }
     const [, name, value] = /^(?:export\s+)?([\w.-]+)\s*[=:](.*)$/s.exec(line) ?? []
@@ -20,7 +26,7 @@ export function iniEntries(text: string, labelLine: LineLabeler): ConfigEntry[] 
       throw configError(
         `${labelLine(i + 1)}: expected NAME = VALUE or [SECTION], got ${JSON.stringify(line.slice(0, 80))}`
       )
-    return { section, name: normalName(name), line: i + 1, ...valuesOf(value, labelLine(i + 1)) }
+    return { section, name: normaliseSettingName(name), line: i + 1, ...valuesOf(value, labelLine(i + 1)) }
   })
 }
 

@@ -12,7 +12,13 @@ import {
   type Scalar,
   type YAMLMap
 } from 'yaml'
-import { type ConfigEntry, type ConfigValue, configError, type LineLabeler, normalName } from './entries.ts'
+import {
+  type ConfigEntry,
+  type ConfigValue,
+  configError,
+  type LineLabeler,
+  normaliseSettingName
+} from './entries.ts'
 
 /** Allows a list to contain aliases of lists, but no deeper nesting. */
 const MAX_LIST_DEPTH = 2
@@ -63,7 +69,7 @@ export function yamlEntries(text: string, labelLine: LineLabeler): ConfigEntry[]
       if (!isScalar(key)) throw configError(`${labelLine(lineOf(key))}: expected the name of a setting`)
       if (String(key.value).startsWith('//'))
         throw configError(`${labelLine(lineOf(key))}: JSON does not allow // comments`)
-      const name = normalName(String(key.value))
+      const name = normaliseSettingName(String(key.value))
       const node = resolveAlias(value)
       if (section === '' && name !== '' && isMap<Node, Node | null>(node)) return entriesOf(node, name)
       return { section, name, values: valuesOf(node, 0), isList: isSeq(node), line: lineOf(key) }

@@ -119,7 +119,7 @@ async function runCommand(session: Session, args: readonly string[]): Promise<vo
     ...(out.verbose ? ['--verbose'] : [])
   ]
   const showHint = () => out.note(t`Press Enter to return to the prompt.`)
-  await session.input.untilEmptyLine(showHint, async cancelled => {
+  await session.input.runCancellable(showHint, async cancelled => {
     const signal = AbortSignal.any([session.signal, cancelled])
     try {
       await runCommandLine([...common, ...args], commandProcessContext(session, signal))

@@ -74,7 +74,7 @@ export class LineInput implements Disposable {
   }
 
   /** Runs `work`. If it takes long and the input is interactive, calls `showHint` and lets an empty line abort it. */
-  async untilEmptyLine(showHint: () => void, work: (cancel: AbortSignal) => Promise<void>): Promise<void> {
+  async runCancellable(showHint: () => void, work: (cancel: AbortSignal) => Promise<void>): Promise<void> {
     const cancel = new AbortController()
     const timer = setTimeout(() => {
       if (!this.isInteractive) return

@@ -191,15 +191,15 @@ interface PrefixMatch {
 
 /** Returns the commands that have a word beginning with `start`, each with the matching word. */
 export function commandsStartingWith(start: string, language: Language): PrefixMatch[] {
-  const folded = fold(start)
+  const folded = foldCaseAndAccents(start)
   return COMMANDS.flatMap(command => {
-    const word = ITEMS[command][language].words.find(word => fold(word).startsWith(folded))
+    const word = ITEMS[command][language].words.find(word => foldCaseAndAccents(word).startsWith(folded))
     return word === undefined ? [] : [{ command, word }]
   })
 }
 
 /** Converts to lower case and removes accents, which some keyboards cannot type. */
-export function fold(word: string): string {
+export function foldCaseAndAccents(word: string): string {
   return word.normalize('NFKD').replace(/\p{M}/gu, '').toLowerCase()
 }
 
@@ -227,8 +227,8 @@ function byNumber(word: string): CommandId | undefined {
 }
 
 function byWord(word: string): CommandId | undefined {
-  const folded = fold(word)
+  const folded = foldCaseAndAccents(word)
   return COMMANDS.find(id =>
-    [...ITEMS[id].en.words, ...ITEMS[id].es.words].some(other => fold(other) === folded)
+    [...ITEMS[id].en.words, ...ITEMS[id].es.words].some(other => foldCaseAndAccents(other) === folded)
   )
 }

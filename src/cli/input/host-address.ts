@@ -5,10 +5,10 @@
 import { lookup } from 'node:dns/promises'
 import { abortable } from '../../base/abort.ts'
 import { badValue } from '../../node/api/errors.ts'
-import { checkMultiaddr, EXAMPLE_ADDRESS, withDefaultPort } from '../../node/api/typed-values.ts'
+import { EXAMPLE_ADDRESS, parseMultiaddr, withDefaultPort } from '../../node/api/typed-values.ts'
 
 /** @returns a multiaddr @throws NodeError `bad-input` */
-export async function hostAddress(field: string, text: string, signal: AbortSignal): Promise<string> {
+export async function parseHostAddress(field: string, text: string, signal: AbortSignal): Promise<string> {
   const address = withDefaultPort(text)
   if (address !== text)
     await abortable(lookup(text.trim()), signal).catch(({ code }) => {
@@ -21,5 +21,5 @@ export async function hostAddress(field: string, text: string, signal: AbortSign
         'invalid-address'
       )
     })
-  return checkMultiaddr(field, address, EXAMPLE_ADDRESS)
+  return parseMultiaddr(field, address, EXAMPLE_ADDRESS)
 }

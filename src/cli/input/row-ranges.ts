@@ -12,7 +12,7 @@ export interface SelectedRow {
 }
 
 /** Parses a list of rows. Returns undefined for a single number or any other text. @throws NodeError `bad-input` */
-export function rowsOf(text: string): SelectedRow[] | undefined {
+export function parseRowRanges(text: string): SelectedRow[] | undefined {
   const parts = text.split(/, */).filter(Boolean)
   if (!parts.every(part => /^\d{1,6}(-\d{1,6})?$/.test(part)) || /^\d*$/.test(text)) return undefined
   const rows = new Set<number>()

@@ -29,7 +29,7 @@ export function t(text: string | TemplateStringsArray, ...values: readonly (stri
 }
 
 /** Formats an integer for the current language. */
-export function number(n: number): string {
+export function formatInteger(n: number): string {
   // Small integers need no separators, so skip the locale data, which takes as long to load as a command takes to run.
   return Number.isInteger(n) && Math.abs(n) < 1_000 ? String(n) : n.toLocaleString(language())
 }

@@ -79,6 +79,6 @@ export function commandsOf(command: CommandInfo, path = ''): Array<[place: strin
     .filter(([inner, { names }]) => inner.endsWith(` ${names[0]}`))
 }
 
-export function sentenceOf({ description }: CommandInfo): string {
+export function descriptionAsSentence({ description }: CommandInfo): string {
   return `${description.charAt(0).toUpperCase()}${description.slice(1)}.`
 }

@@ -2,7 +2,7 @@
  * The manual page, p2pnode(1), in roff.
  */
 import { EXIT } from '../../client/exit-codes.ts'
-import { type CommandInfo, commandsOf, type Flag, sentenceOf } from './command-tree.ts'
+import { type CommandInfo, commandsOf, descriptionAsSentence, type Flag } from './command-tree.ts'
 
 const MEANINGS: Readonly<Record<keyof typeof EXIT, string>> = {
   done: 'success',
@@ -27,7 +27,7 @@ export function manualPage(program: CommandInfo, version: string, date: string):
   const commands = commandsOf(program).flatMap(([path, command]) => [
     `.SS ${bold(`p2pnode${path}`)} ${escapeRoff(command.usage)}`,
     aliases(command),
-    escapeRoff(sentenceOf(command)),
+    escapeRoff(descriptionAsSentence(command)),
     ...command.flags.map(flag)
   ])
   return [

@@ -3,7 +3,7 @@
  */
 import { type NamedSetting, SETTING_ROWS } from '../../daemon/core/settings.ts'
 import { flagOf, VARIABLES_HELP, variableOf } from '../input/start-options.ts'
-import { type CommandInfo, commandsOf, type Flag, sentenceOf } from './command-tree.ts'
+import { type CommandInfo, commandsOf, descriptionAsSentence, type Flag } from './command-tree.ts'
 import { EXIT_MEANINGS } from './manual.ts'
 
 const NOTICE =
@@ -62,7 +62,7 @@ function section(command: CommandInfo, described: Described): string[] {
 function synopsis(path: string, command: CommandInfo): string {
   const usage = `p2pnode ${path} ${command.subcommands.length > 0 ? '[command]' : command.usage}`.trim()
   const aliases = command.names.length > 1 ? ` Alias: ${command.names.slice(1).map(code).join(', ')}.` : ''
-  return `${code(usage)}: ${prose(sentenceOf(command))}${aliases}`
+  return `${code(usage)}: ${prose(descriptionAsSentence(command))}${aliases}`
 }
 
 /**

@@ -3,7 +3,7 @@
  */
 import type { Gap, GapReason, SearchEvent, SearchQuery } from '../../node/api/api.ts'
 import { offlineMemberText } from '../kept-lists.ts'
-import { number, t } from '../language/language.ts'
+import { formatInteger, t } from '../language/language.ts'
 import { safe } from './safe-text.ts'
 import { count } from './units.ts'
 
@@ -39,7 +39,7 @@ function searchedText(done: SearchDone, request: SearchQuery): string {
       ? t`no known node shares any public files`
       : t`${safe(request.from)} shares no public files`
   }
-  const clauses = gaps.map(gap => `${causeOf(gap)}: ${remedyOf(gap.reason, done, request)}`)
+  const clauses = gaps.map(gap => `${gapCauseText(gap)}: ${remedyOf(gap.reason, done, request)}`)
   // A provider that has further matches counts as not searched, so the file counts would be misleading here.
   if (gaps.some(({ reason }) => reason === 'more')) return clauses.join('; ')
   const searched =
@@ -47,7 +47,7 @@ function searchedText(done: SearchDone, request: SearchQuery): string {
       ? t`searched ${count(files, 'file')} on ${count(providers, 'known node')}`
       : filesCovered === files
         ? t`searched ${count(files, 'file')}`
-        : t`searched ${number(filesCovered)} of ${count(files, 'file')}`
+        : t`searched ${formatInteger(filesCovered)} of ${count(files, 'file')}`
   return [searched, ...clauses].join('; ')
 }
 
@@ -55,11 +55,11 @@ function searchedText(done: SearchDone, request: SearchQuery): string {
 export function wantGapLine(gap: Gap): string {
   if (gap.reason === 'more') return t`only the latest 1,000 matches are kept: add a word or a filter`
   if (gap.reason === 'busy') return t`still checking the files shared by ${namesOf(gap)}`
-  if (gap.reason !== 'withheld') return causeOf(gap)
+  if (gap.reason !== 'withheld') return gapCauseText(gap)
   return t`the files or tags shared by ${namesOf(gap)} are not cached on this node; to search them, add this search again with --network`
 }
 
-export function causeOf(gap: Gap): string {
+export function gapCauseText(gap: Gap): string {
   const names = namesOf(gap)
   const causes: Record<GapReason, string> = {
     more: t`there may be more matches`,
@@ -102,5 +102,7 @@ function remedyOf(
 function namesOf({ count: all, peers }: Omit<Gap, 'reason'>): string {
   const names = peers.slice(0, NAMED_PEERS).map(offlineMemberText)
   if (names.length === 0) return t`some nodes`
-  return all > names.length ? t`${names.join(', ')} and ${number(all - names.length)} more` : names.join(', ')
+  return all > names.length
+    ? t`${names.join(', ')} and ${formatInteger(all - names.length)} more`
+    : names.join(', ')
 }

@@ -12,7 +12,7 @@ import { commandFor, invocation } from '../invocation.ts'
 import type { ProcessContext } from '../process-context.ts'
 import { networkName } from './network-name.ts'
 import { width } from './safe-text.ts'
-import { pairs } from './table.ts'
+import { formatPairs } from './table.ts'
 
 /** The width of a standard terminal. */
 const COLUMNS = 80
@@ -75,7 +75,7 @@ export function readyText(
     ).map((line, i): [string, string[]] => [i === 0 ? 'join it' : '', [line]]),
     ['stop it', [log === undefined && proc.stdout.isTTY === true ? 'Ctrl-C' : command('stop')]]
   ]
-  return pairs(
+  return formatPairs(
     rows.flatMap(([name, parts]) => wrapParts(parts).map((line, i) => [i === 0 ? name : '', line] as const))
   )
 }

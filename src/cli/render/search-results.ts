@@ -3,7 +3,7 @@
  */
 import { formatBytes } from '../../base/format-bytes.ts'
 import { folderOf } from '../../base/hit-folders.ts'
-import { soundLine, tagLine } from '../../base/tag-line.ts'
+import { formatDurationAndBitrate, tagLine } from '../../base/tag-line.ts'
 import type { FileResult, FolderResult, Hit, ResultRow } from '../../node/api/api.ts'
 import { deniedLast, isDenied } from '../../node/search/hit-order.ts'
 import { peerName } from '../../typed/peer-name.ts'
@@ -174,7 +174,9 @@ function haveText({ have, holders }: FileResult): string {
 function fileLines(file: FileResult, maxWidth: number): string[] {
   const size = pad(formatBytes(file.size ?? 0), 8, true)
   const isUnavailable = file.holders.length > 0 && file.holders.every(({ denied }) => denied)
-  const note = [haveText(file), isUnavailable ? t`not available` : soundLine(file)].filter(Boolean).join('  ')
+  const note = [haveText(file), isUnavailable ? t`not available` : formatDurationAndBitrate(file)]
+    .filter(Boolean)
+    .join('  ')
   const details = note !== '' && maxWidth - width(note) - 12 >= MIN_NAME_COLUMNS ? `${note}  ${size}` : size
   const columns = Math.max(1, maxWidth - width(details) - 2)
   const line = `${pad(shortenMiddle(safe(file.name), columns), columns)}  ${details}`

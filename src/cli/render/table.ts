@@ -71,7 +71,7 @@ function cellOf({ cells, columns, cut }: SizedColumn, line: number): string {
 }
 
 /** Renders aligned name and value pairs, one per line. */
-export function pairs(rows: readonly (readonly [name: string, value: string])[]): string {
+export function formatPairs(rows: readonly (readonly [name: string, value: string])[]): string {
   const widest = Math.max(0, ...rows.map(([name]) => width(safe(name))))
   return rows
     .map(([name, value]) => `${pad(safe(name), widest)}  ${safe(value)}`.trimEnd())

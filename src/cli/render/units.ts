@@ -3,7 +3,7 @@
  */
 import { formatBytes } from '../../base/format-bytes.ts'
 import type { TransferRates } from '../../node/api/api.ts'
-import { number, t } from '../language/language.ts'
+import { formatInteger, t } from '../language/language.ts'
 
 export function formatRate(bytesPerSecond: number): string {
   return `${formatBytes(bytesPerSecond)}/s`
@@ -35,7 +35,7 @@ export function formatDuration(ms: number): string {
 
 /** Formats a count with its noun, e.g. `1 file` or `2 files`. */
 export function count(n: number, noun: string, plural = `${noun}s`): string {
-  return t(`{} ${n === 1 ? noun : plural}`, number(n))
+  return t(`{} ${n === 1 ? noun : plural}`, formatInteger(n))
 }
 
 /** Formats an integer percentage, rounded down so that 100% means complete. */

@@ -31,7 +31,7 @@ export function launchd(context: ServiceContext): ServiceManager {
   }
   return {
     location,
-    logOf: logPath,
+    logLocation: logPath,
     logHint: data => `see its log: ${logPath(data)}`,
     read,
     async state() {

@@ -35,7 +35,7 @@ export interface ServiceManager {
   /** The file path or registry key where the entry is stored. */
   readonly location: string
   /** Returns the log location for this data folder's node: a path or a command. */
-  logOf(dataFolder: string): string
+  logLocation(dataFolder: string): string
   /** Returns a hint on where to find details after a failure. */
   logHint(dataFolder: string): string
   /** Reads the login entry. This only reads a file, so it is cheap enough to call on every start. */

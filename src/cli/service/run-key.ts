@@ -37,7 +37,7 @@ export function serviceFolder({ env, home }: Pick<ProcessContext, 'env' | 'home'
 }
 
 /** @throws CliError if the command is too long for the Run key */
-export function runCommand(node = process.execPath, program = PROGRAM): string {
+export function runKeyCommand(node = process.execPath, program = PROGRAM): string {
   const command = `"${node}" "${program}" service run`
   if (command.length <= MAX_COMMAND_LENGTH) return command
   const message = `the path ${program} is too long for Windows to start p2pnode at login; move the program to a shorter path`
@@ -77,7 +77,7 @@ export function runKey({ proc, dataFolder, signal }: ServiceContext): ServiceMan
   }
   return {
     location: `${KEY}\\${NAME}`,
-    logOf: logPath,
+    logLocation: logPath,
     logHint: data => `see its log: ${logPath(data)}`,
     read,
     variables: async () => (await read())?.variables ?? {},
@@ -87,7 +87,7 @@ export function runKey({ proc, dataFolder, signal }: ServiceContext): ServiceMan
       return { installed, enabled, running: (await running()) !== undefined, hasFailed: false }
     },
     async write(args, variables) {
-      const command = runCommand()
+      const command = runKeyCommand()
       const entry: StoredEntry = { node: process.execPath, program: PROGRAM, args: [...args], variables }
       await mkdir(folder, { recursive: true })
       await writeFile(file, JSON.stringify(entry))

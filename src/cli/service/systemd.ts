@@ -29,7 +29,7 @@ export function systemd(context: ServiceContext): ServiceManager {
   }
   return {
     location,
-    logOf: () => LOG,
+    logLocation: () => LOG,
     logHint: () => `for details, run: ${LOG} -n 20`,
     async read() {
       const text = await readFile(location, 'utf8').catch(ignoreMissingFile)

@@ -9,7 +9,7 @@ import { hasFault, NodeError, stoppingError } from '../../node/api/errors.ts'
 import { buildApi, type Implementation, type Method, methodOf } from '../../node/api/methods.ts'
 import type { GateRule } from '../../node/api/operations.ts'
 import { GuestNode } from '../../node/guests/guest-node.ts'
-import { temporaryNode } from './temporary-node.ts'
+import { temporaryNodeError } from './temporary-node.ts'
 
 export interface Availability {
   isStopped(): boolean
@@ -144,9 +144,9 @@ export class Gate {
 }
 
 /** Merges the features' methods into one node API, in which missing methods throw. A later feature may override a method. */
-export function nodeOf(features: ReadonlyArray<{ api: object }>): NodeApi {
+export function mergeFeatureApis(features: ReadonlyArray<{ api: object }>): NodeApi {
   const refuse = (): never => {
-    throw temporaryNode()
+    throw temporaryNodeError()
   }
   const api = Object.assign({}, ...features.map(({ api }) => api))
   return { ...api, ...buildApi(({ name }) => methodOf(api, name) ?? refuse) }

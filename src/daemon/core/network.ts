@@ -79,7 +79,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
   const now = (): number => options.clock?.now() ?? performance.now()
   const accessParts = createAccess(context, {
     host: () => host,
-    runsP2pnode: peer => contacts.speaks(peer),
+    runsP2pnode: peer => contacts.runsP2pnode(peer),
     now,
     warn: message => view.warn(message)
   })
@@ -174,7 +174,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
   const ownAddresses = new OwnAddresses({
     host,
     onAddressAdded: () => {
-      supervisor.retry()
+      supervisor.resetBackoffs()
       network.members?.rendezvous()?.retry()
       void view.readRoute()
     },
@@ -251,7 +251,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
       })
     },
     api: { dht: new DhtView(host) },
-    on: { access: block => block && supervisor.retry() },
+    on: { access: block => block && supervisor.resetBackoffs() },
     services: {
       protocols: [
         group,

@@ -101,7 +101,7 @@ export interface RunningDaemon {
   closed: Promise<void>
   failure: RunningNode['failure']
   /** Applies the options that can change while the node runs. */
-  adjust(options: Pick<DaemonOptions, 'rates' | 'logLevel'> & Partial<DaemonOptions>): void
+  applyLiveOptions(options: Pick<DaemonOptions, 'rates' | 'logLevel'> & Partial<DaemonOptions>): void
   /** Applies a changed `shares` option. Problems are logged as warnings. */
   setShares(paths: readonly string[]): Promise<void>
   /** Notifies peers that the node is leaving, then stops. Safe to call twice. */

@@ -96,7 +96,7 @@ export function createSearch(
     canReach: peer => indexExchange.canReach(peer),
     reach: async (peer, signal) => {
       using _permit = policy.allowRelay(peer)
-      if (indexExchange.canReach(peer)) await indexExchange.reach(peer, signal)
+      if (indexExchange.canReach(peer)) await indexExchange.ensureConnected(peer, signal)
     },
     locate: dial ? locate : undefined,
     clock

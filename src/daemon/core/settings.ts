@@ -7,12 +7,12 @@ import { isRendezvousNode } from '../../base/rendezvous-nodes.ts'
 import { badValue } from '../../node/api/errors.ts'
 import type { SettingView } from '../../node/api/setting-shapes.ts'
 import {
-  checkMultiaddr,
   DEFAULT_PORT,
   EXAMPLE_ADDRESS,
   PEER_ID,
   parseChoice,
   parseHostPort,
+  parseMultiaddr,
   parseOrigin,
   parseRate,
   parseSizeBytes,
@@ -73,7 +73,7 @@ export const SETTINGS = {
     ...LIST,
     argument: '<addr>',
     help: 'a node to connect to at startup: HOST[:PORT], wss://HOST or a multiaddr',
-    parse: (field, text) => checkMultiaddr(field, withDefaultPort(text), EXAMPLE_ADDRESS),
+    parse: (field, text) => parseMultiaddr(field, withDefaultPort(text), EXAMPLE_ADDRESS),
     isLive: true,
     savedAs: 'list'
   },
@@ -112,7 +112,7 @@ export const SETTINGS = {
     ...LIST,
     argument: '<addr>',
     help: 'an additional address to advertise to peers, such as a forwarded port: HOST:PORT or a multiaddr',
-    parse: (field, text) => checkMultiaddr(field, text, `5.6.7.8:${DEFAULT_PORT}`)
+    parse: (field, text) => parseMultiaddr(field, text, `5.6.7.8:${DEFAULT_PORT}`)
   },
   trustProxy: {
     argument: '<subnet>',
@@ -268,7 +268,7 @@ export function hostPort({ host, port }: { host: string; port: number }): string
 }
 
 function parseListen(field: string, text: string): string {
-  const address = checkMultiaddr(field, text, `/ip4/0.0.0.0/tcp/${DEFAULT_PORT}`)
+  const address = parseMultiaddr(field, text, `/ip4/0.0.0.0/tcp/${DEFAULT_PORT}`)
   return address.replace(/^\/dns\/localhost\//i, '/ip4/127.0.0.1/')
 }
 

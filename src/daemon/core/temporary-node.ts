@@ -7,6 +7,6 @@ import { conflict, type NodeError } from '../../node/api/errors.ts'
 export const TEMPORARY_NOTICE =
   'this node is running only for a single transfer, so shares and copies are offline; when the transfer ends, run: p2pnode start'
 
-export function temporaryNode(): NodeError {
+export function temporaryNodeError(): NodeError {
   return conflict(TEMPORARY_NOTICE)
 }

@@ -1,6 +1,6 @@
 import { DiskReader, HashPool } from '../../adapters/files/index.ts'
 import { FileServer } from '../../adapters/libp2p/transfer/file-server.ts'
-import { hungDisks } from '../../adapters/os/disks.ts'
+import { hungDiskErrors } from '../../adapters/os/disks.ts'
 import { folderOf } from '../../base/hit-folders.ts'
 import { problemOf } from '../../base/reasons.ts'
 import type { TransferRates } from '../../node/api/api.ts'
@@ -104,6 +104,6 @@ export function createTransfer({
       work: [hashPool, digests, reader]
     },
     stats: () => ({ hashing: { bytes: hashPool.bytesHashed }, files: server.drops.toJSON() }),
-    warnings: () => hungDisks().map(problemOf)
+    warnings: () => hungDiskErrors().map(problemOf)
   }
 }

@@ -8,7 +8,11 @@ import {
   type ConfiguredShare,
   JsonConfiguredShareStore
 } from '../../adapters/files/share/configured-share-store.ts'
-import { holdsHome, homeFolderWarning, realPathOrOriginal } from '../../adapters/system/home-folder.ts'
+import {
+  containsHomeFolder,
+  homeFolderWarning,
+  realPathOrOriginal
+} from '../../adapters/system/home-folder.ts'
 import { problemOf, reasonOf, type Warning } from '../../base/reasons.ts'
 import { shellSafeName } from '../../base/shell-safe-name.ts'
 import { isInside } from '../../node/share/share-refusals.ts'
@@ -94,7 +98,7 @@ export class ConfiguredShares {
   async #add(path: string, real: string): Promise<void> {
     const { protectedHome = '' } = this.#context.options
     const isShared = (): boolean => this.#shares.list().some(share => share.path === real)
-    if (await holdsHome(path, protectedHome)) {
+    if (await containsHomeFolder(path, protectedHome)) {
       if (!isShared()) this.#warn(homeFolderWarning(path), isShared)
       return
     }

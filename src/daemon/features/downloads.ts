@@ -62,7 +62,8 @@ export function createDownloads(core: Core, sharing: ShareFeature): DownloadFeat
     clock,
     random,
     limit,
-    introduce: async (peer, addresses, from) => void (await contacts.learn(peer, addresses, from)),
+    introduce: async (peer, addresses, from) =>
+      void (await contacts.addDiscoveredAddresses(peer, addresses, from)),
     connectedAt: peer => contacts.connectedAt(peer),
     neighbours: network.neighbours,
     nicknameOf: peer => targets.nickname(peer),

@@ -73,7 +73,7 @@ export function createFollows(
     self,
     shares,
     links,
-    feeds: () => follows.feeds(),
+    followSources: () => follows.followSources(),
     realPath: path => base.destinations.realPath(path),
     clock,
     onError: err => log.debug({ err }, 'cannot trace a follow')

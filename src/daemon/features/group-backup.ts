@@ -12,7 +12,7 @@ import type { PeerStore } from '@libp2p/interface'
 import { peerIdFromPrivateKey, peerIdFromString } from '@libp2p/peer-id'
 import {
   type Backup,
-  damagedBackup,
+  damagedBackupError,
   readBackup,
   writeBackup
 } from '../../adapters/files/common/backup-file.ts'
@@ -144,7 +144,7 @@ export class GroupBackups {
     const backup = await readBackup(path)
     const { self, group } = await this.#open(backup).catch(err => {
       this.#log.debug({ err }, 'backup')
-      throw damagedBackup(path)
+      throw damagedBackupError(path)
     })
     const current = await this.#folder.file.load().catch(err => void this.#log.debug({ err }, 'group file'))
     if (current !== undefined && current.id !== backup.group.id)

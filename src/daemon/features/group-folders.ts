@@ -57,7 +57,7 @@ export function createGroupFolders(
     follows,
     links,
     placed: base.placed,
-    uncollected: () => folders.uncollected(),
+    forgottenInboxShares: () => folders.forgottenInboxShares(),
     onError
   })
   links.onReceipt = (from, share, stored) => folders.onReceipt(from, share, stored)

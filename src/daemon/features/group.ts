@@ -48,7 +48,7 @@ const POLL_MS = 25
 const MAX_OTHER_MEMBERS = 4
 
 /** Implements `group backup` for a stopped node. @throws NodeError */
-export async function backUpFolder(
+export async function backUpDataFolder(
   dataFolder: string,
   path: string,
   replace: boolean,
@@ -74,7 +74,7 @@ export async function backUpFolder(
 }
 
 /** Implements `group restore` for a stopped node, even one that cannot start. @throws NodeError */
-export async function restoreFolder(
+export async function restoreDataFolder(
   dataFolder: string,
   path: string,
   options: RestoreOptions,

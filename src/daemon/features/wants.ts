@@ -15,7 +15,7 @@ import { WantSearches } from '../../node/search/want-searches.ts'
 import { Wants } from '../../node/search/wants.ts'
 import type { Entry } from '../../wire/entry.ts'
 import type { Feature } from '../core/feature.ts'
-import { temporaryNode } from '../core/temporary-node.ts'
+import { temporaryNodeError } from '../core/temporary-node.ts'
 import type { FeatureBase } from './downloads.ts'
 
 export function createWants({
@@ -105,7 +105,7 @@ export function createWants({
     random,
     emit: event => events.emit(event),
     fetch: context.options.temporary
-      ? () => Promise.reject(temporaryNode())
+      ? () => Promise.reject(temporaryNodeError())
       : async (cid, account) => {
           if (catalog.library.entriesWith(account === undefined ? 'owner' : 'account', cid).length > 0) return
           await fetchWanted(account === undefined ? gated : gated.asGuest(account), cid, signal)

@@ -84,7 +84,7 @@ export async function readPages(
 }
 
 /** Yields the entries sorted by path. */
-export async function* byPath<E extends Entry>(
+export async function* sortByPath<E extends Entry>(
   entries: AsyncIterable<E>,
   batchSize = SORT_BATCH_SIZE
 ): AsyncGenerator<E> {
@@ -175,7 +175,7 @@ function requestFailed(peer: PeerKey, signal: AbortSignal, cause: unknown): unkn
 }
 
 /** Yields the entries at or inside `path`, or all entries if `path` is empty. @throws NodeError `not-found` if no entry matches */
-export async function* below<E extends { path: string }>(
+export async function* entriesBelow<E extends { path: string }>(
   path: string,
   entries: AsyncIterable<E>
 ): AsyncGenerator<E> {

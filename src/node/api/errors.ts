@@ -142,7 +142,7 @@ export const RANDOM_PORTS =
   'both sides are behind routers that use random ports, which prevents a direct connection; move one side to another network, or connect both to a node with a public address'
 
 /** @param provider - the display name of a peer that has the content */
-export function noSource(name: string, reason: NoSourceReason, provider = 'somebody'): NodeError {
+export function noSourceError(name: string, reason: NoSourceReason, provider = 'somebody'): NodeError {
   if (reason === 'lied') return badContent(`every source of ${name} sent corrupt data`, 'corrupt-sources')
   const messages = {
     refused: `${name} has changed or is not shared with you; search for it again`,
@@ -156,7 +156,7 @@ export function noSource(name: string, reason: NoSourceReason, provider = 'someb
   return new NodeError({ code: 'no-source', reason: SOURCE_REASONS[reason], message: messages[reason] })
 }
 
-export function blockedContent(name: string): NodeError {
+export function blockedContentError(name: string): NodeError {
   return badInput('target', `${name} is blocked on this node; see: p2pnode blocks`, 'blocked-content')
 }
 

@@ -84,7 +84,7 @@ const WEBSOCKET_SCHEMES: Readonly<Record<string, [port: number, suffix: string]>
  * Converts `192.168.1.20`, `HOST:PORT`, `wss://HOST`, a PeerId or a multiaddr to a multiaddr. Checks only the syntax: the node validates
  * the protocols, and learns the peer's identity when it connects.
  */
-export function checkMultiaddr(field: string, text: string, example: string): string {
+export function parseMultiaddr(field: string, text: string, example: string): string {
   const given = text.trim()
   if (/^\/[a-z0-9-]+(\/[^/\s]+)+\/?$/i.test(given) || given === '/p2p-circuit') return given
   if (PEER_ID.test(given)) return `/p2p/${given}`

@@ -43,7 +43,7 @@ export async function openContent(
   signal: AbortSignal
 ): Promise<Content> {
   const { cid } = target
-  const own = await openOwn(cid, ports, signal)
+  const own = await openLocalContent(cid, ports, signal)
   return own ?? contentOf(await ports.download(target, { timeoutMs, ahead, signal }), cid, ports, signal)
 }
 
@@ -52,7 +52,7 @@ export async function openContent(
  *
  * @throws NodeError `bad-input` for a folder
  */
-export async function openOwn(
+export async function openLocalContent(
   cid: string,
   ports: Omit<ContentPorts, 'download'>,
   signal: AbortSignal

@@ -13,7 +13,12 @@ export const RESERVE_BYTES = 16 * 1024 * 1024
  * @param freeBytes - free space, excluding the reserve
  * @param promisedBytes - bytes that running downloads have yet to write
  */
-export function diskFull(folder: string, bytes: number, freeBytes: number, promisedBytes = 0): NodeFault {
+export function diskFullFault(
+  folder: string,
+  bytes: number,
+  freeBytes: number,
+  promisedBytes = 0
+): NodeFault {
   const [needed, free] = [bytes + promisedBytes, freeBytes].map(each =>
     formatBytes(Math.max(0, each + RESERVE_BYTES))
   )

@@ -175,11 +175,11 @@ export class DownloadItem {
   }
 
   /** Aborts once the content is known to be restricted. */
-  get secret(): AbortSignal {
+  get restrictedSignal(): AbortSignal {
     return this.#restriction.signal
   }
 
-  get candidates(): Pick<SourceCandidates, 'peers' | 'files' | 'holders' | 'mayHave' | 'promising'> {
+  get candidates(): Pick<SourceCandidates, 'peers' | 'files' | 'holders' | 'mayHave' | 'usablePeers'> {
     return this.#candidates
   }
 
@@ -371,7 +371,7 @@ export class DownloadItem {
   async switchVersion({ copy, target }: DownloadRequest): Promise<void> {
     const record = this.#record
     const isSameDestination = record.copy === copy && (record.path ?? record.target) === record.target
-    const isSameAudience = this.secret.aborted === (target.restricted === true)
+    const isSameAudience = this.restrictedSignal.aborted === (target.restricted === true)
     if (record.cid === target.cid || !isSameDestination || !isSameAudience) return
     await this.#suspend('there is a newer version')
     if (record.state === 'done') return
@@ -566,15 +566,15 @@ export class DownloadItem {
    *
    * @returns the peers that respond again after being silent
    */
-  observe(connectionOf: ConnectionOf, now: number): PeerKey[] {
+  trackResponses(connectionOf: ConnectionOf, now: number): PeerKey[] {
     const [run, { status }] = [this.#run, this.#state]
     if (run === undefined || (status !== 'searching' && status !== 'running')) return []
     const recovered = this.#candidates.onResponded(run.responsivePeers)
-    const expected = this.#candidates.promising(connectionOf)
-    if (run.expect(expected, now)) void this.interrupt('a source has connected')
+    const expected = this.#candidates.usablePeers(connectionOf)
+    if (run.setExpectedPeers(expected, now)) void this.interrupt('a source has connected')
     else if (run.isStalled(now)) {
       this.#candidates.onMissed(expected, connectionOf, { wasSilent: !run.isRefused })
-      run.expect([], now)
+      run.setExpectedPeers([], now)
     }
     return recovered
   }
@@ -588,7 +588,7 @@ export class DownloadItem {
    *
    * @returns the disk's id and the number of bytes written
    */
-  settleDisk(): Omit<DiskClaim, 'isReserved'> | undefined {
+  reduceDiskClaim(): Omit<DiskClaim, 'isReserved'> | undefined {
     const [claim, { size }] = [this.#disk, this.#record]
     if (claim === undefined || size === null) return undefined
     const bytes = Math.max(0, Math.min(claim.bytes, size - this.bytesDone))
@@ -601,11 +601,11 @@ export class DownloadItem {
     const [state, run, job, { self }] = [this.#state, this.#run, this.job, this.#ports]
     const isActive = state.status === 'searching' || state.status === 'running'
     const isRunning = state.status === 'running'
-    const expected = this.#candidates.promising(connectionOf)
+    const expected = this.#candidates.usablePeers(connectionOf)
     const useful = job && (isRunning || job.hasSource) ? job.usefulPeers(expected) : expected
     const { kind } = this
     // Only a folder download releases a source as soon as it has requested its last blocks.
-    const used = kind === 'folder' ? useful : [...new Set([...useful, ...(run?.active ?? [])])]
+    const used = kind === 'folder' ? useful : [...new Set([...useful, ...(run?.activePeers ?? [])])]
     return {
       id,
       account,
@@ -650,7 +650,7 @@ export class DownloadItem {
   ): DownloadRun | undefined {
     const [earlier, { status }] = [this.#run, this.#state]
     if (decision.action !== 'wait') {
-      this.#run ??= new DownloadRun(this.#candidates.promising(connectionOf), now)
+      this.#run ??= new DownloadRun(this.#candidates.usablePeers(connectionOf), now)
       if (earlier === undefined || (status === 'running' && decision.action === 'search'))
         this.#startedAt = now
     }
@@ -750,7 +750,7 @@ export class DownloadItem {
 
   /** Makes every peer that has some of these cids a source candidate. */
   expectFiles(files: readonly string[]): void {
-    if (this.secret.aborted || this.#record.sourcePolicy !== undefined) return
+    if (this.restrictedSignal.aborted || this.#record.sourcePolicy !== undefined) return
     this.#candidates.setFiles(files)
     this.updateCandidates()
   }

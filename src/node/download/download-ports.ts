@@ -416,14 +416,14 @@ export interface TransferPorts {
 /** The ports that the sources of one run need. */
 export interface SourcePorts extends TransferPorts {
   /** Finds local content that this download may copy. */
-  own(root: string): Promise<ServedFile | undefined>
+  findLocal(root: string): Promise<ServedFile | undefined>
   /** Called when a source marks the content as restricted, so this node must not reshare it. */
   onRestricted(): void
   /**
    * Aborts once the content is known to be restricted. From then on, neither the content nor its providers are requested from
    * untrusted peers.
    */
-  secret: AbortSignal
+  restrictedSignal: AbortSignal
   /** Connects a swarm of the download to the request gate. */
   requester(wake: () => void): Requester
   /** Called when the user-visible state of the download has changed. */

@@ -25,7 +25,7 @@ import {
 } from './download-record.ts'
 import type { DownloadRunner } from './download-runner.ts'
 import { earlierVersions } from './earlier-versions.ts'
-import { freeDestination } from './owners.ts'
+import { chooseDestination } from './owners.ts'
 import { isUnchanged } from './placing/local-changes.ts'
 import type { RemotePathResolver } from './remote-path-resolver.ts'
 import { refuseBlocked } from './sources/usable-content.ts'
@@ -60,7 +60,7 @@ export class DownloadRequests {
   async findOrCreate(given: DownloadRequest): Promise<RequestOutcome> {
     const request = given.update && !given.copy ? this.#withEarlierOptions(given) : given
     const find = async (): Promise<RequestOutcome> => {
-      const destination = await freeDestination(request, this.#list.records(), this.#options)
+      const destination = await chooseDestination(request, this.#list.records(), this.#options)
       return await this.#requests.run(`${request.target.cid} ${destination.target}`, () =>
         this.#joinOrCreate(request, destination)
       )

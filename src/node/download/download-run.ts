@@ -90,7 +90,7 @@ export class DownloadRun {
   }
 
   /** The sources at which the run has pending requests. */
-  get active(): PeerKey[] {
+  get activePeers(): PeerKey[] {
     return this.#job?.sources.flatMap(({ peer, state }) => (state.status === 'active' ? peer : [])) ?? []
   }
 
@@ -105,7 +105,7 @@ export class DownloadRun {
    *
    * @returns whether a new run would use one of these peers sooner than this run, which may be in backoff
    */
-  expect(peers: readonly PeerKey[], now: number): boolean {
+  setExpectedPeers(peers: readonly PeerKey[], now: number): boolean {
     const added = peers.filter(peer => !this.#expected.includes(peer))
     this.#expected = peers
     if (added.length === 0) return false

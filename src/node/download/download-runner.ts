@@ -19,7 +19,7 @@ import { placedSoFar } from './finished-result.ts'
 import { type JobPorts, localPorts } from './job-ports.ts'
 import { SINGLE_FILE } from './placing/local-copies.ts'
 import type { RemotePathResolver } from './remote-path-resolver.ts'
-import { localContentFor, publicOnly, refuseBlocked } from './sources/usable-content.ts'
+import { localContentFor, publicOnlyClient, refuseBlocked } from './sources/usable-content.ts'
 
 /** Queue polling interval, ms. */
 const POLL_MS = 1_000
@@ -115,7 +115,7 @@ export class DownloadRunner {
     const before = record.bytesDone
     try {
       await this.#resolver.refresh(item, run.halted)
-      using _writing = this.#options.destinations.write(record.copy)
+      using _writing = this.#options.destinations.markAsWriting(record.copy)
       // An update whose destination does not exist is an ordinary download.
       const isNew =
         record.update !== undefined &&
@@ -133,7 +133,7 @@ export class DownloadRunner {
       await this.#onFailure(item, run, error)
     }
     run.stopServing()
-    this.scheduling.settleDisk(item)
+    this.scheduling.reduceDiskClaim(item)
     // A run that only prefetched the listing has no state worth saving.
     const wasListing =
       item.wait?.reason === 'source-busy' && record.bytesDone === before && record.path === null
@@ -176,13 +176,13 @@ export class DownloadRunner {
     return {
       ...this.#options,
       ...ports,
-      own: async root => kept?.tree.find(root) ?? (await ports.own(root)),
+      findLocal: async root => kept?.tree.find(root) ?? (await ports.findLocal(root)),
       ...this.scheduling.portsFor(item, run),
-      ...(item.isReplica && { client: publicOnly(client), limit: limit?.background() }),
+      ...(item.isReplica && { client: publicOnlyClient(client), limit: limit?.background() }),
       progress: item,
       candidates: item.candidates,
       onRestricted: () => this.#onRestricted(item),
-      secret: item.secret,
+      restrictedSignal: item.restrictedSignal,
       onChange: () => {
         if (!run.halted.aborted && exceedsOffer(item.record, item.job?.bytesDone))
           this.track(this.cancel(item))

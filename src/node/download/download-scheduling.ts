@@ -4,7 +4,7 @@
 import { dirname } from 'node:path'
 import type { PeerKey } from '../../base/ports.ts'
 import type { Problem } from '../../base/reasons.ts'
-import { diskFull } from './disk-full.ts'
+import { diskFullFault } from './disk-full.ts'
 import type { DownloadItem } from './download-item.ts'
 import type { DownloadList } from './download-list.ts'
 import type { DownloadsOptions } from './download-ports.ts'
@@ -111,8 +111,8 @@ export class DownloadScheduling {
   }
 
   /** Deducts the bytes that a download has written from its disk claim. Must be called when a run has written its last byte. */
-  settleDisk(item: DownloadItem): void {
-    const written = item.settleDisk()
+  reduceDiskClaim(item: DownloadItem): void {
+    const written = item.reduceDiskClaim()
     if (written !== undefined) this.#disks.onWritten(written.id, written.bytes)
   }
 
@@ -138,7 +138,7 @@ export class DownloadScheduling {
     return {
       hasSlot: permissions.hasSlot,
       requester: wake => this.#gate.requester(permissions, wake),
-      expected: () => item.candidates.promising(this.#connections()),
+      expected: () => item.candidates.usablePeers(this.#connections()),
       onListed: async (bytes, files) => {
         item.onListed(bytes, files)
         await admit()
@@ -170,9 +170,9 @@ export class DownloadScheduling {
     const [now, connectionOf] = [this.#options.clock.steadyNow(), this.#connections()]
     const scheduled = items.filter(({ isScheduled }) => isScheduled)
     this.#front = scheduled
-    const recovered = scheduled.flatMap(item => item.observe(connectionOf, now))
+    const recovered = scheduled.flatMap(item => item.trackResponses(connectionOf, now))
     if (recovered.length > 0) for (const item of this.#list.items()) item.onRecovered(recovered)
-    for (const item of scheduled) this.settleDisk(item)
+    for (const item of scheduled) this.reduceDiskClaim(item)
     const downloads = scheduled.map(item => item.snapshot(connectionOf, now))
     this.#schedule = schedule({ downloads, freeBytes: this.#disks.freeBytes, servedAt: this.#servedAt }, now)
     const behindReaders = this.#gate.behindReaders()
@@ -206,13 +206,13 @@ export class DownloadScheduling {
       each => each.disk?.id === id && this.#schedule?.decisions.get(each.id)?.action === 'run'
     )
     const promised = running.reduce((sum, each) => sum + (each.disk?.bytes ?? 0), 0)
-    const { message } = diskFull(directoryOf(item), bytes, this.#disks.freeBytes.get(id) ?? 0, promised)
+    const { message } = diskFullFault(directoryOf(item), bytes, this.#disks.freeBytes.get(id) ?? 0, promised)
     return { message, reason: 'disk-full' }
   }
 
   #measure(item: DownloadItem, mayReuse = false): Promise<number | undefined> {
     // Reduces the disk claims first, because the measurement will include the bytes written so far.
-    if (!mayReuse) for (const each of this.#front) this.settleDisk(each)
+    if (!mayReuse) for (const each of this.#front) this.reduceDiskClaim(each)
     return this.#disks.measure(directoryOf(item), { mayReuse })
   }
 

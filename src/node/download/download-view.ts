@@ -6,7 +6,7 @@ import { blockCount } from '../../content/index.ts'
 import type { Download, DownloadSource } from '../api/api.ts'
 import type { DownloadItem } from './download-item.ts'
 import type { DownloadsOptions } from './download-ports.ts'
-import { piecesOf } from './pieces.ts'
+import { progressMapOf } from './pieces.ts'
 import { RecentRate } from './recent-rate.ts'
 import { isBanned, isRefusal, stateOf } from './sources/source-state.ts'
 
@@ -56,7 +56,7 @@ export class DownloadView {
     const rate = Math.round(job?.rate ?? 0)
     const left = record.size === null ? null : Math.max(0, record.size - bytesDone - (job?.bytesPending ?? 0))
     const flags = state === 'done' ? undefined : item.flags
-    const pieces = flags && record.size !== null ? piecesOf(flags, blockCount(record.size)) : undefined
+    const pieces = flags && record.size !== null ? progressMapOf(flags, blockCount(record.size)) : undefined
     this.#shownSources = sources.length
     const average = (job && this.#recentRate.value) ?? rate
     const problem = item.problem ?? (state === 'finding' ? item.remoteProblem : undefined)

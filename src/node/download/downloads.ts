@@ -29,7 +29,7 @@ import { RemotePathResolver } from './remote-path-resolver.ts'
 import { servedFrom } from './sources/fetched-file.ts'
 import type { FollowedDownloads, PieceLog } from './sources/piece-log.ts'
 import { refuseBlocked } from './sources/usable-content.ts'
-import { waitFor } from './wait-for-download.ts'
+import { waitForDownload } from './wait-for-download.ts'
 
 const PRUNE_TRASH_MS = 24 * 60 * 60_000
 /** The default time for which a `get` waits for a source, in ms. */
@@ -115,7 +115,7 @@ export class Downloads implements BlockSource, FollowedDownloads {
   async *#waitFor(item: DownloadItem, signal: AbortSignal, timeoutMs?: number): AsyncGenerator<GetEvent> {
     using _awaited = timeoutMs === undefined ? undefined : item.addWaiter()
     if (item.state.status === 'waiting') this.#runner.scheduling.onRequested(item)
-    yield* waitFor(item, this.#list.viewOf(item), {
+    yield* waitForDownload(item, this.#list.viewOf(item), {
       timeoutMs,
       clock: this.#options.clock,
       signal: AbortSignal.any([signal, this.#runner.stopped])
@@ -135,9 +135,9 @@ export class Downloads implements BlockSource, FollowedDownloads {
   }
 
   /** Whether a download is paused, or has been fetching a large file for longer than a new run would need to resume it. */
-  isHeldUp(id: string): boolean {
+  isSafeToInterrupt(id: string): boolean {
     const { job, record } = this.#list.find(id) ?? {}
-    return job instanceof FolderJob ? job.isHeldUp : record?.state === 'paused'
+    return job instanceof FolderJob ? job.isSafeToInterrupt : record?.state === 'paused'
   }
 
   /** Returns how long a running download has received nothing from its sources, in ms; 0 if it is not running. */
@@ -228,7 +228,7 @@ export class Downloads implements BlockSource, FollowedDownloads {
   }
 
   /** Returns the downloads whose sender may still expect a receipt. */
-  withCode(): Array<Readonly<DownloadRecord>> {
+  recordsWithCode(): Array<Readonly<DownloadRecord>> {
     return this.#list.records().filter(({ code }) => code !== undefined)
   }
 

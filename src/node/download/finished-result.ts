@@ -80,7 +80,7 @@ export function resharedOf(record: DownloadRecord, { path }: DownloadResult, pla
     tree: record.tree,
     copy: placement.copy,
     files: placement.files(),
-    withdrawn: placement.withdrawn(),
+    withdrawn: placement.withdrawnPaths(),
     isUpdate: record.update !== undefined
   }
 }

@@ -70,7 +70,7 @@ export async function localPorts(
   local: LocalContent,
   options: DownloadsOptions & Pick<EarlierPorts, 'replaceable'> & Pick<JobPorts, 'progress'>,
   signal: AbortSignal
-): Promise<Pick<JobPorts, 'earlier' | 'own' | 'plan' | 'publicBlock'>> {
+): Promise<Pick<JobPorts, 'earlier' | 'findLocal' | 'plan' | 'publicBlock'>> {
   const { placed, holdings } = options
   const copy = placed.copy(record.copy ?? record.id)
   // A download's files are not watched between updates, so they are checked for changes now.
@@ -104,7 +104,7 @@ export async function localPorts(
   }
   return {
     earlier,
-    own: async cid => (await local.find(cid)) ?? (await earlier.file(cid)),
+    findLocal: async cid => (await local.find(cid)) ?? (await earlier.file(cid)),
     plan: of => ('listing' in of ? planFolder(of) : planSingleFile(record, open(), of.size, ports, signal)),
     publicBlock: async digest => await holdings.publicBlock?.(digest)
   }

@@ -16,7 +16,7 @@ type Ports = Pick<DownloadsOptions, 'folder' | 'dataFolder'> & SeparatePorts
  *
  * @throws NodeError `bad-input`, or `conflict` if the download would replace the files of a follow
  */
-export async function freeDestination(
+export async function chooseDestination(
   request: DownloadRequest,
   records: readonly DownloadRecord[],
   ports: Ports

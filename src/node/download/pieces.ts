@@ -9,7 +9,7 @@ const SAMPLES_PER_SECTION = 64
  * Returns one digit per section of the file, in order: `2` if complete, `1` if partial, `0` if missing. Returns undefined if the
  * length of `flags` does not match `blocks`.
  */
-export function piecesOf(flags: Uint8Array, blocks: number): string | undefined {
+export function progressMapOf(flags: Uint8Array, blocks: number): string | undefined {
   if (flags.length !== Math.ceil(blocks / 8)) return undefined
   const has = (block: number): number => ((flags[block >> 3] as number) >> (block & 7)) & 1
   return Array.from({ length: SECTIONS }, (_, i) => {

@@ -11,7 +11,7 @@ import type { DownloadItem } from './download-item.ts'
 import type { DownloadList } from './download-list.ts'
 import type { DownloadsOptions } from './download-ports.ts'
 import type { DownloadRequest, DownloadTarget, RemotePath } from './download-record.ts'
-import { freeDestination } from './owners.ts'
+import { chooseDestination } from './owners.ts'
 
 /** How long a resolved cid stays valid, and the interval at which a download without a source resolves it again, in ms. */
 const FRESH_MS = 3_000
@@ -134,7 +134,7 @@ export class RemotePathResolver {
     }
     await this.runExclusive(request, async () => {
       if (record.place?.isDefault && (item.isUnresolved || target.place?.isFolder))
-        item.adoptDestination(await freeDestination(request, this.#list.records(), this.#options))
+        item.adoptDestination(await chooseDestination(request, this.#list.records(), this.#options))
       item.adoptVersion(target, known)
     })
     await this.#list.save(item)

@@ -4,7 +4,7 @@
 import type { Clock } from '../../base/ports.ts'
 import { withReason } from '../../base/reasons.ts'
 import type { GetEvent } from '../api/api.ts'
-import { NodeError, noSource } from '../api/errors.ts'
+import { NodeError, noSourceError } from '../api/errors.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import { sleep } from '../timing/timers.ts'
 import type { DownloadItem } from './download-item.ts'
@@ -16,7 +16,7 @@ const STALL_CHECK_MS = 500
 const UNDIALABLE_TIMEOUT_MS = 3_000
 
 /** @throws NodeError if the download fails or has had no source for `timeoutMs`; or the reason of `signal` */
-export async function* waitFor(
+export async function* waitForDownload(
   item: DownloadItem,
   view: DownloadView,
   { timeoutMs, clock, signal }: { timeoutMs?: number; clock: Clock; signal: AbortSignal }
@@ -93,5 +93,5 @@ function stallError(item: DownloadItem, view: DownloadView, hasTimedOut: boolean
     const message = `${view.render().waitingFor?.[0]?.nickname || record.place?.peer} cannot be reached`
     return new NodeError({ code: 'unreachable', reason: 'peer-unreachable', message })
   }
-  return job?.problem ?? noSource(record.name, 'unreachable', undefined)
+  return job?.problem ?? noSourceError(record.name, 'unreachable', undefined)
 }

@@ -59,7 +59,7 @@ export async function claimCopy(
   const exists = (await files.stat(saved.path))?.isFolder === true
   let moved: LocalCopy | undefined
   if (!isReused && exists) {
-    moved = saved.isNew ? await movedCopy(saved.path, { identity, name: saved.name }, ports) : undefined
+    moved = saved.isNew ? await findMovedCopy(saved.path, { identity, name: saved.name }, ports) : undefined
     const other = placed.copies().findLast(copy => saved.isNew && copy.follow !== undefined && isSame(copy))
     // A file that matches an earlier version from the author is outdated, not edited.
     let known = moved ? [...placed.rows(moved.id)] : await verifiedRows(saved, version, ports, signal)
@@ -110,7 +110,7 @@ async function* unknownFileRows(
 }
 
 /** Finds the local copy of this folder whose files are now at `path`, because it was moved or renamed on the same disk. */
-export async function movedCopy(
+export async function findMovedCopy(
   path: string,
   { identity, name }: { identity: string | undefined; name: string | undefined },
   { placed, files, onError }: Pick<ClaimPorts, 'placed' | 'files' | 'onError'>
@@ -131,7 +131,7 @@ export async function movedCopy(
 }
 
 /** Returns the new path of a missing local copy, if it was renamed or moved into a sibling folder. */
-export async function renamedTo(
+export async function findRenamedPath(
   copy: LocalCopy,
   ports: ClaimPorts,
   signal: AbortSignal

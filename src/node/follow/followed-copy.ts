@@ -24,7 +24,7 @@ import {
 } from '../placed/placed-index.ts'
 import type { CopyMonitor, CopyMonitors, CopyObserver } from '../reshare/copy-monitor.ts'
 import { isInside } from '../share/share-refusals.ts'
-import { type ClaimPorts, claimCopy, renamedTo } from './claim-copy.ts'
+import { type ClaimPorts, claimCopy, findRenamedPath } from './claim-copy.ts'
 import { KeptVersions, type KeptVersionsPorts } from './kept-versions.ts'
 import type { SavedFollow } from './ports.ts'
 import { type BackupPorts, TreeBackup } from './tree-backup.ts'
@@ -104,7 +104,7 @@ export class FollowedCopy implements CopyObserver {
     const [saved, copy] = [this.#saved, this.#copy()]
     await files.checkMounted(saved.path)
     if (copy === undefined || (await files.lstat(saved.path)) !== undefined) return
-    const path = await renamedTo(copy, this.#ports, signal)
+    const path = await findRenamedPath(copy, this.#ports, signal)
     if (path === undefined) return
     const isTaken = [...destinations.follows].some(other => isInside(other, path) || isInside(path, other))
     if (isTaken || destinations.groupFolderName(dirname(path)) || saved.groupFolder)
@@ -328,7 +328,7 @@ export class FollowedCopy implements CopyObserver {
     return copy && this.#monitor ? [{ ...copy, root: this.#monitor.real }] : []
   }
 
-  async begin(): Promise<boolean> {
+  async beginCheck(): Promise<boolean> {
     await this.#ports.files.checkMounted(this.#saved.path)
     return true
   }

@@ -16,7 +16,7 @@ import { disposableTimer, KEEP_ALIVE } from '../timing/timers.ts'
 import { type CopyPorts, FollowedCopy } from './followed-copy.ts'
 import { continuesHistory, historyPointOf } from './history.ts'
 import { LOOP_CHECK_MS, LoopGuard, type LoopGuardPorts } from './loop-guard.ts'
-import { followLoop } from './loops.ts'
+import { followLoopError } from './loops.ts'
 import type { SavedFollow } from './ports.ts'
 import type { SignedVersion } from './version-rules.ts'
 import { VersionWatch, type WatchPorts } from './version-watch.ts'
@@ -33,7 +33,7 @@ const MAX_PEERS = 8
 export interface FollowerPorts extends WatchPorts, Pick<LoopGuardPorts, 'loops'>, Omit<CopyPorts, 'onError'> {
   downloads: Pick<
     Downloads,
-    'add' | 'watch' | 'isStalled' | 'isHeldUp' | 'stalledMs' | 'recordsAt' | 'cancelUnfinished'
+    'add' | 'watch' | 'isStalled' | 'isSafeToInterrupt' | 'stalledMs' | 'recordsAt' | 'cancelUnfinished'
   >
   finder: Pick<ProviderFinder, 'addHints' | 'known'>
   nicknameOf(peer: PeerKey): string | undefined
@@ -180,7 +180,7 @@ export class Follower {
   #problem(): Error | undefined {
     return this.saved.loop === undefined
       ? (this.#failure?.error ?? this.#pendingConfirmation())
-      : followLoop(this.saved.name)
+      : followLoopError(this.saved.name)
   }
 
   #error(): string | null {
@@ -354,7 +354,7 @@ export class Follower {
         () => {
           if (
             this.watch.latest?.root !== root &&
-            (downloads.isStalled(id, STALLED_MS) || downloads.isHeldUp(id))
+            (downloads.isStalled(id, STALLED_MS) || downloads.isSafeToInterrupt(id))
           )
             outdated.abort()
           this.#checkStall(id)

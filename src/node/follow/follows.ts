@@ -17,10 +17,10 @@ import type { Holdings } from '../holdings/holdings.ts'
 import { isInside } from '../share/share-refusals.ts'
 import { checkedTarget, type Targets } from '../targets.ts'
 import { TaskLanes } from '../timing/task-lanes.ts'
-import { movedCopy } from './claim-copy.ts'
+import { findMovedCopy } from './claim-copy.ts'
 import { Follower, type FollowerPorts } from './follower.ts'
 import { identifyFolder } from './identify-folder.ts'
-import { type FollowSource, followLoop } from './loops.ts'
+import { type FollowSource, followLoopError } from './loops.ts'
 import type { FollowStore, SavedFollow } from './ports.ts'
 import { isSameFolder, type SignedVersion } from './version-rules.ts'
 
@@ -106,7 +106,7 @@ export class Follows implements FollowsApi {
    * Returns the follows for loop detection. Paused follows are included, so that a loop stays paused. A folder counts as
    * restricted until a version shows otherwise.
    */
-  feeds(): FollowSource[] {
+  followSources(): FollowSource[] {
     return [...this.#followers.values()].flatMap(({ saved, watch }) => {
       const folder = watch.latest ?? saved.folder
       if (folder === undefined || saved.network !== this.#ports.network || watch.exclusion !== undefined)
@@ -175,7 +175,7 @@ export class Follows implements FollowsApi {
   ): Promise<void> {
     const trace =
       folder && (await this.#ports.loops.trace({ from: { author, ...folder }, into: path }, signal))
-    if (trace === 'loop') throw followLoop(name)
+    if (trace === 'loop') throw followLoopError(name)
   }
 
   /** Adds the follow of a group member's subfolder. @throws the same errors as `add` */
@@ -338,7 +338,7 @@ export class Follows implements FollowsApi {
       if (this.#ports.destinations.follows.has(path) || (await files.lstat(path)) === undefined) return false
       // The folder's downloads may have been removed from the list. Only `-o` continues the local copy of another share.
       const folder = { identity: identityOf(target), name: target.name }
-      const former = await movedCopy(path, folder, this.#ports)
+      const former = await findMovedCopy(path, folder, this.#ports)
       if (former !== undefined && former.identity !== folder.identity && former.cid !== target.cid)
         return true
       const records = downloads.recordsAt(path)
@@ -358,7 +358,7 @@ export class Follows implements FollowsApi {
     return (
       basename(output) === basename(inside) ||
       downloads.recordsAt(output).some(({ name, isFolder }) => isFolder && name === folder.name) ||
-      (await movedCopy(output, folder, this.#ports)) !== undefined
+      (await findMovedCopy(output, folder, this.#ports)) !== undefined
     )
   }
 

@@ -34,14 +34,14 @@ export interface FollowSource {
 export interface LoopPorts extends Pick<WatchPorts, 'links' | 'clock' | 'onError'> {
   self: PeerKey
   shares: Pick<Shares, 'list' | 'folders'>
-  feeds(): FollowSource[]
+  followSources(): FollowSource[]
   realPath(path: string): Promise<string>
 }
 
 /** The result of a trace. `incomplete`: some node did not report its sources. `unreachable`: the author itself did not respond. */
 export type LoopTrace = 'loop' | 'none' | 'incomplete' | 'unreachable'
 
-export function followLoop(name: string): NodeError {
+export function followLoopError(name: string): NodeError {
   const message = `following ${name} here forms a loop: its author gets files from this folder too, so copies would multiply. Unfollow one of the folders, or follow into a folder that you do not share. To exchange files in both directions, use a group folder; create one with: p2pnode group folder create NAME`
   return new NodeError({ code: 'conflict', reason: 'follow-loop', message })
 }
@@ -143,7 +143,7 @@ export class Loops {
     const own = this.#pathOf(folder)
     if (own === undefined) return []
     const feeds: FollowSource[] = []
-    for (const feed of this.#ports.feeds()) {
+    for (const feed of this.#ports.followSources()) {
       const into = await this.#ports.realPath(feed.into)
       if (overlap(own, into)) feeds.push({ ...feed, from: narrowed(feed.from, into, own) })
     }

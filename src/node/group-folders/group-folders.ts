@@ -111,7 +111,7 @@ export class GroupFolders implements GroupFoldersApi {
   }
 
   /** Returns the members' shares in the inboxes that this device created but lost in a restore. */
-  async uncollected(): Promise<HandInShare[]> {
+  async forgottenInboxShares(): Promise<HandInShare[]> {
     const inboxes = this.#saved.filter(
       ({ isInbox, creator, forgottenShare }) =>
         isInbox && creator === this.#ports.self && forgottenShare !== undefined

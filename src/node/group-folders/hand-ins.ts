@@ -30,7 +30,7 @@ export interface ReceiptPorts {
   placed: Pick<PlacedIndex, 'copies' | 'rows'>
   links: VersionLinks
   /** Returns the members' shares in inboxes that this device created after its restored backup was made, and has not rejoined. */
-  uncollected(): Promise<HandInShare[]>
+  forgottenInboxShares(): Promise<HandInShare[]>
   onError(error: unknown): void
 }
 
@@ -57,7 +57,7 @@ export class InboxReceipts {
 
   /** Withdraws the receipts that a restore has invalidated. Call it when the folders change, and for each peer that connects. */
   async withdrawForgotten(peer?: PeerKey): Promise<void> {
-    for (const each of await this.#ports.uncollected())
+    for (const each of await this.#ports.forgottenInboxShares())
       if (peer === undefined || peer === each.author)
         this.#schedule(`${each.author} ${each.share}`, () => this.#withdraw(each))
   }

@@ -202,7 +202,7 @@ export class GuestNode implements GuestApi {
 
   #visibleEvent(event: GetEvent): GetEvent {
     if (!this.#policy.maySee(event)) throw unavailable()
-    return this.#policy.marked(event)
+    return this.#policy.withReadOnlyFlag(event)
   }
 
   async openContent(request: ReadRequest, options: AskOptions): Promise<Content> {
@@ -235,7 +235,7 @@ export class GuestNode implements GuestApi {
     return this.#node
       .downloads()
       .filter(download => this.#policy.maySee(download))
-      .map(download => this.#policy.marked(download))
+      .map(download => this.#policy.withReadOnlyFlag(download))
   }
 
   async pause(id: string): Promise<Download> {
@@ -267,7 +267,7 @@ export class GuestNode implements GuestApi {
   wants(): Want[] {
     return this.#node
       .wants()
-      .filter(({ id }) => this.#policy.owns(id))
+      .filter(({ id }) => this.#policy.ownsWant(id))
       .map(withPublicMatches)
   }
 
@@ -276,7 +276,7 @@ export class GuestNode implements GuestApi {
   }
 
   async removeWant(id: string): Promise<Want> {
-    if (this.#policy.owns(id)) return withPublicMatches(await this.#node.removeWant(id))
+    if (this.#policy.ownsWant(id)) return withPublicMatches(await this.#node.removeWant(id))
     throw notFound(`there is no saved search ${id}`)
   }
 

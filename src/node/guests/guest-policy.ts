@@ -14,7 +14,7 @@ export class GuestPolicy {
     this.#ports = ports
   }
 
-  owns(wantId: string): boolean {
+  ownsWant(wantId: string): boolean {
     return this.#ports.wants.accountOf(wantId) === this.#account
   }
 
@@ -30,7 +30,7 @@ export class GuestPolicy {
   }
 
   /** Marks a download as read-only if this account may not change it. */
-  marked<D extends Download>(download: D): D {
+  withReadOnlyFlag<D extends Download>(download: D): D {
     return this.mayChange(download.id) ? download : { ...download, readOnly: true }
   }
 
@@ -77,11 +77,13 @@ export class GuestPolicy {
       case 'share:updated':
         return { ...event, share: withoutPrivateNames(event.share) }
       case 'download:updated':
-        return this.maySee(event.download) ? { ...event, download: this.marked(event.download) } : undefined
+        return this.maySee(event.download)
+          ? { ...event, download: this.withReadOnlyFlag(event.download) }
+          : undefined
       case 'upload:began':
         return this.#ports.holdings.isShared(event.cid) ? event : undefined
       case 'want:matched':
-        return this.owns(event.id) && !event.match.restricted ? event : undefined
+        return this.ownsWant(event.id) && !event.match.restricted ? event : undefined
       default:
         return undefined
     }

@@ -275,7 +275,7 @@ export class Library {
     const [id, isFile] = collectionOf(section)
     const collection = this.#collections.get(id)
     const visibility = collection?.isShown ? filter(collection, isFile) : undefined
-    return collection && visibility && { collection: collection, visibility }
+    return collection && visibility && { collection, visibility }
   }
 
   #served(folder: FolderMatch, cid: string): ServedFile {

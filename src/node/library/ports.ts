@@ -133,7 +133,7 @@ export interface RowSearch {
   take(row: FileRow): boolean
 }
 
-export interface PageOrder {
+export interface PageBuildRequest {
   /** The sections whose rows are announced. */
   sections: string[]
   blocked: string[]
@@ -204,7 +204,7 @@ export interface FileIndex extends HashCache {
   drop(section: string): Promise<void>
   /** Deletes the cached hashes that no row has used for a day, except at the paths that `isKept` selects. */
   prune(isKept: (absolute: string) => boolean): Promise<void>
-  updatePages(order: PageOrder): Promise<PageSet>
+  updatePages(order: PageBuildRequest): Promise<PageSet>
   page(hash: string): Uint8Array | undefined
 
   /** @param listener - called when `count` entries of a section have changed */

@@ -7,7 +7,7 @@ import type { ListedEntry } from '../../wire/entry.ts'
 import type { NodeError } from '../api/errors.ts'
 import { FolderTree } from '../share/entries/folder-tree.ts'
 import { TreeFolder, type TreeItem } from './listed-tree.ts'
-import { ambiguousPath } from './listing-errors.ts'
+import { ambiguousPathError } from './listing-errors.ts'
 
 /**
  * Returns the cid that the list announces for an item. Undefined for a subfolder.
@@ -35,7 +35,7 @@ export function refuseMergedShares(root: TreeFolder, { path }: TreeItem): void {
 
 function ambiguous(what: 'files' | 'shares', path: string, entries: readonly ListedEntry[]): NodeError {
   const choices = entries.map(entry => `${entry.cid} (${formatBytes(entry.size)})`)
-  return ambiguousPath(what, path, 'download one by its cid', choices)
+  return ambiguousPathError(what, path, 'download one by its cid', choices)
 }
 
 export function* cidOf(folder: TreeFolder): Generator<void, string> {

@@ -8,7 +8,7 @@ import { type Depth, type FolderPage, type Item, isFolder, uniquePath } from '..
 import type { ListingState } from '../../wire/listing.ts'
 import type { NodeError } from '../api/errors.ts'
 import { type TreeEntry, TreeFolder } from './listed-tree.ts'
-import { ambiguousPath, tooManyItems } from './listing-errors.ts'
+import { ambiguousPathError, tooManyItemsError } from './listing-errors.ts'
 import { entryOf, pathWithin } from './peer-folders.ts'
 
 export interface FolderReading {
@@ -64,11 +64,11 @@ export function ambiguousNameError(items: readonly Item[]): NodeError {
   const choices = items.map(item => `${uniquePath(item)} (${formatBytes(item.size)})`)
   const advice = 'use PEER/PATH with one of these paths'
   return items.some(isFolder)
-    ? ambiguousPath('shares', path.replace(/\/.*/s, ''), advice, choices)
-    : ambiguousPath('files', path, advice, choices)
+    ? ambiguousPathError('shares', path.replace(/\/.*/s, ''), advice, choices)
+    : ambiguousPathError('files', path, advice, choices)
 }
 
 function checkedCount(count: number): number {
   if (count <= MAX_DIRECTORY_ENTRIES + 1) return count
-  throw tooManyItems(MAX_DIRECTORY_ENTRIES)
+  throw tooManyItemsError(MAX_DIRECTORY_ENTRIES)
 }

@@ -4,7 +4,7 @@
 import type { ListingState } from '../../wire/listing.ts'
 import { formatPathList, NodeError } from '../api/errors.ts'
 
-export function pathMissing(path: string, listing?: ListingState): NodeError {
+export function pathMissingError(path: string, listing?: ListingState): NodeError {
   const why =
     listing === 'scanning'
       ? 'its owner is still scanning that share, so try again later'
@@ -16,12 +16,12 @@ export function pathMissing(path: string, listing?: ListingState): NodeError {
   })
 }
 
-export function stillScanning(path: string): NodeError {
+export function stillScanningError(path: string): NodeError {
   const message = `${path} is still being scanned or modified by its owner; try again later, or use: p2pnode follow PEER/FOLDER`
   return new NodeError({ code: 'no-source', reason: 'not-offered', message })
 }
 
-export function ambiguousPath(
+export function ambiguousPathError(
   what: 'files' | 'shares',
   path: string,
   advice: string,
@@ -31,7 +31,7 @@ export function ambiguousPath(
   return new NodeError({ code: 'conflict', reason: 'ambiguous-name', message })
 }
 
-export function tooManyItems(limit: number): NodeError {
+export function tooManyItemsError(limit: number): NodeError {
   const message = `cannot list more than ${limit} items at once; choose a subfolder, or search`
   return new NodeError({ code: 'bad-content', message })
 }

@@ -22,7 +22,7 @@ import { announcedCid, cidOf, refuseMergedShares } from './derived-cids.ts'
 import { downloadedTarget, parseDownloaded } from './downloaded-files.ts'
 import { ambiguousNameError, type FolderReading, readCompleteTree, readFolder } from './folder-reading.ts'
 import { type TreeEntry, TreeFolder, type TreeItem } from './listed-tree.ts'
-import { pathMissing, stillScanning } from './listing-errors.ts'
+import { pathMissingError, stillScanningError } from './listing-errors.ts'
 import { ListUnsupported, type PeerFolders } from './peer-folders.ts'
 
 const OWN_SOURCE = 'shares'
@@ -125,7 +125,7 @@ export class Listings {
       if (item === undefined || item instanceof TreeFolder) {
         const below = pathIn(source, [path, name].filter(Boolean).join('/'))
         const reading = await this.#read(source, below, 'all', options)
-        if (reading.isUnfinished) throw stillScanning(below || 'a share')
+        if (reading.isUnfinished) throw stillScanningError(below || 'a share')
         item = itemIn(reading, below)
       }
       for (const file of item instanceof TreeFolder ? item.allFiles() : [item]) files.set(file.path, file)
@@ -161,7 +161,7 @@ export class Listings {
       const isUnscanned = reading.listing === 'scanning' && reading.heads.length === 0
       if (isUnscanned && mayWait) continue
       // A queued download retries, so the path must not be reported as missing.
-      if (isUnscanned && given.isQueued) throw stillScanning(path)
+      if (isUnscanned && given.isQueued) throw stillScanningError(path)
       const item = itemIn(reading, path)
       if (isFollow && !(item instanceof TreeFolder))
         throw badInput('target', `${item.name} is a file; only folders can be followed`)
@@ -187,7 +187,7 @@ export class Listings {
         }
       // Not on the first attempt, whose listing may have come from the cache.
       if (attempts > 0) refuseMergedShares(reading.root, item)
-      if (!mayWait) throw stillScanning(path)
+      if (!mayWait) throw stillScanningError(path)
     }
   }
 
@@ -323,7 +323,7 @@ function isPeerId(text: string): boolean {
 
 function itemIn({ root, listing }: FolderReading, path: string): TreeItem {
   const item = root.at(path)
-  if (item === undefined) throw pathMissing(path, listing)
+  if (item === undefined) throw pathMissingError(path, listing)
   return item
 }
 

@@ -5,11 +5,11 @@ import { basename, join } from 'node:path'
 import { abortable } from '../../base/abort.ts'
 import {
   BLOCK_ENTRIES,
-  filterOf,
-  filterTest,
   matches,
   type ParsedQuery,
-  type WordFilter
+  type WordFilter,
+  wordFilterOf,
+  wordFilterPredicate
 } from '../../catalog/index.ts'
 import type { ListedEntry } from '../../wire/entry.ts'
 import {
@@ -70,12 +70,12 @@ export class LocalCopySearch {
     const { id, root } = copy
     const pending = reshares.isPublic(copy) ? placed.withState(id, ['pending'], BLOCK_ENTRIES) : undefined
     if (pending !== undefined && pending.length < BLOCK_ENTRIES) return yield this.#describe(copy, pending)
-    const mayMatch = filterTest(query)
+    const mayMatch = wordFilterPredicate(query)
     for (const block of placed.blocks(id)) {
       const known = this.#filters.get(block)
       if (known?.root === root && !mayMatch(known.filter)) continue
       const all = this.#describe(copy, placed.rowsIn(id, block))
-      const filter = known?.root === root ? known.filter : filterOf(all.map(({ entry }) => entry))
+      const filter = known?.root === root ? known.filter : wordFilterOf(all.map(({ entry }) => entry))
       this.#filters.set(block, { root, filter })
       yield mayMatch(filter) ? all.filter(({ row }) => pending === undefined || row.state === 'pending') : []
     }

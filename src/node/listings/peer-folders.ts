@@ -21,7 +21,7 @@ import {
 } from '../../wire/list-message.ts'
 import { audioPropertiesOf } from '../../wire/tags.ts'
 import type { Thumbnail, ThumbnailRequest } from '../../wire/thumbnail-message.ts'
-import { below, byPath } from '../announce/browse.ts'
+import { entriesBelow, sortByPath } from '../announce/browse.ts'
 import type { AskOptions, BrowseOptions } from '../api/api.ts'
 import { NodeError } from '../api/errors.ts'
 import type { OfflineMember } from '../api/search-shapes.ts'
@@ -29,7 +29,7 @@ import { withinNewLimits } from '../library/folder-pages.ts'
 import type { RestrictedCids } from '../restricted/restricted-cids.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import { sleep } from '../timing/timers.ts'
-import { pathMissing, tooManyItems } from './listing-errors.ts'
+import { pathMissingError, tooManyItemsError } from './listing-errors.ts'
 
 /** The timeout for one page, including retries while the peer is busy. A page takes 8 s at 128 kbit/s. */
 const PAGE_MS = 30_000
@@ -113,7 +113,7 @@ export class PeerFolders {
       if (!page.more) return
       after = page.items.at(-1)
       count += page.items.length
-      if (count > MAX_ITEMS) throw tooManyItems(MAX_ITEMS)
+      if (count > MAX_ITEMS) throw tooManyItemsError(MAX_ITEMS)
     }
   }
 
@@ -214,9 +214,9 @@ export class PeerFolders {
       }
     } catch (error) {
       if (!(error instanceof ListUnsupported)) throw error
-      return yield* byPath(below(path, this.completeList(peer, options)))
+      return yield* sortByPath(entriesBelow(path, this.completeList(peer, options)))
     }
-    if (!isFound) throw pathMissing(path, summary.incomplete)
+    if (!isFound) throw pathMissingError(path, summary.incomplete)
   }
 
   /**

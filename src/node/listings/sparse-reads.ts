@@ -4,7 +4,7 @@
 
 import type { Clock } from '../../base/ports.ts'
 import { blockLength, ContentError, type Manifest, verifyBlock } from '../../content/index.ts'
-import { blockedContent } from '../api/errors.ts'
+import { blockedContentError } from '../api/errors.ts'
 import type { BlockReader } from '../download/content-reader.ts'
 import type { BlockClient, BlockSession, FindProviders } from '../download/download-ports.ts'
 import type { DownloadTarget } from '../download/download-record.ts'
@@ -40,7 +40,7 @@ export async function readSparsely(
   signal: AbortSignal
 ): Promise<BlockReader> {
   const { clock, client, finder, isBlocked, onError } = ports
-  if (isBlocked(cid)) throw blockedContent(name)
+  if (isBlocked(cid)) throw blockedContentError(name)
   const peers = new Set([...(from === undefined ? [] : [from]), ...(await finder.known(cid))])
   for (const peer of [...peers].slice(0, MAX_PEERS)) {
     let session: BlockSession | undefined
@@ -84,7 +84,7 @@ class SparseReader implements BlockReader {
   }
 
   async read(block: number, signal: AbortSignal): Promise<Uint8Array> {
-    if (this.#ports.isBlocked(this.manifest.root)) throw blockedContent(this.name)
+    if (this.#ports.isBlocked(this.manifest.root)) throw blockedContentError(this.name)
     try {
       if (this.#fallback === undefined) return await this.#fetch(block, signal)
     } catch (error) {

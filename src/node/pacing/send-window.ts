@@ -61,7 +61,7 @@ export class SendWindow {
   }
 
   /** Returns the size of the next frame for a write of `bytes`, or 0 if the write must wait for an acknowledgement. */
-  allow(bytes: number): number {
+  nextFrameBytes(bytes: number): number {
     if (bytes <= URGENT_BYTES) return bytes
     const allowed = this.#sent - this.#acknowledged < this.#size ? Math.min(bytes, this.#frameBytes) : 0
     this.#isLimited ||= allowed < bytes

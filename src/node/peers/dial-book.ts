@@ -118,7 +118,7 @@ export class DialBook {
   }
 
   /** Resets the backoff of all candidates and makes them due immediately, because earlier failures no longer apply. */
-  retry(now: number): void {
+  resetBackoffs(now: number): void {
     for (const candidate of this.#candidates.values()) {
       candidate.failures = 0
       candidate.dialAt = Math.min(candidate.dialAt, now)

@@ -32,7 +32,7 @@ export interface Contacts {
    *
    * @returns false if none is acceptable
    */
-  learn(peer: PeerKey, addresses: string[], from: PeerKey | 'lan'): Promise<boolean>
+  addDiscoveredAddresses(peer: PeerKey, addresses: string[], from: PeerKey | 'lan'): Promise<boolean>
   /** Deletes the addresses of an unreachable peer, unless this node has connected to it before. */
   forget(peer: PeerKey): Promise<void>
 }

@@ -140,7 +140,7 @@ export class Supervisor {
   /** Handles a peer that was discovered on the LAN, or referred by the peer `from`. */
   async onDiscovered(peer: PeerKey, addresses: string[], from: PeerKey | 'lan'): Promise<void> {
     if (!this.#options.dial || peer === this.#options.self) return
-    if (!(await this.#options.contacts.learn(peer, addresses, from))) return
+    if (!(await this.#options.contacts.addDiscoveredAddresses(peer, addresses, from))) return
     const source = from === 'lan' ? 'lan' : 'referral'
     this.#book.add({ peer, source, fresh: from === 'lan' }, this.#options.clock.steadyNow())
     this.tick()
@@ -177,8 +177,8 @@ export class Supervisor {
   }
 
   /** Resets all dial backoffs, e.g. after a network change, because unreachable peers may now be reachable. */
-  retry(): void {
-    this.#book.retry(this.#options.clock.steadyNow())
+  resetBackoffs(): void {
+    this.#book.resetBackoffs(this.#options.clock.steadyNow())
     this.tick()
   }
 

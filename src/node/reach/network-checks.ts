@@ -3,7 +3,13 @@
  */
 import { withReason } from '../../base/reasons.ts'
 import type { DoctorCheck, Status } from '../api/api.ts'
-import { bootstrapAdvice, firewallAdvice, LISTEN, mayBeFirewalled, type ReachStatus } from './reach-view.ts'
+import {
+  bootstrapAdvice,
+  firewallAdvice,
+  LISTEN_ADVICE,
+  mayBeFirewalled,
+  type ReachStatus
+} from './reach-view.ts'
 
 const ONLINE = 'not needed now, because this node is connected to other peers. Before the next start, '
 
@@ -40,7 +46,9 @@ export function networkChecks(
     {
       name: 'listening',
       ok: addresses.length > 0 && !isIsolated,
-      detail: isIsolated ? `${listening}. To accept connections from other machines, ${LISTEN}` : listening
+      detail: isIsolated
+        ? `${listening}. To accept connections from other machines, ${LISTEN_ADVICE}`
+        : listening
     },
     {
       name: 'neighbours',

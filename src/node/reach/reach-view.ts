@@ -72,7 +72,7 @@ const INSTALL_ADVICE =
 const RELAY_ON_ADVICE = 'start without --relay off'
 const MAP_UDP_ADVICE =
   'allow UDP port mappings in your router: it mapped only TCP, so some peers that use this node as a relay cannot switch to a direct connection'
-export const LISTEN =
+export const LISTEN_ADVICE =
   'connect to a network, and start the node without --listen or with --listen /ip4/0.0.0.0/tcp/4801: this node listens only on loopback'
 /** 100.64.0.0/10 (RFC 6598). */
 const CARRIER_GRADE = /^100\.(6[4-9]|[7-9]\d|1[01]\d|12[0-7])\./
@@ -185,7 +185,7 @@ function adviceFor(status: ReachStatus, by: ReachView['by']): string | null {
   }
   if (hasAddress && (router === undefined || router.kind === 'tcp-only')) return firewallAdvice(status)
   if (by === 'relay' && status.isWebSocketOnly) return null
-  if (isLoopbackOnly) return LISTEN
+  if (isLoopbackOnly) return LISTEN_ADVICE
   if (by === 'lan' && !isOnline) {
     if (unreached !== undefined) return unreached
     const join = status.internet === undefined ? JOIN_ADVICE : GROUP_ADVICE[status.internet.state]

@@ -41,7 +41,7 @@ export interface DropPorts {
   downloads: string
   /** A hidden folder on the disk of `downloads`. It exists only while a drop is open. */
   staging: string
-  shares: Pick<Shares, 'list' | 'shareContaining' | 'share' | 'recheck' | 'settled' | 'locate'>
+  shares: Pick<Shares, 'list' | 'shareContaining' | 'share' | 'recheck' | 'locateAfterScan' | 'locate'>
   holdings: Pick<Holdings, 'isPublic'>
   guestItems: {
     addUploads(account: string, paths: readonly string[]): Promise<void>
@@ -179,7 +179,7 @@ export class Drops implements DropsApi {
     try {
       for (const [item, inItem] of Map.groupBy(files, itemOf)) {
         const path = moved.get(item) as string
-        await shares.settled(path, { signal: limit.signal })
+        await shares.locateAfterScan(path, { signal: limit.signal })
         for (const file of inItem) {
           limit.signal.throwIfAborted()
           const { cid } = await shares.locate(join(path, file.slice(item.length)))

@@ -3,7 +3,7 @@
  */
 
 import type { FileToAdd } from '../api/api.ts'
-import type { UploadFailure } from '../api/upload-words.ts'
+import type { UploadFailure } from '../api/upload-strings.ts'
 import type { ResumableUploads, UploadBytes } from './resumable-uploads.ts'
 
 /** How long a paused upload can still be resumed after the URL has expired, in ms. */

@@ -69,7 +69,7 @@ export class ResumableUploads<Saved> {
     const saved = save(bytes)
     const end = (): void => {
       this.#unfinished.delete(bytes.chunk.id)
-      void this.remember(bytes.chunk.id, saved)
+      void this.storeResult(bytes.chunk.id, saved)
     }
     saved.then(end, end)
     return await this.#append(chunk, bytes, saved)
@@ -89,7 +89,7 @@ export class ResumableUploads<Saved> {
     return this.#results.has(id)
   }
 
-  remember(id: string, result: Promise<Saved>): Promise<Saved> {
+  storeResult(id: string, result: Promise<Saved>): Promise<Saved> {
     setMostRecent(this.#results, id, result, MAX_RESULTS)
     return result
   }

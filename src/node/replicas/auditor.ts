@@ -95,8 +95,8 @@ export class Auditor {
       this.#refetching.get(file)?.delete(holder.peer)
     }
     Object.assign(holder, { verdict, audit: undefined, auditedAt: clock.now() })
-    placer.request(file)
-    files.changed(file)
+    placer.requestReplicas(file)
+    files.markChanged(file)
   }
 
   async #prove(replica: RemoteReplica, audit: Audit): Promise<void> {
@@ -120,7 +120,7 @@ export class Auditor {
     const isFirstFailure = holder.badBlock === undefined
     holder.badBlock = proof.at
     if (holder.verdict === 'passed') holder.verdict = undefined
-    files.changed(file)
+    files.markChanged(file)
     // A rehash makes the holder find the damage and repair it.
     if (holder.isSampledOnly !== true && isFirstFailure) return this.begin(replica)
     if (holder.isSampledOnly === true) await this.#refetch(replica)

@@ -11,7 +11,7 @@ export interface EncryptedPorts {
   downloads: Pick<Downloads, 'get'>
   mimeOf(name: string): string
   /** Records the provider addresses that a link gives for its file. */
-  remember(link: string): Promise<void>
+  recordAddresses(link: string): Promise<void>
 }
 
 export class EncryptedFiles {
@@ -47,7 +47,7 @@ export class EncryptedFiles {
   async #parseLink(text: string): Promise<{ key: Uint8Array; link: Link }> {
     try {
       const { key, ...link } = parseEncryptedLink(text)
-      await this.#ports.remember(formatLink({ cid: link.cid, addresses: link.addresses }))
+      await this.#ports.recordAddresses(formatLink({ cid: link.cid, addresses: link.addresses }))
       return { key, link }
     } catch (cause) {
       if (!(cause instanceof ContentError)) throw cause

@@ -13,9 +13,9 @@ import {
   MAX_REPLICAS_HELD,
   type OwnReplica,
   type ReplicatedFile,
+  replicasDueForRehash,
   type StorageQuota,
-  sizeOf,
-  unaudited
+  sizeOf
 } from '../../replicas/index.ts'
 import type {
   DropItem,
@@ -92,7 +92,7 @@ export class HeldReplicas {
     const { files, clock, options } = this.#ports
     const replicas = files.held()
     for (const file of replicas) if (!file.copy.hasAll && !this.#removals.isBusy(file)) this.#resume(file)
-    for (const file of unaudited(replicas, clock.now(), options.checkMs))
+    for (const file of replicasDueForRehash(replicas, clock.now(), options.checkMs))
       if (this.#jobs.rehashState(file) !== 'running') this.#jobs.rehash(file)
   }
 
@@ -176,7 +176,7 @@ export class HeldReplicas {
       // Delete the content first, because a replica without a record would be adopted at the next start.
       if (file.copy !== undefined) await this.#jobs.cancel(file, () => disk.remove(file.order))
       if (isRefused) {
-        files.changed(Object.assign(file, { copy: undefined, holders: [] }))
+        files.markChanged(Object.assign(file, { copy: undefined, holders: [] }))
         for (const oldest of files.refused().slice(0, -MAX_REPLICAS_HELD)) files.delete(oldest)
       } else files.delete(file)
       await files.save()
@@ -295,12 +295,12 @@ export class HeldReplicas {
     if (from === file.order.author) {
       const periodOf = (time: number): number =>
         Math.floor((time * CONTACT_SAVES_PER_PERIOD) / options.keepMs)
-      if (periodOf(now) !== periodOf(file.authorHeardAt)) files.changed(file)
+      if (periodOf(now) !== periodOf(file.authorHeardAt)) files.markChanged(file)
       Object.assign(file, { authorAwayMs: 0, authorHeardAt: now })
     }
     if (isNeeded && file.copy.leaseUntil - now < options.leaseMs / 2) {
       file.copy.leaseUntil = now + options.leaseMs
-      files.changed(file)
+      files.markChanged(file)
     }
   }
 
@@ -310,7 +310,7 @@ export class HeldReplicas {
       if (peer === self || isAuthorOrHolder(file, peer) || file.holders.length >= 2 * file.order.copies)
         continue
       addHolder(file, peer, clock.now())
-      files.changed(file)
+      files.markChanged(file)
     }
   }
 

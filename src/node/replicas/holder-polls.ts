@@ -3,13 +3,13 @@
  */
 import type { PeerKey } from '../../base/ports.ts'
 import {
+  applyPollResponse,
   auditIntervalMs,
   type Holder,
   isSource,
-  onResponse,
-  onSilence,
   type RemoteReplica,
-  type ReplicatedFile
+  type ReplicatedFile,
+  recordMissedPoll
 } from '../../replicas/index.ts'
 import { MAX_COPIES, MAX_KEEP_ITEMS } from '../../wire/limits.ts'
 import type { HolderContact, KeepItem, KeptItem } from '../../wire/replica-message.ts'
@@ -169,13 +169,13 @@ export class HolderPolls {
     const { files, placer, uptime } = this.#ports
     const { awayMs, hasAll, bytes, polledAt, verdict, checkedAt } = holder
     holder.polledAt = uptime()
-    onResponse(file, holder.peer, item)
+    applyPollResponse(file, holder.peer, item)
     const isGone = item.state === 'gone'
     if (isGone && (verdict === 'failed' || (polledAt !== undefined && checkedAt === null)))
       placer.onGaveUp(file, holder.peer)
-    if (isGone || polledAt === undefined) placer.request(file)
-    if (isGone || awayMs > 0 || verdict !== holder.verdict) files.changed(file)
-    else if (bytes !== holder.bytes || hasAll !== holder.hasAll) files.progressed(file)
+    if (isGone || polledAt === undefined) placer.requestReplicas(file)
+    if (isGone || awayMs > 0 || verdict !== holder.verdict) files.markChanged(file)
+    else if (bytes !== holder.bytes || hasAll !== holder.hasAll) files.reportProgress(file)
     else if (polledAt === undefined) files.notify(file)
   }
 
@@ -186,12 +186,12 @@ export class HolderPolls {
     // Delays caused by load on this machine do not count as the holder's downtime.
     const silentMs = Math.max(1, Math.min(now - polledAt, 2 * options.pollMs))
     const untilReplacedMs = isExcluded(holder.peer) ? options.repairAfterMs - awayMs : 0
-    onSilence(file, holder.peer, Math.max(silentMs, untilReplacedMs), options)
+    recordMissedPoll(file, holder.peer, Math.max(silentMs, untilReplacedMs), options)
     Object.assign(holder, { polledAt: now, told: undefined, audit: undefined })
-    placer.request(file)
+    placer.requestReplicas(file)
     const periods = (ms: number): number => Math.ceil(ms / options.repairAfterMs)
     if (untilReplacedMs > 0 || periods(awayMs) !== periods(holder.awayMs) || !file.holders.includes(holder))
-      files.changed(file)
+      files.markChanged(file)
     else files.notify(file)
   }
 
@@ -200,7 +200,7 @@ export class HolderPolls {
     const hasNoSource = !file.holders.some(holder => isSource(holder, file.order)) && !(await isServed(file))
     if (hasNoSource === (file.hasNoSource ?? false)) return
     file.hasNoSource = hasNoSource
-    files.progressed(file)
+    files.reportProgress(file)
   }
 }
 

@@ -143,7 +143,7 @@ export class OrderLists {
     const count = file.holders.length
     if (count < MAX_HOLDERS)
       addHolder(file, peer, clock.now()).needsOrder = (order.issuedAt ?? 0) < (file.order.issuedAt ?? 0)
-    if (file.holders.length > count) files.changed(file)
+    if (file.holders.length > count) files.markChanged(file)
     await tombstones.removeSuperseded(order)
     return true
   }

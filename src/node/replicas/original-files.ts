@@ -30,7 +30,7 @@ export interface PutCoverage {
 export interface OriginalFilesPorts {
   self: PeerKey
   own: BlockSource
-  shares: Pick<Shares, 'share' | 'settled' | 'locate' | 'list' | 'shareContaining'>
+  shares: Pick<Shares, 'share' | 'locateAfterScan' | 'locate' | 'list' | 'shareContaining'>
   ledger: Pick<PrivateLedger, 'isPrivate'>
   scanner: Pick<ShareScanner, 'inspect' | 'preview' | 'metadata'>
   /** Lists a folder, or returns undefined if it cannot be read. Symlinks do not count as folders. */
@@ -130,7 +130,7 @@ export class OriginalFiles {
         `${given} ${{ missing: 'does not exist', unreadable: 'cannot be read', special: 'is neither a file nor a folder' }[root]}`
       )
     const path = root.real
-    const { cid, name, size } = await shares.settled(path, { signal }).catch(error => {
+    const { cid, name, size } = await shares.locateAfterScan(path, { signal }).catch(error => {
       if (reasonOf(error) === 'not-shared') throw error
       this.#refusePaused(path)
       throw error

@@ -5,7 +5,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { ReplicatedFile } from '../../replicas/index.ts'
 import type { PutEvent, PutRequest, Replica } from '../api/api.ts'
-import { blockedContent, conflict } from '../api/errors.ts'
+import { blockedContentError, conflict } from '../api/errors.ts'
 import type { Access } from '../peers/access.ts'
 import type { EncryptedCopies } from './encrypted-copies.ts'
 import type { OriginalFiles } from './original-files.ts'
@@ -35,7 +35,7 @@ export async function* put(
   const { orders, maintainer, files } = replicas
   checkReplicaCount(copies)
   const original = await originals.share(encrypt ? await encrypted.make(given, signal) : given, signal)
-  if (access.isBlocked(original.cid)) throw blockedContent(original.name)
+  if (access.isBlocked(original.cid)) throw blockedContentError(original.name)
   await access.lan.markUsed()
   const { leftOut } = await originals.coverage(original, signal)
   const path = encrypt ? await originals.realPath(given) : original.path

@@ -117,7 +117,7 @@ export class ReplicaJobs {
       signal.throwIfAborted()
       if (!jobs.hasPassed) return this.#repair(file)
       file.copy.rehashedAt = this.#ports.clock.now()
-      this.#ports.files.changed(file)
+      this.#ports.files.markChanged(file)
     } catch (error) {
       if (signal.aborted) return
       this.#ports.onError(error)
@@ -132,7 +132,7 @@ export class ReplicaJobs {
     if (!files.isActive(file) || !file.copy.hasAll || this.#jobsOf(file).ended.signal.aborted) return
     onError(new Error(`the copy of ${file.order.cid} is damaged; repairing it`))
     Object.assign(file.copy, { hasAll: false, isRepair: true, bytes: 0, stillMs: 0 })
-    files.changed(file)
+    files.markChanged(file)
     this.fetch(file)
   }
 
@@ -151,7 +151,7 @@ export class ReplicaJobs {
       signal.throwIfAborted()
       Object.assign(copy, { hasAll: true, isRepair: undefined })
       jobs.hasPassed = true
-      files.changed(file)
+      files.markChanged(file)
     } catch (error) {
       if (signal.aborted) return
       onError(error)

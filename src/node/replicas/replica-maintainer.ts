@@ -158,6 +158,6 @@ export class ReplicaMaintainer {
       holder.verdict = undefined
       this.#auditor.begin({ file, holder })
     }
-    this.#ports.files.progressed(file)
+    this.#ports.files.reportProgress(file)
   }
 }

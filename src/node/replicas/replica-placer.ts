@@ -72,12 +72,12 @@ export class ReplicaPlacer {
     this.#urgent.set(file, urgencies)
     this.#refusedSizes.clear()
     this.#gaveUp.delete(file)
-    this.request(file)
+    this.requestReplicas(file)
     return { [Symbol.dispose]: () => void urgencies.splice(urgencies.indexOf(urgency), 1) }
   }
 
   /** Requests the missing replicas in the background, if this node is responsible for that. */
-  request(file: ReplicatedFile): void {
+  requestReplicas(file: ReplicatedFile): void {
     if (!this.#needsHolder(file)) return
     const isQueued = this.#queued.has(file)
     this.#queued.set(file, true)
@@ -89,7 +89,7 @@ export class ReplicaPlacer {
     this.#refusedSizes.clear()
     for (const file of this.#gaveUp.keys()) if (!this.#isUrgent(file)) this.#gaveUp.delete(file)
     for (const [peer, until] of this.#avoided) if (until <= uptime()) this.#avoided.delete(peer)
-    for (const file of files.active()) this.request(file)
+    for (const file of files.active()) this.requestReplicas(file)
   }
 
   avoid(peer: PeerKey, forMs: number): void {
@@ -176,6 +176,6 @@ export class ReplicaPlacer {
     Object.assign(holder, { group, polledAt: uptime(), needsOrder: envelope !== file.envelope })
     // An accepted offer makes the holder verify every byte, whether it fetches the file or already has it.
     holder.audit = { begunAt, step: 'await-rehash' }
-    files.changed(file)
+    files.markChanged(file)
   }
 }

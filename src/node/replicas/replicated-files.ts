@@ -103,7 +103,7 @@ export class ReplicatedFiles {
     const file = this.get(order) ?? { order, envelope, holders: [], authorAwayMs: 0, authorHeardAt: now }
     this.#forgetVersions(file)
     this.#add(Object.assign(file, { order, envelope }))
-    this.changed(file)
+    this.markChanged(file)
     return file
   }
 
@@ -112,18 +112,18 @@ export class ReplicatedFiles {
     this.#files.delete(keyOf(file.order))
     this.#forgetVersions(file)
     file.holders = []
-    this.changed(file)
+    this.markChanged(file)
   }
 
   /** Reports a change, and stores it soon. */
-  changed(file: ReplicatedFile): void {
+  markChanged(file: ReplicatedFile): void {
     this.#unsaved.add(keyOf(file.order))
     this.#saving.within(SAVE_MS)
-    this.progressed(file)
+    this.reportProgress(file)
   }
 
   /** Reports a change that is not worth storing. */
-  progressed(file: ReplicatedFile): void {
+  reportProgress(file: ReplicatedFile): void {
     this.#unreported.add(file.order.cid)
     this.#reporting.within(REPORT_MS)
     this.notify(file)

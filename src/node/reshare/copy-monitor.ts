@@ -29,8 +29,8 @@ export interface CopyObserver {
   /** Returns the observer's local copies, with their roots resolved to real paths. */
   copies(): LocalCopy[]
   /** Called when a check begins. @returns whether to check `copies` */
-  begin(root: InspectResult): Promise<boolean>
-  onSeen?(copy: LocalCopy, files: CheckedFile[]): Promise<void>
+  beginCheck(root: InspectResult): Promise<boolean>
+  onFilesChecked?(copy: LocalCopy, files: CheckedFile[]): Promise<void>
   /** Called after a check. @param paths - relative to the root; the empty path means everything */
   onChecked(paths: ReadonlySet<string>): Promise<void> | void
   /** Called when a background check has finished or failed. */
@@ -163,12 +163,12 @@ export class CopyMonitor {
     this.#inode = inode
     if (paths.size === 0) return
     const observers = [...this.observers]
-    const isReady = await Promise.all(observers.map(observer => observer.begin(root)))
+    const isReady = await Promise.all(observers.map(observer => observer.beginCheck(root)))
     const ready = observers.filter((_, i) => isReady[i])
     const copies = new Map(ready.flatMap(observer => observer.copies()).map(copy => [copy.id, copy]))
     for (const copy of copies.values()) {
       const onFilesChecked = (files: CheckedFile[]) =>
-        Promise.all(ready.map(observer => observer.onSeen?.(copy, files)))
+        Promise.all(ready.map(observer => observer.onFilesChecked?.(copy, files)))
       const inside = this.#pathsIn(copy, paths)
       if (inside === undefined) continue
       if (this.#isTree) await this.watching.include(copy.share?.branch?.split('/', 1)[0] ?? '')

@@ -13,7 +13,7 @@ import type { ActiveShare, FinishedDownload } from '../share/active-share.ts'
 import type { FolderEntry } from '../share/entries/fetched-folders.ts'
 import { RowMerge } from '../share/entries/row-merge.ts'
 import { type EntriesPorts, type OriginalFolders, ShareEntries } from '../share/entries/share-entries.ts'
-import { missingRoot, type RootPorts, ShareRoot } from '../share/scan/share-root.ts'
+import { missingRootError, type RootPorts, ShareRoot } from '../share/scan/share-root.ts'
 import { isUnderAny, ShareFiles } from '../share/share-files.ts'
 import type { SavedShare, SharePorts } from '../share/share-ports.ts'
 import { containsReal, pathInside } from '../share/share-refusals.ts'
@@ -220,7 +220,7 @@ export class Reshare implements ActiveShare, CopyObserver {
       .map(copy => ({ ...copy, root: copy.share?.real ?? copy.root }))
   }
 
-  async begin(root: InspectResult): Promise<boolean> {
+  async beginCheck(root: InspectResult): Promise<boolean> {
     const { scanner, files } = this.#ports
     if (!this.isTree && this.copies().length > 0 && this.copies().every(isPrivateCopy)) this.#ports.onEnded()
     if (root === 'missing' && (await this.#isDeleted())) {
@@ -247,7 +247,7 @@ export class Reshare implements ActiveShare, CopyObserver {
     return true
   }
 
-  async onSeen(copy: LocalCopy, files: CheckedFile[]): Promise<void> {
+  async onFilesChecked(copy: LocalCopy, files: CheckedFile[]): Promise<void> {
     const { root, share } = copy
     const check = this.#check
     if (check === undefined) return
@@ -444,10 +444,10 @@ export class Reshare implements ActiveShare, CopyObserver {
     )
   }
 
-  #onMissing(cause: Parameters<typeof missingRoot>[0]): false {
+  #onMissing(cause: Parameters<typeof missingRootError>[0]): false {
     this.#root.onMissing()
     this.#files.clearErrors()
-    this.#files.addError(missingRoot(cause))
+    this.#files.addError(missingRootError(cause))
     this.entries.oldRows.onRootMissing(this.#root.isGraceOver)
     if (this.#root.isGraceOver) {
       this.entries.fetched.release()

@@ -118,7 +118,7 @@ export class ListedRows {
   }
 
   /** Numbers a peer's entries while yielding them, and then numbers its subfolders. */
-  async *number<E extends ListedEntry>(
+  async *numberEntries<E extends ListedEntry>(
     entries: AsyncIterable<E>,
     peer: PeerKey,
     { terminal, summary }: BrowseOptions

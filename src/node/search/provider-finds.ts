@@ -5,9 +5,9 @@ import type { Clock, PeerKey, Random } from '../../base/ports.ts'
 import { bytesOf, matches, parseQuery } from '../../catalog/index.ts'
 import {
   dialMs,
-  drawDecoy,
   type FindHandlers,
   type FindResponse,
+  generateDecoy,
   MissingProviders
 } from '../../search/index.ts'
 import type { Entry } from '../../wire/entry.ts'
@@ -77,7 +77,7 @@ export class ProviderFinds {
     ) {
       const { kind } = await this.findInBackground(
         due.peer,
-        { text: drawDecoy(random).text, limit: 1 },
+        { text: generateDecoy(random).text, limit: 1 },
         signal
       )
       if (kind === 'unreachable' || kind === 'silent') return

@@ -70,7 +70,7 @@ export interface SearchesOptions extends Pick<SearchResponderPorts, 'folderPage'
   store: Pick<EntryStore, 'search' | 'count' | 'byCid'>
   /** The kept lists of offline members, and a store that combines them with `store`. Only this node's own searches read them. */
   kept?: { library: Pick<KeptLibrary, 'providers' | 'filesOf'>; store: SearchesOptions['store'] } | undefined
-  catalog: Pick<CatalogSync, 'own' | 'census' | 'readPages'>
+  catalog: Pick<CatalogSync, 'ownSummary' | 'census' | 'readPages'>
   links: SearchLinks
   library: LibraryLinks
   seal: ReceiptSeal
@@ -163,7 +163,7 @@ export class Searches {
     const own = new OwnResponses({
       ...options,
       store: this.#store,
-      own: () => catalog.own(),
+      own: () => catalog.ownSummary(),
       hasEntries: () => store.count(self) > 0,
       sign: payload => seal.sign(payload)
     })
@@ -474,7 +474,7 @@ export class Searches {
     const { links, library, catalog, seal, index, providers, restricted, random, knownNodes } = this.#options
     const { isPrivate, publicOnly, isBackground, kept, keptFrom } = search
     const own = (): Census['own'] =>
-      kept && keptFrom ? { files: kept.library.filesOf(keptFrom), listing: 'whole' } : catalog.own()
+      kept && keptFrom ? { files: kept.library.filesOf(keptFrom), listing: 'whole' } : catalog.ownSummary()
     const has: ProviderCheck['has'] = async (peer, cid, signal) =>
       kept?.library.providers().includes(peer) ? null : ((await providers?.has(peer, cid, signal)) ?? null)
     return {

@@ -14,7 +14,7 @@ import type { DownloadRecord, DownloadRequest } from '../download/download-recor
 import type { Downloads } from '../download/downloads.ts'
 import { isInside } from '../share/share-refusals.ts'
 import { timeLimit } from '../timing/time-limit.ts'
-import { senderStopped } from './errors.ts'
+import { senderStoppedError } from './errors.ts'
 import { Receipts, receiptOf } from './receipts.ts'
 import type { SenderLink } from './sender-link.ts'
 import { type LinkLease, SenderLinks, type SenderLinksPorts } from './sender-links.ts'
@@ -31,7 +31,10 @@ const OFFER_TIMEOUT_MS = 20_000
 type ReceiveRequest = GetRequest & Pick<DownloadRequest, 'offer'> & { item?: SentItem }
 
 export interface CodeReceiverPorts extends SenderLinksPorts {
-  downloads: Pick<Downloads, 'get' | 'add' | 'watch' | 'read' | 'cancel' | 'withCode' | 'endSend' | 'list'>
+  downloads: Pick<
+    Downloads,
+    'get' | 'add' | 'watch' | 'read' | 'cancel' | 'recordsWithCode' | 'endSend' | 'list'
+  >
   /** Private folder that buffers files for readers. */
   spool: string
   /** Creates a folder in `parent` that is deleted even if this process is killed. */
@@ -64,7 +67,7 @@ export class CodeReceiver {
   /** Clears the spool, and resumes sending receipts for the downloads of an earlier run. */
   async start(): Promise<void> {
     await this.#discard(this.#ports.spool)
-    for (const record of this.#ports.downloads.withCode())
+    for (const record of this.#ports.downloads.recordsWithCode())
       await this.#restore(record, true).catch(this.#ports.onError)
   }
 
@@ -75,17 +78,17 @@ export class CodeReceiver {
    */
   async reconnect(id: string): Promise<void> {
     const { downloads } = this.#ports
-    const record = downloads.withCode().find(each => each.id === id)
+    const record = downloads.recordsWithCode().find(each => each.id === id)
     if (record !== undefined) await this.#restore(record, false)
     if (downloads.list().some(each => each.id === id && each.reason === 'sender-stopped'))
-      throw senderStopped()
+      throw senderStoppedError()
   }
 
   async #restore(record: DownloadRecord, isReserved: boolean): Promise<void> {
     const { id, code, sourcePolicy, createdAt, codeAt = createdAt } = record
     if (code === undefined || sourcePolicy === undefined || !('only' in sourcePolicy)) return
     if (this.#ports.clock.now() > codeAt + CODE_MS)
-      return await this.#ports.downloads.endSend(id, code, senderStopped())
+      return await this.#ports.downloads.endSend(id, code, senderStoppedError())
     using lease = await this.#links.restore(code, sourcePolicy.only, record, isReserved)
     this.#receipts.track(id, lease)
   }
@@ -210,7 +213,7 @@ export class CodeReceiver {
       } catch (error) {
         // The download continues without its caller, even if it has reported no progress yet.
         if (signal.aborted && bytesDone < 0)
-          for (const each of downloads.withCode())
+          for (const each of downloads.recordsWithCode())
             if (each.code === code) this.#receipts.track(each.id, lease)
         const remainingMs = progressedAt + timeoutMs - clock.steadyNow()
         // Retrying helps only a sender that was asleep, so it is futile if the sender stayed reachable and delivered nothing.

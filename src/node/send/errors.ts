@@ -17,7 +17,7 @@ export class FilesChanged extends NodeError {
   }
 }
 
-export function senderStopped(): NodeError {
+export function senderStoppedError(): NodeError {
   const message = 'the sender has stopped, so nobody is sending with this code; ask for a new code'
   return new NodeError({ code: 'no-source', reason: 'sender-stopped', message })
 }

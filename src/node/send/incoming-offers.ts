@@ -24,7 +24,7 @@ export interface IncomingOffersPorts {
   clock: Clock
   senders: AcceptedSenders
   receiving: Pick<CodeReceiver, 'getOffered'>
-  downloads: Pick<Downloads, 'withCode' | 'watch' | 'cancel'>
+  downloads: Pick<Downloads, 'recordsWithCode' | 'watch' | 'cancel'>
   /** Whether the peer is a group member and is not blocked. */
   mayOffer(peer: PeerKey): boolean
   deviceOf(peer: PeerKey): OfferSender
@@ -126,7 +126,7 @@ export class IncomingOffers implements OffersApi {
     for (const entry of this.#entries) if (!mayOffer(entry.peer)) this.#drop(entry)
     for (const peer of senders.list())
       if (!mayOffer(peer)) senders.remove(peer).finally(onChange).catch(onError)
-    for (const { id, state, offer } of downloads.withCode())
+    for (const { id, state, offer } of downloads.recordsWithCode())
       if (offer !== undefined && state !== 'done' && !mayOffer(offer.from))
         downloads.cancel(id).catch(onError)
   }
@@ -144,7 +144,7 @@ export class IncomingOffers implements OffersApi {
     }
     this.#entries.add(entry)
     const resumed = downloads
-      .withCode()
+      .recordsWithCode()
       .find(each => each.code === formatCode(code) && each.offer?.from === peer)
     const verdict = resumed ? 'accept' : senders.admit(peer, proposal.size)
     entry.isOverLimit = verdict === 'over-limit'

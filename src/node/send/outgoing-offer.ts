@@ -64,7 +64,7 @@ export async function keepOffering(
 }
 
 /** Withdraws the offer. Never rejects, because an offer that is not repeated expires anyway. */
-export async function withdraw(
+export async function withdrawOffer(
   { code }: SendSession,
   to: RecipientDevice,
   ports: OutgoingOfferPorts

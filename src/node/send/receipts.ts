@@ -5,7 +5,7 @@ import type { DeliveryReceipt } from '../../wire/send-message.ts'
 import type { Download } from '../api/api.ts'
 import type { Downloads } from '../download/downloads.ts'
 import { isBanned } from '../download/sources/source-state.ts'
-import { FilesChanged, senderStopped } from './errors.ts'
+import { FilesChanged, senderStoppedError } from './errors.ts'
 import type { SenderLink } from './sender-link.ts'
 import type { LinkLease } from './sender-links.ts'
 
@@ -48,7 +48,7 @@ export class Receipts {
    * receipt is resent after a restart.
    */
   async settle(id: string, { link, code }: LinkLease): Promise<void> {
-    if (link.isSettled) await this.#ports.downloads.endSend(id, code, senderStopped())
+    if (link.isSettled) await this.#ports.downloads.endSend(id, code, senderStoppedError())
   }
 
   async #report(id: string, renew: LinkLease['renew'], isSpool: boolean): Promise<void> {
@@ -61,7 +61,7 @@ export class Receipts {
     } catch (error) {
       // The files have changed, so the requested version of the content no longer exists.
       if (error instanceof FilesChanged) await downloads.cancel(id)
-      else if (link.hasEnded) await downloads.endSend(id, lease.code, senderStopped())
+      else if (link.hasEnded) await downloads.endSend(id, lease.code, senderStoppedError())
       else link.reportFailure(error)
       throw error
     }

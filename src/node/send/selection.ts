@@ -44,7 +44,7 @@ export interface SelectionPorts {
 }
 
 /** @throws NodeError `bad-input` when an argument cannot be sent, or when every file is left out */
-export async function select(
+export async function selectSendItems(
   { paths, secrets = false }: SendRequest,
   { scanner, dataFolders }: SelectionPorts,
   signal: AbortSignal

@@ -209,14 +209,14 @@ export class SendSession {
     const { keep, clock, endsAt, to } = this.#options
     this.ended.throwIfAborted()
     if (!keep && this.#isDelivered()) return true
-    const { isGuessed } = this.guard
-    if (clock.now() < endsAt && !isGuessed) return false
-    if (to !== undefined && !isGuessed)
+    const { hasTooManyWrongTags } = this.guard
+    if (clock.now() < endsAt && !hasTooManyWrongTags) return false
+    if (to !== undefined && !hasTooManyWrongTags)
       throw unreachable(
         `${peerName(to)} did not receive the files within 24 hours; send them again`,
         'code-expired'
       )
-    const cause = isGuessed
+    const cause = hasTooManyWrongTags
       ? `${MAX_WRONG_TAGS} wrong codes were tried: somebody may be guessing`
       : 'it expired after 24 hours'
     throw unreachable(

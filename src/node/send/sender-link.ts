@@ -8,7 +8,7 @@ import type { DeliveryReceipt, SendMessage } from '../../wire/send-message.ts'
 import { hasFault, NodeError } from '../api/errors.ts'
 import { ChangeSignal } from '../timing/change-signal.ts'
 import { disposableTimer, KEEP_ALIVE, sleep } from '../timing/timers.ts'
-import { FilesChanged, senderStopped } from './errors.ts'
+import { FilesChanged, senderStoppedError } from './errors.ts'
 import type { SendStream } from './send-ports.ts'
 import type { HandshakeResult } from './sender-search.ts'
 
@@ -77,7 +77,7 @@ export class SenderLink {
       for (let attempt = 0; ; attempt++) {
         if (typeof handshake !== 'string') await this.#listen(handshake, signal)
         else if (handshake === 'unreachable' || handshake === 'busy') this.#outages++
-        else throw senderStopped()
+        else throw senderStoppedError()
         await sleep(this.#ports.clock, backoffMs(attempt, MIN_BACKOFF_MS, MAX_BACKOFF_MS), { signal })
         handshake = await this.#ports.connect(signal)
       }
@@ -169,12 +169,12 @@ export class SenderLink {
       case 'refused':
         throw message.changed
           ? new FilesChanged(message.changed.paths, message.changed.total)
-          : senderStopped()
+          : senderStoppedError()
       default:
         // A sender that does not acknowledge receipts ends a send by closing the stream.
         throw this.#offer?.acknowledges
           ? new Error('the connection to the sender was closed')
-          : senderStopped()
+          : senderStoppedError()
     }
   }
 

@@ -11,7 +11,7 @@ import { NodeError } from '../api/errors.ts'
 import type { ChangeSignal } from '../timing/change-signal.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import type { SendLinks, SendStream } from './send-ports.ts'
-import { expected, type Sends } from './sends.ts'
+import { expectMessage, type Sends } from './sends.ts'
 
 /** The maximum number of peers to try, because each peer that claims a code's address can test one guess at the secret. */
 export const MAX_RESPONDERS = 5
@@ -119,7 +119,7 @@ export class SenderSearch {
       await stream.write({ type: 'ask', address: addressCid(code), ...initiator.request })
       const response = await stream.read(readOptions)
       if (response?.type === 'refused') return response.reason
-      const share = expected('share', response)
+      const share = expectMessage('share', response)
       if (share === undefined) return 'unreachable'
       const tag = initiator.prove(share.share)
       tried?.add(peer)
@@ -127,7 +127,7 @@ export class SenderSearch {
       const proof = await stream.read(readOptions)
       if (proof === undefined) return 'unreachable'
       if (proof.type === 'refused') return proof.reason
-      isProved = proof.type === 'tag' && initiator.isProof(proof.tag)
+      isProved = proof.type === 'tag' && initiator.isValidSenderTag(proof.tag)
       return isProved ? stream : 'wrong'
     } catch (error) {
       signal.throwIfAborted()

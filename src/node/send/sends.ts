@@ -21,9 +21,9 @@ import { badInput, NodeError, stoppingError } from '../api/errors.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import { sleep } from '../timing/timers.ts'
 import { FilesChanged } from './errors.ts'
-import { checkRecipient, keepOffering, type OutgoingOfferPorts, withdraw } from './outgoing-offer.ts'
+import { checkRecipient, keepOffering, type OutgoingOfferPorts, withdrawOffer } from './outgoing-offer.ts'
 import { type RecipientCandidate, type RecipientDevice, recipientNamed } from './recipient.ts'
-import { type SelectionPorts, select } from './selection.ts'
+import { type SelectionPorts, selectSendItems } from './selection.ts'
 import type { CodeAnnouncer, SendLinks, SendStream, WebSend, WebSendServer } from './send-ports.ts'
 import { SendSession } from './send-session.ts'
 import { SentFiles, type SentFilesPorts } from './sent-files.ts'
@@ -137,7 +137,7 @@ export class Sends {
 
   async #offer(sending: SendSession, to: RecipientDevice, ended: AbortController): Promise<void> {
     await keepOffering(sending, to, this.#ports).catch(error => ended.abort(error))
-    await withdraw(sending, to, this.#ports)
+    await withdrawOffer(sending, to, this.#ports)
   }
 
   /** Scans the paths, opens a code until `ended` aborts, and starts hashing. */
@@ -148,7 +148,7 @@ export class Sends {
   ): Promise<SendSession> {
     const { self, clock, random, nicknameOf } = this.#ports
     const { keep = false } = request
-    const files = new SentFiles(await select(request, this.#ports, ended.signal), this.#ports, ended)
+    const files = new SentFiles(await selectSendItems(request, this.#ports, ended.signal), this.#ports, ended)
     ended.signal.throwIfAborted()
     if (this.#open.size >= MAX_SENDS)
       throw new NodeError({
@@ -233,7 +233,7 @@ export class Sends {
 
   async #handleStream(peer: PeerKey, stream: SendStream): Promise<void> {
     const { signal } = this.#stopping
-    const ask = expected('ask', await stream.read({ signal, timeoutMs: HANDSHAKE_TIMEOUT_MS }))
+    const ask = expectMessage('ask', await stream.read({ signal, timeoutMs: HANDSHAKE_TIMEOUT_MS }))
     if (ask === undefined) return
     const sending = this.#open.get(ask.address)
     if (!sending?.isOpenTo(peer)) return await stream.write({ type: 'refused', reason: 'unknown' })
@@ -256,7 +256,7 @@ export class Sends {
     try {
       await stream.write({ type: 'offer', ...(await abortable(sending.item(), ended)), acknowledges: true })
       for (;;) {
-        const receipt = expected('received', await stream.read({ signal: ended }))
+        const receipt = expectMessage('received', await stream.read({ signal: ended }))
         if (receipt === undefined) return
         await sending.onReceipt(peer, receipt)
         if (receipt.outcome !== undefined) await stream.write(receipt)
@@ -282,7 +282,7 @@ export class Sends {
     }
     try {
       await stream.write({ type: 'share', share })
-      const proof = expected('tag', await stream.read({ signal, timeoutMs: HANDSHAKE_TIMEOUT_MS }))
+      const proof = expectMessage('tag', await stream.read({ signal, timeoutMs: HANDSHAKE_TIMEOUT_MS }))
       if (proof === undefined) return false
       const tag = guard.onTag(peer, proof.tag)
       const isProved = typeof tag !== 'string'
@@ -296,7 +296,7 @@ export class Sends {
 }
 
 /** Narrows a message to the expected type. @throws WireError for a message of another type */
-export function expected<Type extends SendMessage['type']>(
+export function expectMessage<Type extends SendMessage['type']>(
   type: Type,
   message: SendMessage | undefined
 ): Extract<SendMessage, { type: Type }> | undefined {

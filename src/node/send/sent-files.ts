@@ -7,7 +7,7 @@ import { buildManifest, ContentError } from '../../content/index.ts'
 import type { FileTraits } from '../../wire/file-message.ts'
 import type { SentItem } from '../../wire/send-message.ts'
 import type { HashProgress } from '../api/api.ts'
-import { openOwn } from '../download/content-reader.ts'
+import { openLocalContent } from '../download/content-reader.ts'
 import type { Holdings } from '../holdings/holdings.ts'
 import { FolderTree } from '../share/entries/folder-tree.ts'
 import { HashMeter } from '../share/hashing/hash-meter.ts'
@@ -150,7 +150,11 @@ export class SentFiles {
   ): AsyncGenerator<Uint8Array> {
     const { holdings, self, onError } = this.#ports
     try {
-      const content = await openOwn(cid, { own: holdings, self, mimeOf: () => '' }, this.#ended.signal)
+      const content = await openLocalContent(
+        cid,
+        { own: holdings, self, mimeOf: () => '' },
+        this.#ended.signal
+      )
       if (content !== undefined) return yield* content.read(range)
     } catch (error) {
       onError(error)

@@ -36,7 +36,7 @@ export async function shareAt(
 }
 
 /** Returns the error for a `target` that is not a share. The message names the share that contains it, if there is one. */
-export async function noShareAt(
+export async function notAShareError(
   target: string,
   shares: readonly ActiveShare[],
   scanner: Pick<ShareScanner, 'inspect'>
@@ -81,7 +81,11 @@ export async function entryAt(
   }
   const isHashing = first.share.view().state === 'scanning'
   if (first.share.isWithheld?.(first.inside))
-    throw new NodeError({ code: 'not-found', reason: 'left-out', message: withheldFrom(path, first.share) })
+    throw new NodeError({
+      code: 'not-found',
+      reason: 'left-out',
+      message: withheldMessage(path, first.share)
+    })
   throw new NodeError(
     isHashing
       ? { code: 'conflict', message: `${path} has not been hashed yet: try again later` }
@@ -93,7 +97,7 @@ export async function entryAt(
   )
 }
 
-export function withheldFrom(path: string, { saved }: ActiveShare): string {
+export function withheldMessage(path: string, { saved }: ActiveShare): string {
   return `${path} is left out of the share ${saved.path} because ${WITHHELD.private.message}`
 }
 

@@ -21,16 +21,18 @@ export async function inspectShareable(
   scanner: Pick<ShareScanner, 'inspect'>,
   dataFolder: string
 ): Promise<RootMetadata> {
-  if (!isAbsolute(path)) throw refusal(`${path} is not an absolute path`, 'relative-path')
+  if (!isAbsolute(path)) throw cannotShareError(`${path} is not an absolute path`, 'relative-path')
   const root = await scanner.inspect(path)
-  if (root === 'missing') throw refusal(`${path} does not exist`, 'path-missing')
-  if (root === 'unreadable') throw refusal(`${path} cannot be read`)
-  if (root === 'special') throw refusal(`${path} is neither a file nor a folder`)
+  if (root === 'missing') throw cannotShareError(`${path} does not exist`, 'path-missing')
+  if (root === 'unreadable') throw cannotShareError(`${path} cannot be read`)
+  if (root === 'special') throw cannotShareError(`${path} is neither a file nor a folder`)
   const { real } = root
   const data = await scanner.inspect(dataFolder)
   const folder = typeof data === 'string' ? dataFolder : data.real
-  if (isInside(folder, real)) throw refusal(`${path} is inside the data folder of this node`, 'data-folder')
-  if (isInside(real, folder)) throw refusal(`${path} contains the data folder of this node`, 'data-folder')
+  if (isInside(folder, real))
+    throw cannotShareError(`${path} is inside the data folder of this node`, 'data-folder')
+  if (isInside(real, folder))
+    throw cannotShareError(`${path} contains the data folder of this node`, 'data-folder')
   return root
 }
 
@@ -53,17 +55,20 @@ export function refuseOverlap(
       const audience = audienceName(saved.to, nicknameOf)
       const advice = `To change that, run: p2pnode share "${shellSafeName(saved.path, 'PATH')}" --to WHO`
       if (to === undefined && saved.to !== 'all')
-        throw refusal(`${subject} is already shared with ${audience} only. ${advice}`, 'already-shared')
+        throw cannotShareError(
+          `${subject} is already shared with ${audience} only. ${advice}`,
+          'already-shared'
+        )
       const isSame = to === undefined || String(to) === String(saved.to)
       const remains = isSame
         ? ''
         : `; ${other.real === real ? 'it' : 'that folder'} remains shared with ${audience}. ${advice}`
       const excluded =
         isSame && other.real !== real ? ', except for excluded paths; shares cannot be nested' : ''
-      throw refusal(`${subject} is already shared${excluded}${remains}`, 'already-shared')
+      throw cannotShareError(`${subject} is already shared${excluded}${remains}`, 'already-shared')
     }
     if (containsReal(real, other.real))
-      throw refusal(
+      throw cannotShareError(
         `${path} contains the share ${saved.path}; unshare ${saved.path} first, or share the other subfolders separately`
       )
   }
@@ -95,6 +100,6 @@ export function pathInside(folder: string, path: string): string {
   return relative(folder, path).split(sep).join('/')
 }
 
-export function refusal(message: string, reason?: Reason): NodeError {
+export function cannotShareError(message: string, reason?: Reason): NodeError {
   return badInput('path', `cannot share: ${message}`, reason)
 }

@@ -305,7 +305,7 @@ export class ShareSync implements ActiveShare {
   }
 
   /** Called when hashing is paused or resumed. */
-  onPause(): void {
+  onPauseChanged(): void {
     this.tags.resume()
     if (this.#files.pending > 0) this.#onChange()
   }
@@ -335,7 +335,7 @@ export class ShareSync implements ActiveShare {
   }
 
   /** Returns the paths that are withheld only because the node's data was restored, copied or damaged. */
-  unconfirmed(): string[] {
+  unconfirmedPaths(): string[] {
     return [...this.#files.withheldAt('')].flatMap(({ path, withheld }) =>
       withheld === 'private' ? [] : path
     )
@@ -357,7 +357,7 @@ export class ShareSync implements ActiveShare {
         `nothing was confirmed, because hashing is paused and ${this.real} has unchecked files; first run: p2pnode scan --resume`
       )
     const isClassified = this.isFullyIndexed && this.#unavailableReason('') === undefined
-    return isClassified ? [...new Set([...this.unconfirmed(), ...this.#files.late.keys()])] : undefined
+    return isClassified ? [...new Set([...this.unconfirmedPaths(), ...this.#files.late.keys()])] : undefined
   }
 
   /** Whether a folder is a different directory from the share's root, and contains none of the share's published paths. */
@@ -489,7 +489,7 @@ export class ShareSync implements ActiveShare {
       }
       this.published.settle(path => this.#unavailableReason(path))
     }
-    this.entries.folder.settle()
+    this.entries.folder.scheduleBuild()
   }
 
   #onChange(): void {
@@ -499,7 +499,7 @@ export class ShareSync implements ActiveShare {
     if (!this.entries.rows.isBusy) this.tags.resume()
     else if (unhashed === late.size && !this.#scan.isRunning) this.entries.rows.flush()
     if (pending === 0) this.#hashing.resetMeter()
-    if (pending > late.size) this.entries.folder.unsettle()
+    if (pending > late.size) this.entries.folder.cancelScheduledBuild()
     else if (this.#isSettled()) this.#settle()
     if (this.#isIdle()) this.#wakeIdle()
   }

@@ -24,19 +24,19 @@ import {
   entryAt,
   futureRealPath,
   type LocatedEntry,
-  noShareAt,
+  notAShareError,
   shareAt,
   sharesContaining,
-  withheldFrom
+  withheldMessage
 } from './share-lookup.ts'
 import type { FoundFile, SavedShare, SharePorts } from './share-ports.ts'
 import { previewOf } from './share-preview.ts'
 import {
+  cannotShareError,
   containsReal,
   inspectShareable,
   overlapsReal,
   pathInside,
-  refusal,
   refuseOverlap
 } from './share-refusals.ts'
 import { DOWNLOADS_UNSHARED, MOVED_INTO_SHARE } from './share-summary.ts'
@@ -164,7 +164,7 @@ export class Shares {
       const { id, path, doubt: own } = sync.saved
       const doubt = this.#ledgerGapIn(sync)
       // The ledger reports its own gap in a separate warning.
-      if (!doubt || (!own && (this.#ledger.gap || sync.unconfirmed().length === 0))) return []
+      if (!doubt || (!own && (this.#ledger.gap || sync.unconfirmedPaths().length === 0))) return []
       const { reason, message } = withheldError(id, doubt)
       return [{ reason, message: `${path}: ${message}` }]
     })
@@ -201,7 +201,7 @@ export class Shares {
   }
 
   /** Like `locate`, but rescans the path first and waits until it is hashed and served. */
-  async settled(
+  async locateAfterScan(
     path: string,
     { signal }: { signal: AbortSignal }
   ): Promise<Pick<Entry, 'cid' | 'name' | 'size'>> {
@@ -250,7 +250,7 @@ export class Shares {
   #refuseOverlap(path: string, real: string, shares: ShareSync[], to?: Audience): void {
     const containing = shares.find(share => share.real !== real && containsReal(share.real, real))
     if (containing?.isWithheld(pathInside(containing.real, real)))
-      throw refusal(withheldFrom(path, containing), 'left-out')
+      throw cannotShareError(withheldMessage(path, containing), 'left-out')
     refuseOverlap(path, real, shares, to, this.#ports.nicknameOf)
   }
 
@@ -356,13 +356,13 @@ export class Shares {
   /** Pauses hashing until `resumeHashing` is called. Shares with pending files are `paused` meanwhile. */
   pauseHashing(): Share[] {
     this.#queue.pause()
-    for (const sync of this.#userShares()) sync.onPause()
+    for (const sync of this.#userShares()) sync.onPauseChanged()
     return this.list()
   }
 
   resumeHashing(): Share[] {
     this.#queue.resume()
-    for (const sync of this.#userShares()) sync.onPause()
+    for (const sync of this.#userShares()) sync.onPauseChanged()
     return this.list()
   }
 
@@ -379,12 +379,12 @@ export class Shares {
     if (known !== undefined) refuseOverlap(path, known.real, [known], options.to, this.#ports.nicknameOf)
     const root = await inspectShareable(path, scanner, this.#options.dataFolder)
     if (options.includeReceived === true && root.kind !== 'folder')
-      throw refusal(
+      throw cannotShareError(
         `${path} is a file; received files can be included only when you share a folder`,
         'not-a-folder'
       )
     if (options.includeReceived === true && (await this.#containsDownloads(root.real)))
-      throw refusal(
+      throw cannotShareError(
         `${path} contains the downloads folder, so sharing it would publish everything that you receive; to share individual files: p2pnode share --with-private PATH`,
         'contains-downloads'
       )
@@ -552,29 +552,31 @@ export class Shares {
       const root = await inspectShareable(path, this.#ports.scanner, this.#options.dataFolder)
       const sync = await this.#find(id)
       if (!(sync instanceof ShareSync))
-        throw refusal(`${sync.real} is a download; to share it from its new path, run: p2pnode share PATH`)
+        throw cannotShareError(
+          `${sync.real} is a download; to share it from its new path, run: p2pnode share PATH`
+        )
       // Backups of version 0.3.0 do not record that a share is a folder.
       if (root.kind === 'folder' ? !sync.isFolder && !sync.isMissing : sync.isFolder)
-        throw refusal(
+        throw cannotShareError(
           `${path} is a ${root.kind}, but the share ${sync.real} is not a ${root.kind}`,
           'different-kind'
         )
       const others = this.#userShares().filter(other => other !== sync)
       const occupant = others.find(({ real }) => real === root.real)
       if (occupant !== undefined)
-        throw refusal(
+        throw cannotShareError(
           `${path} is already shared; first run: p2pnode unshare ${occupant.saved.id}`,
           'already-shared'
         )
       const outer = others.find(({ real }) => containsReal(real, root.real))
       if (outer !== undefined)
-        throw refusal(
+        throw cannotShareError(
           `${path} is inside the share ${outer.real}, and shares cannot be nested; move it out of that share, or unshare it with: p2pnode unshare ${id}`,
           'already-shared'
         )
       this.#refuseOverlap(path, root.real, others)
       if (ifRelated && (await sync.isUnrelatedTo(root)))
-        throw refusal(`${path} has none of the files from ${sync.real}`, 'unrelated-folder')
+        throw cannotShareError(`${path} has none of the files from ${sync.real}`, 'unrelated-folder')
       await this.#ledger.copyPaths(sync.real, root.real)
       for (const { real, saved } of this.#list.all('download'))
         if (containsReal(root.real, real)) await this.#list.remove(saved)
@@ -669,7 +671,7 @@ export class Shares {
     const shares = this.#list.all()
     const share = this.#list.get(target) ?? (await shareAt(target, shares, this.#ports.scanner))
     if (share !== undefined) return share
-    throw await noShareAt(target, shares, this.#ports.scanner)
+    throw await notAShareError(target, shares, this.#ports.scanner)
   }
 
   #userShares(): ShareSync[] {

@@ -138,8 +138,8 @@ export class Uploads {
   }
 
   /**
-   * Decides whether to admit a request that begins with `block`. @param isInCrowd - whether the peer can also fetch the file from
-   * other sources
+   * Decides whether to admit a request that begins with `block`.
+   * @param isInCrowd - whether the peer can also fetch the file from other sources
    */
   begin(peer: PeerKey, file: UploadedFile, block: number, isInCrowd: boolean): UploadPermit {
     const now = this.#clock.steadyNow()

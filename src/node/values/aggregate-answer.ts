@@ -10,7 +10,7 @@ import { badInput } from '../api/errors.ts'
 import { checkName, DEFAULT_VALUE_NAME } from './values.ts'
 
 /** The default timeout of an aggregate query, in ms: enough for 64 hops of 100 ms each. */
-export const DEFAULT_QUESTION_MS = 10_000
+export const DEFAULT_AGGREGATE_TIMEOUT_MS = 10_000
 
 export interface CheckedAggregate {
   op: AggregateOperation
@@ -32,7 +32,7 @@ export interface NameOutcome {
 
 /** @throws NodeError `bad-input` that names the field, the invalid value and a valid example */
 export function checkAggregate(request: AggregateRequest): CheckedAggregate {
-  const { op, audit = false, timeoutMs = DEFAULT_QUESTION_MS } = request
+  const { op, audit = false, timeoutMs = DEFAULT_AGGREGATE_TIMEOUT_MS } = request
   if (!AGGREGATE_FUNCTIONS.includes(op)) {
     throw badInput('op', `op must be one of ${AGGREGATE_FUNCTIONS.join(', ')}; got "${op}"`)
   }
@@ -44,7 +44,7 @@ export function checkAggregate(request: AggregateRequest): CheckedAggregate {
     )
   }
   if (!Number.isInteger(timeoutMs) || timeoutMs < 1 || timeoutMs > MAX_QUESTION_MS) {
-    const message = `timeoutMs must be a whole number from 1 to ${MAX_QUESTION_MS}, such as ${DEFAULT_QUESTION_MS}; got ${timeoutMs}`
+    const message = `timeoutMs must be a whole number from 1 to ${MAX_QUESTION_MS}, such as ${DEFAULT_AGGREGATE_TIMEOUT_MS}; got ${timeoutMs}`
     throw badInput('timeoutMs', message)
   }
   return { op, name, audit, timeoutMs }

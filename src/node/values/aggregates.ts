@@ -26,7 +26,7 @@ import {
 import type { AggregateLinks, AggregateNeighbours, StatementSeal } from './ports.ts'
 
 /** The maximum number of concurrent queries started by this node. */
-export const MAX_RUNNING_QUESTIONS = 64
+export const MAX_RUNNING_AGGREGATES = 64
 /** How long a complete answer may be reused for an identical query, in ms. */
 export const REMEMBER_ANSWER_MS = 10_000
 /** The maximum number of value names whose answers are cached. */
@@ -199,8 +199,8 @@ export class Aggregates {
   }
 
   #limitError(): NodeError | undefined {
-    if (this.#running.size >= MAX_RUNNING_QUESTIONS) {
-      const message = `${MAX_RUNNING_QUESTIONS} aggregate queries are already running; wait for one to finish`
+    if (this.#running.size >= MAX_RUNNING_AGGREGATES) {
+      const message = `${MAX_RUNNING_AGGREGATES} aggregate queries are already running; wait for one to finish`
       return conflict(message)
     }
     const waitMs = this.#engine.waitMs(this.#now())

@@ -47,7 +47,7 @@ export interface IndexLinks {
   /** Stores the addresses that `from` reported for a provider, so that downloads can reach that provider. */
   introduce(contact: AddressedPeer, from: PeerKey): Promise<void>
   /** Returns the peers that were servers in earlier runs. */
-  remembered(): Promise<PeerKey[]>
+  rememberedServers(): Promise<PeerKey[]>
   /** Registers a handler for whether a connected peer is a server. It is called each time the peer connects or changes its role. */
   onServer(handler: (peer: PeerKey, isServer: boolean) => void): void
 }

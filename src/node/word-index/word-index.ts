@@ -157,7 +157,7 @@ export class WordIndex {
     links.onServer((peer, isServer) => this.#onServer(peer, isServer))
     neighbours.onJoin(peer => this.#joinedAt.set(peer, clock.now()))
     neighbours.onLeave(peer => this.#onLeft(peer))
-    for (const peer of await links.remembered()) this.#table.add(peer, { isProven: false })
+    for (const peer of await links.rememberedServers()) this.#table.add(peer, { isProven: false })
     this.#selfWalkAt = clock.now() + FIRST_SELF_WALK_MS
     this.#stopTicking = this.#options.clock.timers.every(TICK_MS, () => this.#tick())
   }
@@ -273,7 +273,7 @@ export class WordIndex {
     this.#areEntriesStale = false
     const onlyIn = (some: Map<string, Entry>, others: Map<string, Entry>): Entry[] =>
       [...some].flatMap(([id, entry]) => (others.has(id) ? [] : entry))
-    this.#publisher.change(onlyIn(this.#entries, before), onlyIn(before, this.#entries), this.#now())
+    this.#publisher.applyChanges(onlyIn(this.#entries, before), onlyIn(before, this.#entries), this.#now())
   }
 
   #nearest(key: WordKey): PeerKey[] {

@@ -84,7 +84,7 @@ export function keyFor(name: string): string {
 }
 
 /** Returns the absolute URL of a path on the node, such as a ticket path. */
-export function resolve(path: string): string {
+export function absoluteUrl(path: string): string {
   return new URL(`.${path}`, BASE).href
 }
 
@@ -118,12 +118,12 @@ export async function callApi<Name extends OperationsWith<'output'>>(
   name: Name,
   ...[call]: Arguments<Call<Name>>
 ): Promise<OperationOutput<Name>> {
-  return await (await send(name, call)).json()
+  return await (await fetchApi(name, call)).json()
 }
 
 /** Fetches the content of a file as bytes. @throws as `callApi` */
-export async function read(call: Call<'GET /content/:cid'>): Promise<ArrayBuffer> {
-  return await (await send('GET /content/:cid', call)).arrayBuffer()
+export async function fetchContent(call: Call<'GET /content/:cid'>): Promise<ArrayBuffer> {
+  return await (await fetchApi('GET /content/:cid', call)).arrayBuffer()
 }
 
 /** Yields the events of a streaming operation. @throws as `callApi`, including mid-stream */
@@ -138,7 +138,7 @@ export async function* stream<Name extends OperationsWith<'events'>>(
   try {
     if (LONG_LIVED_STREAMS.has(name)) await reserveConnection(signal)
     const headers = { accept: 'text/event-stream', ...call.headers }
-    const response = await send(name, { ...call, headers, signal })
+    const response = await fetchApi(name, { ...call, headers, signal })
     call.onOpen?.()
     const events = new EventParser()
     const decoder = new TextDecoder()
@@ -186,9 +186,9 @@ export function authorization(): string {
 }
 
 /** Returns a ticket URL that an image or media element can load. Loading it neither stores nor shares the file. */
-export async function ticket(target: string, signal?: AbortSignal): Promise<string> {
+export async function requestPreviewUrl(target: string, signal?: AbortSignal): Promise<string> {
   const { path } = await callApi('POST /tickets', { body: { target }, signal })
-  return resolve(`${path}&preview=true`)
+  return absoluteUrl(`${path}&preview=true`)
 }
 
 /** Checks that the URL of a ticket can be loaded. @throws as `callApi` */
@@ -200,7 +200,7 @@ export async function checkTicket(url: string): Promise<void> {
     cache: 'no-store',
     signal
   }).catch(error => asOffline(error, undefined))
-  if (!ok) throw status === 404 ? new ApiError('not-found', '') : refusal(status, '')
+  if (!ok) throw status === 404 ? new ApiError('not-found', '') : parseApiError(status, '')
 }
 
 /** @throws as `callApi`, in which case the session remains valid and this browser keeps it */
@@ -215,13 +215,13 @@ export async function logout(): Promise<void> {
 }
 
 /** Sends a request and returns the raw response. Use it for responses that are neither JSON nor a file. @throws as `callApi` */
-export async function send(
+export async function fetchApi(
   name: OperationName,
   { body, signal, headers, ...parts }: AnyCall = {}
 ): Promise<Response> {
   // Any listing may belong to an offline member, so always allow kept lists.
   if (name === 'GET /listing') parts.query = { ...parts.query, offline: true }
-  const response = await fetch(resolve(`/api/v1${operationUrl(name, parts)}`), {
+  const response = await fetch(absoluteUrl(`/api/v1${operationUrl(name, parts)}`), {
     method: splitOperation(name)[0],
     credentials: 'omit',
     cache: 'no-store',
@@ -236,11 +236,11 @@ export async function send(
   }).catch(error => asOffline(error, signal))
   if (response.ok) return response
   if (response.status === 401 && name !== 'POST /login') session.value = 'closed'
-  throw refusal(response.status, await response.text())
+  throw parseApiError(response.status, await response.text())
 }
 
 /** Parses the error in a response body. A proxy sends its own errors as HTML, so those are classified by status. */
-export function refusal(status: number, body: string): ApiError {
+export function parseApiError(status: number, body: string): ApiError {
   try {
     const { code = 'unexpected', message = `HTTP ${status}`, field, reason } = JSON.parse(body)
     return new ApiError(code, message, field, reason)

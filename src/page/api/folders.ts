@@ -40,7 +40,7 @@ export function needsDecision({ conflicts, state }: Follow): boolean {
 }
 
 /** The number of folders that need a decision from the user. */
-export const decisions = computed(
+export const pendingDecisionCount = computed(
   () =>
     follows.value.filter(needsDecision).length +
     groupFolders.value.filter(({ strays, problem }) => strays.length > 0 || problem !== undefined).length

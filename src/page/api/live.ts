@@ -19,7 +19,7 @@ import type {
 import { ApiError, callApi, isAdmin, keyFor, session, stream } from './client.ts'
 import { namesOfDownload } from './download-names.ts'
 import { newestSetter } from './newest.ts'
-import { tryLock, untilRetry } from './tabs.ts'
+import { tryLock, waitForLockRetry } from './tabs.ts'
 
 /** The initial and maximum reconnect backoff while the node is unreachable, in ms. */
 const INITIAL_BACKOFF_MS = 500
@@ -132,7 +132,7 @@ export async function trackNodeState(): Promise<void> {
     if (data !== 'opened') onEvent(data.id, data.event)
     // Events may have been missed while no tab had a stream.
     else if (!document.hidden && session.value === 'open')
-      refresh().catch(error => console.debug('the state could not be read after a handover', error))
+      refreshState().catch(error => console.debug('the state could not be read after a handover', error))
   }
   let wasHidden = false
   for (let backoffMs = INITIAL_BACKOFF_MS; session.value !== 'closed'; ) {
@@ -148,7 +148,7 @@ export async function trackNodeState(): Promise<void> {
     // A hidden tab closes its stream, because browsers open only six connections to a host, for all tabs together.
     document.addEventListener('visibilitychange', () => document.hidden && leave(), { signal })
     const read = async (): Promise<void> => {
-      await refresh()
+      await refreshState()
       if (signal.aborted) return
       if (connectionState.value === 'gone') wasStopped.value = false
       connectionState.value = 'there'
@@ -185,7 +185,7 @@ async function inOneTab(
   for (let isWaiting = false; ; ) {
     const held = await tryLock(STREAM_LOCK, CLAIM_MS, signal)
     if (held === undefined) {
-      await Promise.all([untilRetry(STREAM_LOCK, signal), isWaiting || meanwhile()])
+      await Promise.all([waitForLockRetry(STREAM_LOCK, signal), isWaiting || meanwhile()])
       isWaiting = true
       continue
     }
@@ -227,7 +227,7 @@ async function applyResponse<Response>(
 }
 
 /** Fetches the full state; events report only changes to it. */
-export async function refresh(): Promise<void> {
+export async function refreshState(): Promise<void> {
   const set = newestSetter()
   const state = Promise.all([
     callApi('GET /status'),
@@ -280,7 +280,7 @@ function applyQueuedEvents(): void {
         folderChanges.value++
         hasNetworkChanged = true
       } else if (event.type === 'node:restarted')
-        refresh().catch(error => console.debug('the state could not be read after a restart', error))
+        refreshState().catch(error => console.debug('the state could not be read after a restart', error))
       else if (event.type === 'upload:began') watchUploads(true)
       else if (/^(peer|neighbour|catalogue):/.test(event.type)) hasNetworkChanged = true
     }
@@ -407,7 +407,7 @@ export function isFollowed({ path }: Download): boolean {
 }
 
 /** Returns the latest finished download of a follow. */
-export function versionOf(followId: string): Download | undefined {
+export function latestDownloadOf(followId: string): Download | undefined {
   const path = follows.value.find(({ id }) => id === followId)?.path
   return downloads.value.findLast(download => download.state === 'done' && download.path === path)
 }
@@ -427,7 +427,7 @@ export async function startNext(id: string): Promise<void> {
   )
 }
 
-export async function cancel(id: string): Promise<void> {
+export async function cancelDownload(id: string): Promise<void> {
   await callApi('DELETE /downloads/:id', { params: { id } })
   removeDownload(id)
 }

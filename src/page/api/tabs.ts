@@ -40,7 +40,7 @@ export async function tryLock(
 }
 
 /** Resolves when the lock may be free, or when `signal` aborts. */
-export async function untilRetry(name: string, signal: AbortSignal): Promise<void> {
+export async function waitForLockRetry(name: string, signal: AbortSignal): Promise<void> {
   const channel = new BroadcastChannel(name)
   const released = new AbortController()
   channel.onmessage = ({ data }) => data === 'released' && released.abort()

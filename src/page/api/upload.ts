@@ -1,7 +1,7 @@
 /**
  * The client for the API's upload routes.
  */
-import { ApiError, authorization, refusal, resolve as urlOf } from './client.ts'
+import { ApiError, authorization, parseApiError, absoluteUrl as urlOf } from './client.ts'
 import { newUploadId, type RequestParts, request, sendFile } from './resume.ts'
 
 interface Options {
@@ -36,7 +36,7 @@ export async function upload<Result>(
       await beforeResuming?.()
       return { offset: Number(offset) }
     }
-    if (xhr.status >= 400) throw refusal(xhr.status, JSON.stringify(xhr.response))
+    if (xhr.status >= 400) throw parseApiError(xhr.status, JSON.stringify(xhr.response))
     return xhr.response
   }
   const put = (offset: number, rest: RequestParts) => call({ 'upload-offset': offset }, rest).catch(ifOffline)

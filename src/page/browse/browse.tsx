@@ -8,7 +8,7 @@ import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { folderTarget } from '../../base/hit-folders.ts'
 import { SORTS } from '../../base/item-order.ts'
 import type { Listing, ListingRequest } from '../../node/api/listing-shapes.ts'
-import { catalogChanges, downloads, nameOf, peers, shares, status, versionOf } from '../api/live.ts'
+import { catalogChanges, downloads, latestDownloadOf, nameOf, peers, shares, status } from '../api/live.ts'
 import { Cover } from '../files/cover.tsx'
 import { type LocatedItem, type Pager, usePager } from '../files/pager.ts'
 import {
@@ -20,9 +20,9 @@ import {
   type VisibleRow,
   visibleRowsOf
 } from '../files/rows.ts'
-import { albumWords } from '../files/words.ts'
+import { albumStrings } from '../files/words.ts'
 import { FollowButton } from '../follow/follow-button.tsx'
-import { getAll, saveZip } from '../list/actions.tsx'
+import { queueDownloads, saveZip } from '../list/actions.tsx'
 import { FileList } from '../list/file-list.tsx'
 import type { RowSelection } from '../list/selection.ts'
 import { SelectionBar } from '../list/selection-bar.tsx'
@@ -35,11 +35,11 @@ import { useCloseOnBack } from '../ui/close-on-back.ts'
 import { PeerAvatar, Wave } from '../ui/parts.tsx'
 import { keptListText } from '../ui/presence.ts'
 import { navigate, parameters, pathTo, pathToFolder } from '../ui/routes.ts'
-import { report } from '../ui/toast.tsx'
+import { showErrorToast } from '../ui/toast.tsx'
 import { isWide } from '../ui/wide.ts'
 import { words } from '../words/words.ts'
 import { AddToFolder, GROUP_FOLDER, useGroupFolder } from './group-folder.tsx'
-import { Namesakes } from './namesakes.tsx'
+import { SameNameShares } from './same-name-shares.tsx'
 import { Tile } from './tile.tsx'
 import { useFolderSelection } from './tracking.ts'
 import { DeleteButton, type TrashActions, TrashOutcome, useTrash } from './trash.tsx'
@@ -62,7 +62,7 @@ interface FolderLocation {
 
 export function Browse() {
   const { at = 'shares', path = '' } = parameters.value
-  const version = at.startsWith(FOLLOW) ? versionOf(at.slice(FOLLOW.length)) : undefined
+  const version = at.startsWith(FOLLOW) ? latestDownloadOf(at.slice(FOLLOW.length)) : undefined
   const stable = at === status.value?.peerId ? 'shares' : at
   const place = version === undefined ? stable : DOWNLOAD + version.id
   if (place.startsWith(FOLLOW))
@@ -101,7 +101,7 @@ function Folder({ at, place, path }: FolderLocation & { at: string }) {
   }
   const pager = usePager(query, at)
   const groupFolder = useGroupFolder(place, pager)
-  useEffect(() => pager.want(0, 1), [pager])
+  useEffect(() => pager.loadRange(0, 1), [pager])
   useRefresh(pager, place)
   const errorCode = (pager.failure.value as { code?: string } | undefined)?.code
   const isNotFound = errorCode === 'not-found'
@@ -186,7 +186,7 @@ function Folder({ at, place, path }: FolderLocation & { at: string }) {
             onFilter={setFilter}
             isGrid={isGrid}
             hasGrid={isGroupRoot || isGrid || folder.counts.image + folder.counts.video > 0}
-            listLabel={isGroupRoot ? albumWords.value.byMember : w.browse.list}
+            listLabel={isGroupRoot ? albumStrings.value.byMember : w.browse.list}
           />
         </div>
       )}
@@ -199,7 +199,7 @@ function Folder({ at, place, path }: FolderLocation & { at: string }) {
           </button>
         </p>
       )}
-      {errorCode === 'conflict' && <Namesakes at={at} path={path} />}
+      {errorCode === 'conflict' && <SameNameShares at={at} path={path} />}
       {listing === undefined && pager.failure.value === undefined && (
         <p class="empty" role="status">
           <Wave /> {w.folderLoading}
@@ -214,13 +214,13 @@ function Folder({ at, place, path }: FolderLocation & { at: string }) {
       {listing?.total === 0 && query.filter && <p class="empty">{w.noMatch}</p>}
       {otherFiles > 0 && (
         <p class="others">
-          <a href={pathTo('browse', { at, view: 'list' })}>{albumWords.value.otherFiles(otherFiles)}</a>
+          <a href={pathTo('browse', { at, view: 'list' })}>{albumStrings.value.otherFiles(otherFiles)}</a>
         </p>
       )}
       {listing?.total === 0 && !listing.incomplete && !query.filter && (
         <p class="empty">
           {isGroupRoot
-            ? albumWords.value[otherFiles > 0 ? 'noPictures' : 'empty']
+            ? albumStrings.value[otherFiles > 0 ? 'noPictures' : 'empty']
             : path === ''
               ? w.browse.nothing
               : w.emptyFolder}
@@ -237,7 +237,7 @@ function Folder({ at, place, path }: FolderLocation & { at: string }) {
           marked={filter}
           hrefOf={hrefOf}
           onOpen={open}
-          onDrawn={pager.want}
+          onRendered={pager.loadRange}
         />
       )}
       {listing !== undefined && listing.total > 0 && isGrid && (
@@ -245,7 +245,7 @@ function Folder({ at, place, path }: FolderLocation & { at: string }) {
           total={listing.total}
           isGrid
           label={w.browse.items}
-          onDrawn={pager.want}
+          onRendered={pager.loadRange}
           keyOf={index => rows[index]?.key ?? index}
         >
           {renderTile}
@@ -311,7 +311,7 @@ function hasMostlyPictures(
 function titleOf(place: string): string {
   const w = words.value
   if (place === 'shares') return w.myShares
-  if (place.startsWith(GROUP_FOLDER)) return albumWords.value.groupFolder
+  if (place.startsWith(GROUP_FOLDER)) return albumStrings.value.groupFolder
   if (!isPeer(place)) return downloads.value.find(({ id }) => DOWNLOAD + id === place)?.name ?? w.transfers
   if (peers.value.some(({ peerId }) => peerId === place)) return nameOf(place)
   // A search hit's provider may not be connected, so its nickname is taken from the hits.
@@ -410,14 +410,14 @@ function FolderActions({
         <div class="acts">
           {row.target !== null && (
             <>
-              <button type="button" class="main" onClick={() => void getAll([row])}>
+              <button type="button" class="main" onClick={() => void queueDownloads([row])}>
                 {offlineOwner ? w.getLater : w.getFolder}
               </button>
               <FollowButton target={row.target} name={row.name} />
             </>
           )}
           {!offlineOwner && (
-            <button type="button" onClick={() => void saveZip({ place, path }).catch(report)}>
+            <button type="button" onClick={() => void saveZip({ place, path }).catch(showErrorToast)}>
               {w.browse.zip}
             </button>
           )}

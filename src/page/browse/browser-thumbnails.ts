@@ -4,7 +4,7 @@
  */
 import { EXIF_BYTES, type Exif, readExif } from '../../base/exif.ts'
 import type { ListingItem } from '../../node/api/listing-shapes.ts'
-import { isOwnMachine, read } from '../api/client.ts'
+import { fetchContent, isOwnMachine } from '../api/client.ts'
 import { PICTURE_BYTES } from '../files/file-view.tsx'
 
 /** The width and height of a thumbnail, in px. */
@@ -39,7 +39,7 @@ export async function makeThumbnail(
   // A sharper tile justifies reading the complete file only if that needs no network transfer.
   const isEnough = embedded !== undefined && (!embedded.isBlurred || isRemote || !isOwnMachine)
   if (isEnough || size > PICTURE_BYTES) return embedded?.blob
-  const bytes = await read({ params: { cid: target }, query: { preview: true }, signal })
+  const bytes = await fetchContent({ params: { cid: target }, query: { preview: true }, signal })
   return await downscale(new Blob([bytes], { type: mime }))
 }
 
@@ -50,7 +50,7 @@ async function fromEmbedded(
 ): Promise<{ blob: Blob; isBlurred: boolean } | undefined> {
   const headers = { range: `bytes=0-${EXIF_BYTES - 1}` }
   const query = { preview: true, sparse: true }
-  const exif = readExif(new Uint8Array(await read({ params: { cid }, query, headers, signal })))
+  const exif = readExif(new Uint8Array(await fetchContent({ params: { cid }, query, headers, signal })))
   if (exif?.thumbnail === undefined) return undefined
   const { bytes, width, height } = exif.thumbnail
   try {

@@ -5,7 +5,7 @@
 import { useRef } from 'preact/hooks'
 import { hasThumbnail } from '../../base/covers.ts'
 import { Cover } from '../files/cover.tsx'
-import { isHeic, showsHeic } from '../files/heic.ts'
+import { canDecodeHeic, isHeic } from '../files/heic.ts'
 import { type FileListRow, isPeer } from '../files/rows.ts'
 import {
   fetchThumbnail,
@@ -14,7 +14,7 @@ import {
   useThumbnail,
   versionKey
 } from '../files/thumbnails.ts'
-import { albumWords } from '../files/words.ts'
+import { albumStrings } from '../files/words.ts'
 import { Select } from '../list/row-line.tsx'
 import { kindOf, labelOf, viewOf } from '../ui/kinds.ts'
 import { Badge } from '../ui/parts.tsx'
@@ -34,12 +34,14 @@ export function Tile({ item, href, isSelected, onSelect, onOpen }: Props) {
   const w = words.value
   const { name, isFolder, mime, files, modified, author } = item
   const button = useRef<HTMLButtonElement>(null)
-  const isShown = viewOf(mime) === 'picture' && (!isHeic(mime) || showsHeic() === true)
+  const isShown = viewOf(mime) === 'picture' && (!isHeic(mime) || canDecodeHeic() === true)
   const { url } = useThumbnail(isShown ? versionKey(item) : undefined, button, signal =>
     thumbnailOf(item, signal)
   )
   const kind = kindOf(mime)
-  const note = isFolder ? w.files(files) : isHeic(mime) && showsHeic() === false && albumWords.value.noHeic
+  const note = isFolder
+    ? w.files(files)
+    : isHeic(mime) && canDecodeHeic() === false && albumStrings.value.noHeic
   const face =
     url === undefined ? (
       <span class="face">
@@ -57,7 +59,7 @@ export function Tile({ item, href, isSelected, onSelect, onOpen }: Props) {
       <img src={url} alt="" />
     )
   const label =
-    author === undefined ? name : `${name}, ${albumWords.value.by(author.name, w.f.date(modified))}`
+    author === undefined ? name : `${name}, ${albumStrings.value.by(author.name, w.f.date(modified))}`
   return (
     <>
       {isFolder ? (

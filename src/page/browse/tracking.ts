@@ -16,7 +16,7 @@ const NEIGHBOURS = 50
  * unchanged.
  */
 export function useFolderSelection(query: ListingRequest, pager: Pager): RowSelection {
-  const selection = useSelection(pager.between)
+  const selection = useSelection(pager.fetchRows)
   useEffect(() => {
     const checked = new Set([...selection.selected].flatMap(([key, { path }]) => (key === path ? key : [])))
     const ended = new AbortController()

@@ -5,7 +5,7 @@ import { useState } from 'preact/hooks'
 import type { ListingItem } from '../../node/api/listing-shapes.ts'
 import { callApi } from '../api/client.ts'
 import { status } from '../api/live.ts'
-import { albumWords } from '../files/words.ts'
+import { albumStrings } from '../files/words.ts'
 import { type Explanation, useAction } from '../ui/attempt.ts'
 import { ErrorMessage } from '../ui/loaded.tsx'
 import { words } from '../words/words.ts'
@@ -26,7 +26,7 @@ interface Deletion {
 
 /** @param id - the id of the group folder */
 export function useTrash(id: string, onChange: () => void): TrashActions {
-  const w = albumWords.value
+  const w = albumStrings.value
   const { problem, isBusy, run } = useAction()
   const [deletions, setDeletions] = useState<readonly Deletion[]>([])
   const [outcome, setOutcome] = useState('')
@@ -56,7 +56,7 @@ export function useTrash(id: string, onChange: () => void): TrashActions {
 
 /** Deletes the items that this node added. Only files in a group folder have an author, so the button appears only there. */
 export function DeleteButton({ trash, items }: { trash: TrashActions; items: readonly ListingItem[] }) {
-  const w = albumWords.value
+  const w = albumStrings.value
   const own = items.filter(({ author }) => author !== undefined && author.peerId === status.value?.peerId)
   if (own.length === 0) return null
   return (
@@ -75,7 +75,7 @@ export function TrashOutcome({ trash: { outcome, problem, isBusy, undo } }: { tr
         <bdi>{outcome}</bdi>{' '}
         {undo && (
           <button type="button" class="link" aria-disabled={isBusy} onClick={undo}>
-            {albumWords.value.undo}
+            {albumStrings.value.undo}
           </button>
         )}
       </p>

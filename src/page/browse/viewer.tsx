@@ -7,8 +7,8 @@ import { View } from '../files/file-view.tsx'
 import type { LocatedItem } from '../files/pager.ts'
 import { rowOf } from '../files/rows.ts'
 import { versionKey } from '../files/thumbnails.ts'
-import { albumWords } from '../files/words.ts'
-import { getAll, saveAll } from '../list/actions.tsx'
+import { albumStrings } from '../files/words.ts'
+import { queueDownloads, saveAll } from '../list/actions.tsx'
 import { play } from '../player/playback.ts'
 import { explain, useAttempt } from '../ui/attempt.ts'
 import { Dialog, Wave } from '../ui/parts.tsx'
@@ -72,7 +72,7 @@ export function Viewer({ query, revision, listing, start, trash, isRemote, onClo
       </div>
       {item?.author !== undefined && (
         <p>
-          <bdi>{albumWords.value.by(item.author.name, w.f.date(item.modified))}</bdi>
+          <bdi>{albumStrings.value.by(item.author.name, w.f.date(item.modified))}</bdi>
         </p>
       )}
       {failure !== '' && (
@@ -104,7 +104,8 @@ export function Viewer({ query, revision, listing, start, trash, isRemote, onClo
                 class="main"
                 aria-disabled={queued === target}
                 onClick={() =>
-                  queued !== target && attempt(getAll(rows).then(isQueued => isQueued && setQueued(target)))
+                  queued !== target &&
+                  attempt(queueDownloads(rows).then(isQueued => isQueued && setQueued(target)))
                 }
               >
                 {queued === target ? w.browse.added : w.get}

@@ -5,14 +5,14 @@
 import { useCallback, useEffect, useState } from 'preact/hooks'
 import { hasThumbnail } from '../../base/covers.ts'
 import type { Hit } from '../../node/api/api.ts'
-import { read, ticket } from '../api/client.ts'
+import { fetchContent, requestPreviewUrl } from '../api/client.ts'
 import { type Explanation, explain } from '../ui/attempt.ts'
 import { kindOf, viewOf } from '../ui/kinds.ts'
 import { Wave } from '../ui/parts.tsx'
 import { words } from '../words/words.ts'
-import { isHeic, showsHeic } from './heic.ts'
+import { canDecodeHeic, isHeic } from './heic.ts'
 import { fetchThumbnail, type LoadedThumbnail, useBlobUrl } from './thumbnails.ts'
-import { albumWords } from './words.ts'
+import { albumStrings } from './words.ts'
 
 /** The maximum number of bytes read for a text preview. */
 const TEXT_BYTES = 32 * 1024
@@ -47,8 +47,8 @@ export function View({ hit, onPlay }: { hit: PreviewedFile; onPlay(): void }) {
         {w.playNow}
       </button>
     )
-  if (isHeic(hit.mime) && !showsHeic())
-    return <p class="none">{showsHeic() === false && albumWords.value.heic}</p>
+  if (isHeic(hit.mime) && !canDecodeHeic())
+    return <p class="none">{canDecodeHeic() === false && albumStrings.value.heic}</p>
   if (view === 'picture' && hit.size > PICTURE_BYTES) return <p class="none">{w.tooLarge}</p>
   if (hasThumbnail(hit) && hit.size > REDUCED_BYTES) return <ReducedPicture hit={hit} />
   return <Media hit={hit} isPicture={view === 'picture'} />
@@ -84,13 +84,13 @@ function ReducedPicture({ hit }: { hit: PreviewedFile }) {
               <Wave /> {w.loadingPreview}
             </>
           ) : (
-            albumWords.value.noThumbnail
+            albumStrings.value.noThumbnail
           )}
         </p>
       )}
       {thumbnail !== undefined && (
         <button type="button" class="to-original" onClick={() => setWantsOriginal(true)}>
-          {albumWords.value.original(w.f.bytes(hit.size))}
+          {albumStrings.value.original(w.f.bytes(hit.size))}
         </button>
       )}
     </div>
@@ -104,7 +104,7 @@ function PdfLink({ hit }: { hit: PreviewedFile }) {
   return (
     <p class="stage">
       <a class="button" href={url && `${url}&pdf=true`} target="_blank" rel="noopener noreferrer">
-        {albumWords.value.openPdf}
+        {albumStrings.value.openPdf}
       </a>
     </p>
   )
@@ -117,7 +117,7 @@ function useTicket({ cid, version }: PreviewedFile): [url: string | undefined, t
   useEffect(() => {
     // Add the version, because the browser reuses an image already loaded from the same URL without a new request.
     const suffix = version === undefined ? '' : `&version=${encodeURIComponent(version)}`
-    ticket(cid).then(
+    requestPreviewUrl(cid).then(
       ticketUrl => setUrl(ticketUrl + suffix),
       error => setProblem(explain(error))
     )
@@ -156,7 +156,7 @@ function Media({
           <Wave /> {w.loadingPreview}
         </p>
       )}
-      {state === 'sound-only' && <p role="alert">{albumWords.value.noVideo}</p>}
+      {state === 'sound-only' && <p role="alert">{albumStrings.value.noVideo}</p>}
       {state === 'failed' && <p>{problem || w.previewFailed}</p>}
       {path !== undefined && state !== 'failed' && isPicture && (
         <img ref={abortLoading} src={path} alt={hit.name} onLoad={() => setState('here')} {...events} />
@@ -187,7 +187,12 @@ function Text({ hit }: { hit: PreviewedFile }) {
     setProblem('')
     if (hit.size === 0) setText('')
     else
-      read({ params: { cid: hit.cid }, query: { preview: true }, headers, signal: controller.signal }).then(
+      fetchContent({
+        params: { cid: hit.cid },
+        query: { preview: true },
+        headers,
+        signal: controller.signal
+      }).then(
         bytes => setText(new TextDecoder().decode(bytes)),
         error => !controller.signal.aborted && setProblem(explain(error))
       )

@@ -15,7 +15,7 @@ export function isHeic(mime: string): boolean {
 }
 
 /** Whether the browser can decode HEIC. Undefined until the probe has finished; components that called this function then re-render. */
-export function showsHeic(): boolean | undefined {
+export function canDecodeHeic(): boolean | undefined {
   if (!isProbed) {
     isProbed = true
     const bytes = Uint8Array.from(atob(SAMPLE), letter => letter.charCodeAt(0))

@@ -38,7 +38,7 @@ export class Pager {
   }
 
   /** Fetches the rows from `from` up to `to`, whether or not they are already loaded. */
-  between = async (from: number, to: number): Promise<FileListRow[]> => {
+  fetchRows = async (from: number, to: number): Promise<FileListRow[]> => {
     const rows: FileListRow[] = []
     for await (const item of itemsOf({ ...this.#query, offset: from }, this.#closed.signal))
       if (rows.push(this.rowOf(item)) === to - from) break
@@ -51,7 +51,7 @@ export class Pager {
   }
 
   /** Fetches the items from `from` up to `to`, and stops fetching others. */
-  want = (from: number, to: number): void => {
+  loadRange = (from: number, to: number): void => {
     const first = Math.floor(from / PAGE_ITEMS)
     const last = Math.max(first, Math.floor((to - 1) / PAGE_ITEMS))
     this.#wanted = Array.from({ length: last - first + 1 }, (_, i) => first + i)

@@ -145,7 +145,7 @@ export function outermost(rows: readonly FileListRow[]): FileListRow[] {
 }
 
 /** Removes rows and their content from a selection. A selected ancestor of a removed row is replaced by its other rows in `shown`. */
-export function without(
+export function withoutRows(
   selected: readonly FileListRow[],
   removed: readonly FileListRow[],
   shown: readonly FileListRow[]

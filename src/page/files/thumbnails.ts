@@ -6,7 +6,7 @@ import { useEffect, useMemo, useState } from 'preact/hooks'
 import { FOLDER_KINDS, type FolderKind } from '../../base/covers.ts'
 import { setMostRecent } from '../../base/set-most-recent.ts'
 import type { ListingItem, ThumbnailQuery } from '../../node/api/listing-shapes.ts'
-import { send } from '../api/client.ts'
+import { fetchApi } from '../api/client.ts'
 
 /** The maximum number of cached thumbnails, about 15 KB each. */
 const MAX_CACHED = 600
@@ -52,7 +52,7 @@ export function versionKey({ target, size, modified, version }: Versioned): stri
 
 /** @throws as `callApi` */
 export async function fetchThumbnail(query: ThumbnailQuery, signal: AbortSignal): Promise<LoadedThumbnail> {
-  const response = await send('GET /thumbnail', { query, signal })
+  const response = await fetchApi('GET /thumbnail', { query, signal })
   return {
     blob: response.status === 200 ? await response.blob() : undefined,
     kind: FOLDER_KINDS.find(kind => kind === response.headers.get('p2pnode-folder-kind')),

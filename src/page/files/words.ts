@@ -51,4 +51,4 @@ const es: typeof en = {
 
 const LANGUAGES: Readonly<Record<string, typeof en>> = { en, es }
 
-export const albumWords = computed(() => LANGUAGES[language.value] ?? en)
+export const albumStrings = computed(() => LANGUAGES[language.value] ?? en)

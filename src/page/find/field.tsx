@@ -11,7 +11,7 @@ import * as search from '../search/search.ts'
 import { divertInvitation } from '../ui/invitation.ts'
 import { Wave } from '../ui/parts.tsx'
 import { navigate, pathTo } from '../ui/routes.ts'
-import { inAddress, readTyped } from '../ui/typed.ts'
+import { classifyInput, queryForUrl } from '../ui/typed.ts'
 import { words } from '../words/words.ts'
 
 const isSearchWanted = signal(false)
@@ -33,10 +33,10 @@ export function Field({ isLarge = false }: { isLarge?: boolean }) {
   const submit = async (event: Event): Promise<void> => {
     event.preventDefault()
     if (divertInvitation(input.current?.value ?? '')) return
-    const typed = readTyped(input.current?.value ?? '', peers.value)
+    const typed = classifyInput(input.current?.value ?? '', peers.value)
     pasted = typed.action === 'fetch' ? (input.current?.value ?? '') : ''
     // Codes and links are secrets, so they are kept out of the browser history.
-    navigate('find', { q: typed.action === 'search' ? inAddress(typed.text) : '' })
+    navigate('find', { q: typed.action === 'search' ? queryForUrl(typed.text) : '' })
     if (typed.action === 'search') await search.search(typed.text)
     else if (typed.action !== 'fetch') search.clear()
     else if (await search.fetchTarget(typed)) navigate('transfers')
@@ -93,7 +93,7 @@ export function Field({ isLarge = false }: { isLarge?: boolean }) {
 
 function lookupText(text: string): string {
   const w = words.value
-  const typed = readTyped(text)
+  const typed = classifyInput(text)
   if (typed.action !== 'fetch' || !typed.isCode) return w.linkSearch
   return typed.rendezvous === undefined ? w.codeSearch : w.internet.codeSearch
 }
@@ -105,7 +105,7 @@ export function SearchLink({ text, children }: { text: string; children: Compone
     void search.search(text)
   }
   return (
-    <a href={pathTo('find', { q: inAddress(text) })} onClick={show}>
+    <a href={pathTo('find', { q: queryForUrl(text) })} onClick={show}>
       {children}
     </a>
   )

@@ -5,13 +5,13 @@
 import type { ComponentChildren } from 'preact'
 import type { ResultFilter } from '../search/filter.ts'
 import { isNarrowed, NO_FILTER } from '../search/filter.ts'
-import { filter, narrow } from '../search/search.ts'
+import { applyFilter, filter } from '../search/search.ts'
 import { words } from '../words/words.ts'
 
 export function Filters({ children }: { children: ComponentChildren }) {
   const w = words.value
   const set = (change: Partial<ResultFilter>): void => {
-    narrow({ ...filter.value, ...change })
+    applyFilter({ ...filter.value, ...change })
   }
   return (
     <div class="filters">
@@ -50,7 +50,7 @@ export function Filters({ children }: { children: ComponentChildren }) {
       </select>
       {children}
       {isNarrowed(filter.value) && (
-        <button type="button" class="link" onClick={() => narrow(NO_FILTER)}>
+        <button type="button" class="link" onClick={() => applyFilter(NO_FILTER)}>
           {w.showAll}
         </button>
       )}

@@ -12,7 +12,7 @@ import { kindOf } from '../ui/kinds.ts'
 import { lazy } from '../ui/lazy.tsx'
 import { Wave } from '../ui/parts.tsx'
 import { parameters, pathTo } from '../ui/routes.ts'
-import { inAddress, readTyped } from '../ui/typed.ts'
+import { classifyInput, queryForUrl } from '../ui/typed.ts'
 import { words } from '../words/words.ts'
 import { Coverage } from './coverage.tsx'
 import { Field } from './field.tsx'
@@ -35,9 +35,9 @@ export function Find() {
   const urlQuery = isViewer.value ? '' : (parameters.value.q ?? '')
   useLayoutEffect(() => {
     // A query that resembles a secret is searched without appearing in the URL.
-    if (urlQuery === inAddress(search.text.peek())) return
+    if (urlQuery === queryForUrl(search.text.peek())) return
     // The user may have typed a secret into the address bar.
-    if (readTyped(urlQuery).action !== 'search') search.clear()
+    if (classifyInput(urlQuery).action !== 'search') search.clear()
     else void search.search(urlQuery)
   }, [urlQuery])
   if (!search.isShown.value) return <FirstPage field={<Field isLarge />} />
@@ -97,7 +97,7 @@ function SearchStatus() {
         <p class="suggestions">
           {w.didYouMean}
           {search.suggestions.value.map(text => (
-            <a key={text} href={pathTo('find', { q: inAddress(text) })}>
+            <a key={text} href={pathTo('find', { q: queryForUrl(text) })}>
               <bdi>{text}</bdi>
             </a>
           ))}

@@ -15,7 +15,7 @@ import { lazy } from '../ui/lazy.tsx'
 import { PeerAvatar, WavyBorder } from '../ui/parts.tsx'
 import { presenceText } from '../ui/presence.ts'
 import { pathTo } from '../ui/routes.ts'
-import { isLow, isWide } from '../ui/wide.ts'
+import { isShort, isWide } from '../ui/wide.ts'
 import { words } from '../words/words.ts'
 import { Invite } from './invite.tsx'
 import { WantList } from './want-list.tsx'
@@ -124,7 +124,7 @@ function Home({ field }: { field: ComponentChildren }) {
       {newFolders.length > 0 && <NewFolders rows={newFolders} />}
       {hasHoldings && <LocalContent />}
       <WavyBorder
-        {...(isLow.value || isFilled
+        {...(isShort.value || isFilled
           ? BORDER_SHAPES.low
           : isWide.value
             ? BORDER_SHAPES.wide

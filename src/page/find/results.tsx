@@ -56,7 +56,7 @@ export function Results({ order, onOrder }: { order: SortOrder; onOrder(next: So
         marked={search.text.value}
       />
       {hasMore && (
-        <button type="button" class="more" aria-disabled={!isOver} onClick={() => void search.more()}>
+        <button type="button" class="more" aria-disabled={!isOver} onClick={() => void search.loadMore()}>
           {w.findMore}
         </button>
       )}

@@ -4,7 +4,7 @@
 
 import { useState } from 'preact/hooks'
 import { callApi } from '../api/client.ts'
-import { report } from '../ui/toast.tsx'
+import { showErrorToast } from '../ui/toast.tsx'
 import { words } from '../words/words.ts'
 
 export function WantLine({ text }: { text: string }) {
@@ -23,7 +23,7 @@ export function WantLine({ text }: { text: string }) {
       ) : (
         <>
           {w.noneHelp}{' '}
-          <button type="button" class="link" onClick={() => void save().catch(report)}>
+          <button type="button" class="link" onClick={() => void save().catch(showErrorToast)}>
             {w.tellMe}
           </button>
         </>
@@ -32,7 +32,7 @@ export function WantLine({ text }: { text: string }) {
         <>
           {' '}
           {w.wantIsLocal}{' '}
-          <button type="button" class="link" onClick={() => void save(true).catch(report)}>
+          <button type="button" class="link" onClick={() => void save(true).catch(showErrorToast)}>
             {w.sendWant}
           </button>
         </>

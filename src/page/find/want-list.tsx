@@ -7,7 +7,7 @@ import type { Want } from '../../node/api/api.ts'
 import { callApi, isViewer } from '../api/client.ts'
 import { connectionState, wantMatches } from '../api/live.ts'
 import { ExpandableList } from '../ui/lines.tsx'
-import { report } from '../ui/toast.tsx'
+import { showErrorToast } from '../ui/toast.tsx'
 import { words } from '../words/words.ts'
 import { SearchLink } from './field.tsx'
 
@@ -41,7 +41,7 @@ export function WantList() {
           type="button"
           class="link"
           aria-label={`${w.stop}: ${text}`}
-          onClick={() => void end(id).catch(report)}
+          onClick={() => void end(id).catch(showErrorToast)}
         >
           {w.stop}
         </button>

@@ -2,7 +2,7 @@ import { useState } from 'preact/hooks'
 import { isAdmin } from '../api/client.ts'
 import { followFolder } from '../api/live.ts'
 import { pathTo } from '../ui/routes.ts'
-import { report, showToast } from '../ui/toast.tsx'
+import { showErrorToast, showToast } from '../ui/toast.tsx'
 import { words } from '../words/words.ts'
 import { isTargetFollowed, rememberTarget } from './targets.ts'
 
@@ -32,7 +32,7 @@ export function FollowButton({ target, name, only, ...rest }: FollowButtonProps)
       .then(follow => {
         rememberTarget(target, follow)
         showToast(w.started(follow.name))
-      }, report)
+      }, showErrorToast)
       .finally(() => setBusy(false))
   }
   return (

@@ -5,8 +5,8 @@ import { useState } from 'preact/hooks'
 import type { Follow } from '../../node/api/api.ts'
 import { callApi } from '../api/client.ts'
 import { ownFollows } from '../api/folders.ts'
-import { followFolder, follows, refresh, shownName, versionOf } from '../api/live.ts'
-import { explainMessage, joined, useAttempt } from '../ui/attempt.ts'
+import { followFolder, follows, latestDownloadOf, refreshState, shownName } from '../api/live.ts'
+import { explainMessage, prefixExplanation, useAttempt } from '../ui/attempt.ts'
 import { Confirm } from '../ui/confirm.tsx'
 import { divertInvitation } from '../ui/invitation.ts'
 import { ExpandableList, Lines } from '../ui/lines.tsx'
@@ -77,7 +77,7 @@ export function FollowRow({ follow }: { follow: Follow }) {
   const stop = async (): Promise<void> => {
     await callApi('DELETE /follows/:id', { params: { id } })
     follows.value = follows.value.filter(other => other.id !== id)
-    await refresh()
+    await refreshState()
   }
   return (
     <li class="row">
@@ -88,7 +88,7 @@ export function FollowRow({ follow }: { follow: Follow }) {
             <bdi>{name}</bdi>
           </b>
           <span class="acts">
-            {versionOf(id) !== undefined && (
+            {latestDownloadOf(id) !== undefined && (
               <a href={pathToFolder(`follow:${id}`)} aria-label={`${open}: ${name}`}>
                 {open}
               </a>
@@ -151,7 +151,9 @@ export function FollowProblems({ follow }: { follow: Follow }) {
     <button
       type="button"
       aria-label={`${w.keep[keep]}: ${relativePath(file)}`}
-      onClick={() => attempt(callApi('POST /follows/resolve', { body: { path: file, keep } }).then(refresh))}
+      onClick={() =>
+        attempt(callApi('POST /follows/resolve', { body: { path: file, keep } }).then(refreshState))
+      }
     >
       {w.keep[keep]}
     </button>
@@ -185,7 +187,9 @@ export function FollowProblems({ follow }: { follow: Follow }) {
       />
       <ErrorMessage text={problem} />
       <Lines
-        lines={waiting.map(file => joined(`${w.waiting(relativePath(file.path))}.`, explainMessage(file)))}
+        lines={waiting.map(file =>
+          prefixExplanation(`${w.waiting(relativePath(file.path))}.`, explainMessage(file))
+        )}
         class="trouble"
       />
       <Lines lines={edited.map(file => w.edited(relativePath(file)))} />
@@ -196,7 +200,7 @@ export function FollowProblems({ follow }: { follow: Follow }) {
         <button
           type="button"
           onClick={() =>
-            attempt(callApi('POST /follows/resolve', { body: { path, keep: 'theirs' } }).then(refresh))
+            attempt(callApi('POST /follows/resolve', { body: { path, keep: 'theirs' } }).then(refreshState))
           }
         >
           {w.discardKept}

@@ -8,7 +8,7 @@ import { callApi, isAdmin } from '../api/client.ts'
 import { shares, status } from '../api/live.ts'
 import { pastedInvitation } from '../ui/invitation.ts'
 import { pathTo } from '../ui/routes.ts'
-import { showToast, warn } from '../ui/toast.tsx'
+import { showToast, showWarningToast } from '../ui/toast.tsx'
 import { words } from '../words/words.ts'
 import { Backup } from './backup.tsx'
 import { Internet } from './internet.tsx'
@@ -110,7 +110,7 @@ function Leave({ group }: { group: Group }) {
   const [isConfirming, setConfirming] = useState(false)
   const leave = async (force: boolean): Promise<void> => {
     const { isStillListed } = await callApi('POST /group/leave', { body: { force } })
-    if (isStillListed) warn(`${w.left} ${words.value.notWithdrawn}`)
+    if (isStillListed) showWarningToast(`${w.left} ${words.value.notWithdrawn}`)
     else showToast(w.left)
   }
   return (

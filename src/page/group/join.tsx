@@ -5,7 +5,7 @@ import { status } from '../api/live.ts'
 import { Explained, useAttempt } from '../ui/attempt.ts'
 import { pastedInvitation } from '../ui/invitation.ts'
 import { ErrorMessage } from '../ui/loaded.tsx'
-import { report, showToast } from '../ui/toast.tsx'
+import { showErrorToast, showToast } from '../ui/toast.tsx'
 import { words } from '../words/words.ts'
 import { ExposedContent, NetworkSwitchDialog } from './network-switch.tsx'
 
@@ -38,7 +38,7 @@ export function Join() {
     pastedInvitation.value = ''
     if (isReached) showToast(w.joined(name))
     else
-      report(
+      showErrorToast(
         new Explained(w.notReached(name) + (preview?.rendezvous ? '' : ` ${words.value.internet.askFounder}`))
       )
   }

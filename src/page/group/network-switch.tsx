@@ -4,7 +4,7 @@
 import { useState } from 'preact/hooks'
 import type { GroupPreview, Stranded } from '../../node/api/group-shapes.ts'
 import { ApiError } from '../api/client.ts'
-import { refresh } from '../api/live.ts'
+import { refreshState } from '../api/live.ts'
 import { clear as clearSearch } from '../search/search.ts'
 import { Confirm, type ConfirmProps } from '../ui/confirm.tsx'
 import { words } from '../words/words.ts'
@@ -33,7 +33,7 @@ export function NetworkSwitchDialog({ run, stranded = [], children, ...rest }: S
       throw error
     })
     clearSearch()
-    await refresh().catch(error => console.debug('the state could not be read after a switch', error))
+    await refreshState().catch(error => console.debug('the state could not be read after a switch', error))
   }
   return (
     <Confirm {...rest} run={change}>

@@ -5,7 +5,7 @@
 import type { ComponentChildren } from 'preact'
 import { useEffect, useLayoutEffect, useRef } from 'preact/hooks'
 import { callApi } from '../api/client.ts'
-import { refresh, status } from '../api/live.ts'
+import { refreshState, status } from '../api/live.ts'
 import { Restore } from '../group/restore.tsx'
 import { pickToSend, pickToShare } from '../shares/picking.ts'
 import { useAction } from '../ui/attempt.ts'
@@ -88,7 +88,7 @@ function Name() {
       body: { value }
     })
     if (needsRestart) await callApi('POST /restart')
-    await refresh()
+    await refreshState()
     firstRun.value = 'offers'
   }
   return (

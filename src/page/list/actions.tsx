@@ -6,12 +6,12 @@ import { signal } from '@preact/signals'
 import { MAX_BATCH_ITEMS } from '../../base/batch-limit.ts'
 import { folderOf } from '../../base/hit-folders.ts'
 import type { Selection } from '../../node/api/listing-shapes.ts'
-import { ApiError, callApi, resolve, ticket } from '../api/client.ts'
+import { ApiError, absoluteUrl, callApi, requestPreviewUrl } from '../api/client.ts'
 import { downloadAll } from '../api/live.ts'
 import { type FileListRow, isPeer, needsConfirmation, totalsOf } from '../files/rows.ts'
-import { Explained, explain, joined } from '../ui/attempt.ts'
+import { Explained, explain, prefixExplanation } from '../ui/attempt.ts'
 import { Confirm } from '../ui/confirm.tsx'
-import { showToast, warn } from '../ui/toast.tsx'
+import { showToast, showWarningToast } from '../ui/toast.tsx'
 import { words } from '../words/words.ts'
 
 /** The timeout for fetching the totals of a folder that a search has not counted, in ms. */
@@ -22,7 +22,7 @@ const confirmation = signal<{ rows: readonly FileListRow[]; answer(isYes: boolea
 )
 
 /** Queues downloads of the rows, and reports the outcome. One failure does not stop the others. @returns whether all were queued */
-export async function getAll(wanted: readonly FileListRow[]): Promise<boolean> {
+export async function queueDownloads(wanted: readonly FileListRow[]): Promise<boolean> {
   const w = words.value
   const rows = await Promise.all(wanted.filter(({ target }) => target !== null).map(withTotals))
   if (needsConfirmation(rows)) {
@@ -35,7 +35,7 @@ export async function getAll(wanted: readonly FileListRow[]): Promise<boolean> {
   if (rows.length > 1) showToast(w.list.queuing(namesOf(rows)))
   const failed = await queue(rows)
   if (failed[0] === undefined) showToast(w.browse.queued(namesOf(rows)))
-  else warn(joined(w.list.notQueued(namesOf(failed)), explain(failed[0].error)))
+  else showWarningToast(prefixExplanation(w.list.notQueued(namesOf(failed)), explain(failed[0].error)))
   return failed.length === 0
 }
 
@@ -60,7 +60,7 @@ async function queue(rows: readonly FileListRow[]): Promise<Array<{ name: string
   }
 }
 
-export function GetQuestion() {
+export function DownloadConfirmation() {
   const w = words.value
   if (confirmation.value === undefined) return null
   const { rows, answer } = confirmation.value
@@ -97,7 +97,7 @@ export async function saveAll(rows: readonly FileListRow[]): Promise<void> {
   for (const [place, group] of byPlace) {
     const [first] = group as [FileListRow]
     if (group.length === 1 && !first.isFolder && first.target !== null) {
-      save(await ticket(first.target), first.name)
+      save(await requestPreviewUrl(first.target), first.name)
       continue
     }
     let path = folderOf(first.path)
@@ -109,7 +109,7 @@ export async function saveAll(rows: readonly FileListRow[]): Promise<void> {
 
 export async function saveZip(body: Selection): Promise<void> {
   const name = (body.names?.length === 1 ? body.names[0] : body.path)?.split('/').at(-1) || 'files'
-  save(resolve((await callApi('POST /archives', { body })).path), `${name}.zip`)
+  save(absoluteUrl((await callApi('POST /archives', { body })).path), `${name}.zip`)
   const { browse } = words.value
   showToast(isPeer(body.place) ? `${browse.savingZip} ${browse.zipNeedsPeer}` : browse.savingZip)
 }

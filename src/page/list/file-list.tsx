@@ -28,11 +28,11 @@ interface Props {
   hrefOf?(folder: FileListRow): string
   /** Called when a file is opened. Returns false to show the file in the preview instead. */
   onOpen?(line: VisibleRow): boolean
-  onDrawn?(from: number, to: number): void
+  onRendered?(from: number, to: number): void
 }
 
 export function FileList(props: Props) {
-  const { label, rows, kind, selection, marked = '', onOpen, onDrawn: onRendered } = props
+  const { label, rows, kind, selection, marked = '', onOpen, onRendered } = props
   const { hrefOf = ({ place, path }) => pathToFolder(place, path) } = props
   const [lines, toggle] = useBranches(rows)
   const [chosen, choose] = useState<VisibleRow>()
@@ -68,7 +68,7 @@ export function FileList(props: Props) {
         <VirtualList
           total={lines.length}
           label={label}
-          onDrawn={onLinesRendered}
+          onRendered={onLinesRendered}
           onKeyDown={event => onKey(event, lines, selection, toggle) && event.preventDefault()}
           keyOf={at => lines[at]?.key ?? at}
         >

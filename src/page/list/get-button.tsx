@@ -7,10 +7,10 @@ import type { Download } from '../../node/api/api.ts'
 import { finishedAt, status } from '../api/live.ts'
 import { type FileListRow, foldersAbove, isPeer } from '../files/rows.ts'
 import { albumAt } from '../search/albums.ts'
-import { partOf, progressOf } from '../transfers/progress.ts'
+import { fractionDone, progressOf } from '../transfers/progress.ts'
 import { pathTo, pathToFolder } from '../ui/routes.ts'
 import { words } from '../words/words.ts'
-import { getAll } from './actions.tsx'
+import { queueDownloads } from './actions.tsx'
 import { downloadOf, pendingOf } from './row-downloads.ts'
 
 /** @param label - if set, the button is prominent and shows this text */
@@ -30,7 +30,7 @@ export function GetButton({ row, label }: { row: FileListRow; label?: string }) 
         title={progressOf(pending, w)}
       >
         {state === 'downloading' || state === 'verifying'
-          ? `${Math.floor(partOf(pending) * 100)} %`
+          ? `${Math.floor(fractionDone(pending) * 100)} %`
           : w.list.states[state]}
       </a>
     )
@@ -48,7 +48,7 @@ export function GetButton({ row, label }: { row: FileListRow; label?: string }) 
         type="button"
         class={label && 'main'}
         aria-label={label === undefined ? accessibleName : undefined}
-        onClick={() => void getAll([row])}
+        onClick={() => void queueDownloads([row])}
       >
         {label ?? (isLater ? w.getLater : w.get)}
       </button>

@@ -4,7 +4,7 @@
  */
 import type { ComponentChildren } from 'preact'
 import { folderOf } from '../../base/hit-folders.ts'
-import { soundLine, tagLine } from '../../base/tag-line.ts'
+import { formatDurationAndBitrate, tagLine } from '../../base/tag-line.ts'
 import { nameOf } from '../api/live.ts'
 import { View } from '../files/file-view.tsx'
 import type { FileListRow } from '../files/rows.ts'
@@ -77,7 +77,7 @@ function Details({ row, onClose }: Props) {
         </p>
       )}
       <p>
-        {[w.f.bytes(row.size), soundLine(row)].filter(Boolean).join(', ')}
+        {[w.f.bytes(row.size), formatDurationAndBitrate(row)].filter(Boolean).join(', ')}
         {folder !== '' && (
           <>
             ,{' '}

@@ -3,7 +3,7 @@
  */
 
 import { folderOf } from '../../base/hit-folders.ts'
-import { soundLine, tagLine } from '../../base/tag-line.ts'
+import { formatDurationAndBitrate, tagLine } from '../../base/tag-line.ts'
 import { nameOf } from '../api/live.ts'
 import { Cover, FileIcon } from '../files/cover.tsx'
 import { type FileListRow, isOffline, isTrack, type VisibleRow } from '../files/rows.ts'
@@ -101,7 +101,7 @@ export function RowLine({
         <Holders row={row} />
         <span class="col-modified">{w.f.date(row.modified)}</span>
         <span class="col-format">{formatOf(row)}</span>
-        <span class="col-duration">{soundLine({ duration: row.duration })}</span>
+        <span class="col-duration">{formatDurationAndBitrate({ duration: row.duration })}</span>
         <span class="col-size">
           {!row.isUncounted && `${isFolder ? `${w.files(row.files)}, ` : ''}${w.f.bytes(row.size)}`}
         </span>

@@ -5,9 +5,9 @@ import type { ComponentChildren } from 'preact'
 import { isPeer, isTrack, outermost, totalsOf } from '../files/rows.ts'
 import { play } from '../player/playback.ts'
 import { useAction } from '../ui/attempt.ts'
-import { report } from '../ui/toast.tsx'
+import { showErrorToast } from '../ui/toast.tsx'
 import { words } from '../words/words.ts'
-import { getAll, saveAll } from './actions.tsx'
+import { queueDownloads, saveAll } from './actions.tsx'
 import type { RowSelection } from './selection.ts'
 
 /** @param children - further actions */
@@ -38,7 +38,7 @@ export function SelectionBar({
             type="button"
             class="main"
             aria-disabled={isBusy}
-            onClick={() => run(async () => (await getAll(remote)) && clear())}
+            onClick={() => run(async () => (await queueDownloads(remote)) && clear())}
           >
             {w.browse.getSelected}
           </button>
@@ -48,7 +48,7 @@ export function SelectionBar({
             {w.player.play}
           </button>
         )}
-        <button type="button" onClick={() => void saveAll(rows).catch(report)}>
+        <button type="button" onClick={() => void saveAll(rows).catch(showErrorToast)}>
           {rows.length === 1 && !rows[0]?.isFolder ? w.browse.save : w.browse.zip}
         </button>
         {children}

@@ -5,8 +5,15 @@
 import { useMemo, useRef, useState } from 'preact/hooks'
 import { folderTarget } from '../../base/hit-folders.ts'
 import { itemsOf } from '../files/pager.ts'
-import { type FileListRow, foldersToList, insideOf, rowOf, type VisibleRow, without } from '../files/rows.ts'
-import { report } from '../ui/toast.tsx'
+import {
+  type FileListRow,
+  foldersToList,
+  insideOf,
+  rowOf,
+  type VisibleRow,
+  withoutRows
+} from '../files/rows.ts'
+import { showErrorToast } from '../ui/toast.tsx'
 
 const LIST_TIMEOUT_MS = 30_000
 
@@ -34,7 +41,7 @@ export function useSelection(load?: (from: number, to: number) => Promise<FileLi
   const has = (row: FileListRow | undefined): boolean =>
     row !== undefined && (selected.has(row.key) || isInside(row))
   const fail = (error: unknown): void => {
-    report(error)
+    showErrorToast(error)
     // Resets the checkbox that the browser has already toggled.
     update(current => new Map(current))
   }
@@ -44,7 +51,7 @@ export function useSelection(load?: (from: number, to: number) => Promise<FileLi
       const folders = isOn ? [] : foldersToList([...selected.values()], rows, shown)
       const others = folders.length === 0 ? shown : [...shown, ...(await hiddenRows(folders, shown))]
       update(current => {
-        const next = isOn ? [...current.values(), ...rows] : without([...current.values()], rows, others)
+        const next = isOn ? [...current.values(), ...rows] : withoutRows([...current.values()], rows, others)
         return new Map(next.map(row => [row.key, row]))
       })
     }

@@ -5,7 +5,7 @@ import type { ComponentChildren } from 'preact'
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { hash } from '../ui/routes.ts'
 import { isWide } from '../ui/wide.ts'
-import { drawnRange } from './drawn-range.ts'
+import { renderedRange } from './rendered-range.ts'
 
 /** The row heights, in px. */
 const ROW_HEIGHT = { wide: 38, narrow: 60 }
@@ -19,21 +19,13 @@ interface Props {
   isGrid?: boolean
   label: string
   /** Called with the range of rendered items, `from` up to `to`, and again whenever the range changes. */
-  onDrawn(from: number, to: number): void
+  onRendered(from: number, to: number): void
   onKeyDown?(event: KeyboardEvent): void
   keyOf(index: number): string | number
   children(index: number): ComponentChildren
 }
 
-export function VirtualList({
-  total,
-  isGrid = false,
-  label,
-  onDrawn: onRendered,
-  onKeyDown,
-  keyOf,
-  children
-}: Props) {
+export function VirtualList({ total, isGrid = false, label, onRendered, onKeyDown, keyOf, children }: Props) {
   const list = useRef<HTMLUListElement>(null)
   const [{ scrolled, width, height }, setView] = useState({ scrolled: 0, width: 0, height: 0 })
   useLayoutEffect(() => {
@@ -57,7 +49,7 @@ export function VirtualList({
   const columns = isGrid ? Math.max(MIN_COLUMNS, Math.floor(width / TILE_WIDTH)) : 1
   const rowHeight =
     isGrid && isMeasured ? Math.floor(width / columns) : ROW_HEIGHT[isWide.value ? 'wide' : 'narrow']
-  const [from, to] = drawnRange({ total, columns, rowHeight, scrolled, height, spare: isGrid ? 1 : 8 })
+  const [from, to] = renderedRange({ total, columns, rowHeight, scrolled, height, spare: isGrid ? 1 : 8 })
   useEffect(() => {
     const timer = setTimeout(() => onRendered(from, to), SETTLE_MS)
     return () => clearTimeout(timer)

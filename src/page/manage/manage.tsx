@@ -4,7 +4,7 @@
 import { useState } from 'preact/hooks'
 import type { SettingView } from '../../node/api/setting-shapes.ts'
 import { callApi } from '../api/client.ts'
-import { refresh, status, wasStopped } from '../api/live.ts'
+import { refreshState, status, wasStopped } from '../api/live.ts'
 import { AllDownloads } from '../transfers/all-downloads.tsx'
 import { explainMessage, useAttempt } from '../ui/attempt.ts'
 import { ErrorMessage, useLoaded } from '../ui/loaded.tsx'
@@ -47,7 +47,7 @@ function Values() {
     if (isRestarting) return
     setRestarting(true)
     await callApi('POST /restart').finally(() => setRestarting(false))
-    await Promise.all([reload(), refresh()])
+    await Promise.all([reload(), refreshState()])
     showToast(w.manage.restarted)
   }
   return (

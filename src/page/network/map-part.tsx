@@ -5,5 +5,5 @@ import { lazy } from '../ui/lazy.tsx'
 
 const load = () => import('./map/map.tsx')
 
-export const MapPart = lazy(async () => (await load()).NetworkMap, <figure class="chart" />)
-export const ValuesPart = lazy(async () => (await load()).ValueChart, <figure class="chart" />)
+export const LazyNetworkMap = lazy(async () => (await load()).NetworkMap, <figure class="chart" />)
+export const LazyValueChart = lazy(async () => (await load()).ValueChart, <figure class="chart" />)

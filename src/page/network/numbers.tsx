@@ -10,7 +10,7 @@ import { newestSetter } from '../api/newest.ts'
 import { type Explanation, explain } from '../ui/attempt.ts'
 import { Wave } from '../ui/parts.tsx'
 import { words } from '../words/words.ts'
-import { ValuesPart } from './map-part.tsx'
+import { LazyValueChart } from './map-part.tsx'
 
 const DEFAULT_NAME = 'value'
 
@@ -37,7 +37,7 @@ export function Numbers() {
   }
   return (
     <div class="numbers">
-      <ValuesPart answer={typeof answer === 'object' ? answer : undefined} />
+      <LazyValueChart answer={typeof answer === 'object' ? answer : undefined} />
       <section>
         <h2>{w.sumTitle}</h2>
         <p>{isViewer.value ? w.sumViewer : w.sumHelp}</p>

@@ -9,7 +9,7 @@ import { Invite } from '../find/invite.tsx'
 import { BrowseLink } from '../ui/browse-link.tsx'
 import { Pages, paginate } from '../ui/pages.tsx'
 import { PeerAvatar } from '../ui/parts.tsx'
-import { report } from '../ui/toast.tsx'
+import { showErrorToast } from '../ui/toast.tsx'
 import { words } from '../words/words.ts'
 
 export function Peers() {
@@ -68,7 +68,9 @@ export function Peers() {
                       class="link"
                       aria-label={`${w.disconnect}: ${shownName(peer)}`}
                       onClick={() =>
-                        void callApi('DELETE /peers/:peer', { params: { peer: peer.peerId } }).catch(report)
+                        void callApi('DELETE /peers/:peer', { params: { peer: peer.peerId } }).catch(
+                          showErrorToast
+                        )
                       }
                     >
                       {w.disconnect}

@@ -2,7 +2,7 @@
  * The script of the upload page of `receive`. It shows a row for each chosen file, and uploads one file at a time.
  */
 import { isHiddenName } from '../../base/hidden-name.ts'
-import type { UploadWords } from '../../node/api/upload-words.ts'
+import type { UploadStrings } from '../../node/api/upload-strings.ts'
 import { type UploadResponse, upload } from './uploader.ts'
 
 type Phase = 'active' | 'saved' | 'failed' | 'omitted'
@@ -25,7 +25,7 @@ const summary = byId('summary')
 const notice = byId('notice')
 const retryAll = byId('retry-all')
 
-const words: UploadWords = JSON.parse(list.dataset.words as string)
+const words: UploadStrings = JSON.parse(list.dataset.words as string)
 const expiresAt = Date.now() + Number(list.dataset.remaining)
 const graceMs = Number(list.dataset.grace)
 const counts: Record<Phase, number> = { active: 0, saved: 0, failed: 0, omitted: 0 }

@@ -2,7 +2,7 @@
  * The client for the upload routes of `receive`.
  */
 
-import type { UploadFailure } from '../../node/api/upload-words.ts'
+import type { UploadFailure } from '../../node/api/upload-strings.ts'
 import {
   MAX_PAUSE_MS,
   newUploadId,

@@ -2,7 +2,7 @@
  * Loads the current track into the audio element, prefetches the next one, and keeps the position through an outage.
  */
 import { computed, effect, signal, untracked } from '@preact/signals'
-import { ApiError, callApi, ticket } from '../api/client.ts'
+import { ApiError, callApi, requestPreviewUrl } from '../api/client.ts'
 import { isOnline } from '../api/live.ts'
 import { isPeer } from '../files/rows.ts'
 import { index, skip, step, track, tracks } from './playback.ts'
@@ -163,7 +163,7 @@ async function urlWithRetry(each: Track, signal: AbortSignal, onOffline?: () => 
     // A request on a connection that has died may never end.
     const timeout = AbortSignal.timeout(SOURCE_TIMEOUT_MS)
     try {
-      const url = `${await ticket(each.target ?? '', AbortSignal.any([signal, timeout]))}&timeoutMs=${SOURCE_TIMEOUT_MS}`
+      const url = `${await requestPreviewUrl(each.target ?? '', AbortSignal.any([signal, timeout]))}&timeoutMs=${SOURCE_TIMEOUT_MS}`
       signal.throwIfAborted()
       urls.set(each, url)
       return url

@@ -2,8 +2,8 @@
  * The playback state, which is shared by all views.
  */
 import { batch, computed, signal } from '@preact/signals'
-import { explain, joined } from '../ui/attempt.ts'
-import { warn } from '../ui/toast.tsx'
+import { explain, prefixExplanation } from '../ui/attempt.ts'
+import { showWarningToast } from '../ui/toast.tsx'
 import { words } from '../words/words.ts'
 import { siblingsOf, type Track, tracksOf } from './tracks.ts'
 
@@ -57,7 +57,7 @@ export function step(by: 1 | -1): void {
 export function skip(name: string, error?: unknown): void {
   skipped.value = [...new Set([...skipped.value, name])]
   const text = words.value.player.skipped(name)
-  warn(error === undefined ? text : joined(text, explain(error)))
+  showWarningToast(error === undefined ? text : prefixExplanation(text, explain(error)))
 }
 
 async function addAll(items: readonly Track[], signal: AbortSignal): Promise<void> {
@@ -70,7 +70,7 @@ async function addAll(items: readonly Track[], signal: AbortSignal): Promise<voi
     tracks.value = [...tracks.value, { ...next }]
   }
   if (signal.aborted) return
-  if (tracks.value.length + skipped.value.length === 0) warn(words.value.player.noTracks)
+  if (tracks.value.length + skipped.value.length === 0) showWarningToast(words.value.player.noTracks)
   finish()
 }
 

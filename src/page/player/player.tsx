@@ -4,7 +4,7 @@
 
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { folderOf } from '../../base/hit-folders.ts'
-import { soundLine } from '../../base/tag-line.ts'
+import { formatDurationAndBitrate } from '../../base/tag-line.ts'
 import { connectionState, isOnline, nameOf } from '../api/live.ts'
 import { KindIcon } from '../files/cover.tsx'
 import { useBlobUrl } from '../files/thumbnails.ts'
@@ -164,7 +164,7 @@ function Control({
 }
 
 function formatTime(seconds: number): string {
-  return soundLine({ duration: seconds }) || '0:00'
+  return formatDurationAndBitrate({ duration: seconds }) || '0:00'
 }
 
 /** Returns the URL of the track's cover. The previous cover stays until the next is known, to avoid flicker within an album. */

@@ -4,7 +4,7 @@
 import { coversOf } from '../../base/covers.ts'
 import { folderOf, isAudio } from '../../base/hit-folders.ts'
 import type { ListingItem } from '../../node/api/listing-shapes.ts'
-import { callApi, read } from '../api/client.ts'
+import { callApi, fetchContent } from '../api/client.ts'
 import { fetchThumbnail } from '../files/thumbnails.ts'
 import type { Track } from './tracks.ts'
 
@@ -32,7 +32,7 @@ async function coverFile(place: string, folder: string, signal: AbortSignal): Pr
   for await (const { target, mime, size } of coversOf(folder, await childrenOf(folder), childrenOf)) {
     if (target === null || isAudio({ mime }) || size > MAX_COVER_BYTES) continue
     if (fetched?.target !== target) {
-      const bytes = await read({ params: { cid: target }, query: { preview: true }, signal })
+      const bytes = await fetchContent({ params: { cid: target }, query: { preview: true }, signal })
       fetched = { target, blob: new Blob([bytes], { type: mime }) }
     }
     return fetched.blob

@@ -4,7 +4,7 @@
 import { useSignal } from '@preact/signals'
 import { render } from 'preact'
 import { useRef } from 'preact/hooks'
-import { authorization, callApi, openSession, resolve, session } from '../api/client.ts'
+import { absoluteUrl, authorization, callApi, openSession, session } from '../api/client.ts'
 import { addressOf, type DocumentedOperation, type OpenApi, operationsOf } from './operations.ts'
 import './reference.css'
 
@@ -36,7 +36,7 @@ function Call({ operation }: { operation: DocumentedOperation }) {
     running.current = new AbortController()
     const fields = Object.fromEntries(new FormData(event.target as HTMLFormElement)) as Record<string, string>
     try {
-      const response = await fetch(resolve(addressOf(operation, fields)), {
+      const response = await fetch(absoluteUrl(addressOf(operation, fields)), {
         method,
         credentials: 'omit',
         signal: running.current.signal,

@@ -18,7 +18,7 @@ const TYPES: Partial<Record<ResultFilter['kind'], readonly string[]>> = {
 }
 
 /** Adds the filter to a search query. The node applies it, so that it covers all matches and not just one page. */
-export function filtered(
+export function filteredQuery(
   words: string,
   { kind, size, hideMine }: ResultFilter
 ): Pick<SearchQuery, 'text' | 'without'> {

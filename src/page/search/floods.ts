@@ -23,12 +23,12 @@ export const MAX_TTL = 7
 const MAX_FLOODS = 20
 
 /** Whether the user has opened the map. Searches are traced only from then on, because a trace costs as much as its flood. */
-export const isWatched = signal(false)
+export const wasMapOpened = signal(false)
 
 export const floods = signal<readonly Flood[]>([])
 
 /** Records a finished search. Does nothing if its trace shows no other node. */
-export function keepFlood(
+export function recordFlood(
   { text, ttl }: Pick<Flood, 'text' | 'ttl'>,
   hits: Iterable<Hit>,
   { stages }: Extract<SearchEvent, { type: 'done' }>

@@ -9,8 +9,8 @@ import { ApiError, callApi, stream } from '../api/client.ts'
 import { download } from '../api/live.ts'
 import { type Explanation, explain } from '../ui/attempt.ts'
 import type { Fetch } from '../ui/typed.ts'
-import { filtered, NO_FILTER, type ResultFilter } from './filter.ts'
-import { isWatched, keepFlood, MAX_TTL } from './floods.ts'
+import { filteredQuery, NO_FILTER, type ResultFilter } from './filter.ts'
+import { MAX_TTL, recordFlood, wasMapOpened } from './floods.ts'
 
 /** The number of results in each page after the first. */
 const PAGE_SIZE = 200
@@ -100,12 +100,12 @@ export async function search(
 }
 
 /** Searches again with another filter. */
-export function narrow(next: ResultFilter): void {
+export function applyFilter(next: ResultFilter): void {
   void search(text.value, lastOptions, next)
 }
 
 /** Adds the next page to the hits. */
-export async function more(): Promise<void> {
+export async function loadMore(): Promise<void> {
   const after = done.value?.next
   if (after === undefined || phase.value !== 'over') return
   const { signal } = begin('asking')
@@ -135,11 +135,11 @@ async function collect(words: string, options: SearchQuery, signal: AbortSignal)
     if (!signal.aborted) hits.value = [...byRow.values()]
   }
   const query = {
-    ...filtered(words, filter.value),
+    ...filteredQuery(words, filter.value),
     rows: true,
     ttl: MAX_TTL,
     offline: true,
-    trace: isWatched.value || undefined,
+    trace: wasMapOpened.value || undefined,
     ...options
   }
   try {
@@ -152,7 +152,7 @@ async function collect(words: string, options: SearchQuery, signal: AbortSignal)
           publishHits()
         })
         lastRow = [...byRow.keys()].reduce((last, row) => Math.max(last, row), 0)
-        if (options.after === undefined) keepFlood({ text: words, ttl: MAX_TTL }, byRow.values(), data)
+        if (options.after === undefined) recordFlood({ text: words, ttl: MAX_TTL }, byRow.values(), data)
         return
       }
       byRow.set(data.row, data)

@@ -5,7 +5,7 @@
 
 import { useEffect, useState } from 'preact/hooks'
 import { isAdmin, isViewer } from '../api/client.ts'
-import { LONG_MS, SHORT_MS, Toast } from '../ui/toast.tsx'
+import { ERROR_TOAST_MS, TOAST_MS, Toast } from '../ui/toast.tsx'
 import { words } from '../words/words.ts'
 import { AudienceDialog } from './audience.tsx'
 import {
@@ -15,12 +15,12 @@ import {
   dropStatus,
   dropTarget,
   filesOf,
+  pendingDrops,
   sendDropped,
   shareDropped,
   showDropError,
   showFailure,
-  stopUploads,
-  waiting
+  stopUploads
 } from './dropped.ts'
 import { leftOutText } from './left-out.ts'
 import { picking } from './picking.ts'
@@ -65,9 +65,9 @@ export function DropZone() {
     return () => controller.abort()
   }, [])
   const target = hovered === 'share' ? dropTarget.value : undefined
-  const [pending] = waiting.value
+  const [pending] = pendingDrops.value
   const next = (): void => {
-    waiting.value = waiting.value.filter(each => each !== pending)
+    pendingDrops.value = pendingDrops.value.filter(each => each !== pending)
   }
   const name = w.items([...new Set(pending?.files.map(({ path }) => path.split('/', 1)[0] as string))])
   const answer = (use: (files: readonly Dropped[]) => void): void => {
@@ -107,7 +107,7 @@ export function DropProgress() {
     value.state === 'added'
       ? value.hidden === 0
       : value.state === 'shared' && value.alreadyPublic.length + value.leftOut.length === 0
-  const ms = value.state === 'uploading' ? undefined : isClean ? SHORT_MS : LONG_MS
+  const ms = value.state === 'uploading' ? undefined : isClean ? TOAST_MS : ERROR_TOAST_MS
   const close = (): void => {
     // Closing the result of one drop must not cancel the next.
     if (value.state === 'uploading') stopUploads()

@@ -6,7 +6,7 @@ import { signal } from '@preact/signals'
 import type { Audience, DropEvent, SharedDrop } from '../../node/api/api.ts'
 import { ApiError, callApi, stream } from '../api/client.ts'
 import { upload } from '../api/upload.ts'
-import { type Explanation, explain, joined } from '../ui/attempt.ts'
+import { type Explanation, explain, prefixExplanation } from '../ui/attempt.ts'
 import { navigate } from '../ui/routes.ts'
 import { words } from '../words/words.ts'
 import { mayReplaceSend, send, type TargetDevice, takeRecipient } from './sending.ts'
@@ -35,7 +35,7 @@ interface Drop {
 export const dropStatus = signal<DropStatus | undefined>(undefined)
 
 /** The drops whose audience the user has not chosen yet, oldest first. */
-export const waiting = signal<ReadonlyArray<{ id: number; files: readonly Dropped[] }>>([])
+export const pendingDrops = signal<ReadonlyArray<{ id: number; files: readonly Dropped[] }>>([])
 
 /** The group folder that is open, if this device can add to it. `audience` is a UI string that says who will see the files. */
 export const dropTarget = signal<{ id: string; name: string; audience: string } | undefined>(undefined)
@@ -55,7 +55,7 @@ export async function filesOf(items: DataTransferItemList): Promise<Dropped[]> {
 }
 
 export function askAudience(files: readonly Dropped[]): void {
-  waiting.value = [...waiting.value, { id: ++lastId, files }]
+  pendingDrops.value = [...pendingDrops.value, { id: ++lastId, files }]
 }
 
 export function shareDropped(files: readonly Dropped[], to: Audience): void {
@@ -81,7 +81,9 @@ export function addDropped(files: readonly Dropped[], { id, name }: { id: string
         )
       } catch (error) {
         signal.throwIfAborted()
-        return showDropError(joined(words.value.dropStopped(path, done, visible.length), explain(error)))
+        return showDropError(
+          prefixExplanation(words.value.dropStopped(path, done, visible.length), explain(error))
+        )
       }
     }
     dropStatus.value = {
@@ -114,7 +116,7 @@ export function showFailure(error: unknown): void {
   if (error instanceof ApiError && error.field === 'to') showDropError(w.dropRefused.otherAudience)
   else if (error instanceof ApiError && error.code === 'conflict' && error.reason !== 'switching-networks')
     showDropError(w.dropRefused.insideShare)
-  else showDropError(joined(w.dropFailed, explain(error)))
+  else showDropError(prefixExplanation(w.dropFailed, explain(error)))
 }
 
 export function showDropError(text: Explanation): void {

@@ -7,7 +7,7 @@ import type { GroupFolder, Share } from '../../node/api/api.ts'
 import type { Folder } from '../../node/api/file-shapes.ts'
 import { ApiError, callApi } from '../api/client.ts'
 import { groupFolders, refreshFolders } from '../api/folders.ts'
-import { refresh } from '../api/live.ts'
+import { refreshState } from '../api/live.ts'
 import { Explained, useAction } from '../ui/attempt.ts'
 import { Confirm } from '../ui/confirm.tsx'
 import { lazy } from '../ui/lazy.tsx'
@@ -34,7 +34,7 @@ export function MissingGroupFolder({ folder }: { folder: GroupFolder }) {
   const { id, name } = folder
   const { problem, isBusy, run } = useAction()
   const rejoin = (): Promise<void> =>
-    callApi('POST /group/folders/:id/join', { params: { id }, body: {} }).then(refresh)
+    callApi('POST /group/folders/:id/join', { params: { id }, body: {} }).then(refreshState)
   return (
     <div class="problem">
       <p class="trouble">{w.missing}</p>
@@ -98,8 +98,8 @@ function Locate({ name, onFolder, onFile }: LocateProps) {
         <PathPicker
           title={w.where(name)}
           label={w.here}
-          onFolder={folder => onFolder(folder).then(refresh).then(close)}
-          onFile={onFile && (path => onFile(path).then(refresh).then(close))}
+          onFolder={folder => onFolder(folder).then(refreshState).then(close)}
+          onFile={onFile && (path => onFile(path).then(refreshState).then(close))}
           onClose={close}
         />
       )}
@@ -120,7 +120,7 @@ export function ConfirmDeletions({ id, name }: Pick<Share, 'id' | 'name'>) {
         <Confirm
           title={title}
           action={w.confirm}
-          run={() => callApi('POST /shares/confirm', { body: { id } }).then(refresh)}
+          run={() => callApi('POST /shares/confirm', { body: { id } }).then(refreshState)}
           onClose={() => setOpen(false)}
         >
           <p>{w.confirmHelp}</p>
@@ -134,7 +134,8 @@ export function ConfirmDeletions({ id, name }: Pick<Share, 'id' | 'name'>) {
 export function KeptFiles({ share: { id, kept }, name }: { share: Share; name: string }) {
   const w = words.value.moved
   const { problem, isBusy, run } = useAction()
-  const recover = (): Promise<void> => callApi('POST /shares/:id/recover', { params: { id } }).then(refresh)
+  const recover = (): Promise<void> =>
+    callApi('POST /shares/:id/recover', { params: { id } }).then(refreshState)
   if (kept === undefined) return null
   if (kept.isFetching)
     return (

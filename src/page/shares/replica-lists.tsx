@@ -10,12 +10,12 @@ import { labelOf } from '../ui/kinds.ts'
 import { Pages, paginate } from '../ui/pages.tsx'
 import { Badge, Dots } from '../ui/parts.tsx'
 import { words } from '../words/words.ts'
-import { dropReplicas, followReplicas, leftOut, replicas } from './replicas.ts'
+import { dropReplicas, leftOut, replicas, watchReplicas } from './replicas.ts'
 
 export function ReplicaLists() {
   const { f, copies: w } = words.value
   const { replicas: all, pledge } = replicas.value
-  useEffect(followReplicas, [])
+  useEffect(watchReplicas, [])
   const own = all.filter(({ isOwn }) => isOwn)
   const stored = all.filter(({ isOwn }) => !isOwn)
   return (

@@ -23,7 +23,7 @@ async function refresh(): Promise<void> {
 }
 
 /** Reads the list now and after each change, until the returned function is called. */
-export function followReplicas(): () => void {
+export function watchReplicas(): () => void {
   return effect(() => {
     if (replicaChanges.value !== changesRead) void catchUp()
   })

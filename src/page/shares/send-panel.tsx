@@ -12,11 +12,11 @@ import { sequentialPieces } from '../ui/shapes.ts'
 import { words } from '../words/words.ts'
 import { ReceivePrompt, SendActions } from './actions.tsx'
 import { leftOutText } from './left-out.ts'
-import { resend, type Sent, sent, stopSending } from './sending.ts'
+import { currentSend, resend, type Sent, stopSending } from './sending.ts'
 
 export function SendPanel() {
   const w = words.value
-  const { value } = sent
+  const { value } = currentSend
   const codeElement = useRef<HTMLParagraphElement>(null)
   const state = useRef<HTMLDivElement>(null)
   // Scrolls the code into view, because on a phone this panel is below the list of shares.

@@ -36,7 +36,7 @@ export interface Sent {
   failure?: Explanation
 }
 
-export const sent = signal<Sent | undefined>(undefined)
+export const currentSend = signal<Sent | undefined>(undefined)
 
 /** The recipient chosen for the next send. */
 export const recipient = signal<Recipient>('network')
@@ -59,7 +59,7 @@ export function takeRecipient(): Recipient {
 /** Whether a new send may start. A page runs one send at a time, so the user must confirm replacing a running one. */
 export function mayReplaceSend(): boolean {
   const w = words.value
-  const { name, isOver, failure } = sent.value ?? { isOver: true }
+  const { name, isOver, failure } = currentSend.value ?? { isOver: true }
   return isOver || failure !== undefined || confirm(w.sure(`${w.stopSending} ${name}`))
 }
 
@@ -85,9 +85,10 @@ async function runSend(
   signal: AbortSignal
 ): Promise<void> {
   const update = (changes: Partial<Sent>): void => {
-    if (!signal.aborted && sent.value !== undefined) sent.value = { ...sent.value, ...changes }
+    if (!signal.aborted && currentSend.value !== undefined)
+      currentSend.value = { ...currentSend.value, ...changes }
   }
-  sent.value = { to, name: words.value.items(paths.map(path => path.replace(/^.*[\\/](?=.)/, ''))) }
+  currentSend.value = { to, name: words.value.items(paths.map(path => path.replace(/^.*[\\/](?=.)/, ''))) }
   const body = {
     paths: [...paths],
     ...(typeof to === 'object' ? { to: to.peerId } : to === 'internet' ? { internet: true } : { web: true }),
@@ -107,7 +108,7 @@ async function runSend(
       else update({ progress: data, isOver: data.type === 'done' })
     }
     // A node that stops may close the stream before it has reported why.
-    if (sent.value?.isOver !== true) update({ failure: words.value.sendStopped })
+    if (currentSend.value?.isOver !== true) update({ failure: words.value.sendStopped })
   } catch (error) {
     const hasStopped = error instanceof ApiError && error.code === 'stopping'
     // A refusal by the other device must not be shown as a missing permission on this node.
@@ -121,5 +122,5 @@ async function runSend(
 export function stopSending(): void {
   nextRecipient = undefined
   running?.abort()
-  sent.value = undefined
+  currentSend.value = undefined
 }

@@ -14,7 +14,7 @@ import { labelOf } from '../ui/kinds.ts'
 import { Pages, paginate } from '../ui/pages.tsx'
 import { Badge, Strip, WavyBorder } from '../ui/parts.tsx'
 import { sequentialPieces } from '../ui/shapes.ts'
-import { report, warn } from '../ui/toast.tsx'
+import { showErrorToast, showWarningToast } from '../ui/toast.tsx'
 import { isWide } from '../ui/wide.ts'
 import { words } from '../words/words.ts'
 import { ShareActions } from './actions.tsx'
@@ -79,7 +79,7 @@ export function MyShares() {
                       aria-label={`${w.received.release}: ${path}`}
                       onClick={() =>
                         void callApi('POST /shares', { body: { path: absolute, withPrivate: true } }).catch(
-                          report
+                          showErrorToast
                         )
                       }
                     >
@@ -90,7 +90,9 @@ export function MyShares() {
                     <button
                       type="button"
                       class="link"
-                      onClick={() => void callApi('POST /shares/scan', { body: { id } }).catch(report)}
+                      onClick={() =>
+                        void callApi('POST /shares/scan', { body: { id } }).catch(showErrorToast)
+                      }
                     >
                       {w.tryNow}
                     </button>
@@ -105,7 +107,8 @@ export function MyShares() {
                 <button
                   type="button"
                   onClick={() =>
-                    confirm(w.received.confirmSure) && void callApi('POST /shares/confirm').catch(report)
+                    confirm(w.received.confirmSure) &&
+                    void callApi('POST /shares/confirm').catch(showErrorToast)
                   }
                 >
                   {w.received.confirm}
@@ -147,7 +150,7 @@ function ShareRow({ share }: { share: Share }) {
     if (confirm(withReplicaNote(question, share)))
       attempt(
         callApi('DELETE /shares/:id', { params: { id } }).then(
-          ({ isStillListed }) => isStillListed && warn(words.value.notWithdrawn)
+          ({ isStillListed }) => isStillListed && showWarningToast(words.value.notWithdrawn)
         )
       )
   }

@@ -1,5 +1,5 @@
 import { downloads, isTransferring, pauseOrResumeAll } from '../api/live.ts'
-import { report } from '../ui/toast.tsx'
+import { showErrorToast } from '../ui/toast.tsx'
 import { words } from '../words/words.ts'
 
 /** Pauses or resumes every download. */
@@ -16,7 +16,7 @@ export function AllDownloads() {
           key={verb}
           type="button"
           aria-disabled={!applies[verb]}
-          onClick={() => applies[verb] && void pauseOrResumeAll(verb).catch(report)}
+          onClick={() => applies[verb] && void pauseOrResumeAll(verb).catch(showErrorToast)}
         >
           {w.all[verb]}
         </button>

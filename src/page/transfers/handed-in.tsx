@@ -7,7 +7,7 @@ import { refreshFolders } from '../api/folders.ts'
 import { shownName } from '../api/live.ts'
 import { leftOutText } from '../shares/left-out.ts'
 import { ExpandableList } from '../ui/lines.tsx'
-import { report } from '../ui/toast.tsx'
+import { showErrorToast } from '../ui/toast.tsx'
 import { words } from '../words/words.ts'
 
 export function HandedIn({ folder: { handIns = [], creator, own } }: { folder: GroupFolder }) {
@@ -16,7 +16,7 @@ export function HandedIn({ folder: { handIns = [], creator, own } }: { folder: G
   const release = (path: string): void => {
     callApi('POST /shares', { body: { path: `${own.path}/${path}`, withPrivate: true } })
       .then(refreshFolders)
-      .catch(report)
+      .catch(showErrorToast)
   }
   const received = handIns.filter(({ state }) => state === 'received').length
   const lines = handIns.map(({ path, state, message, reason, rule }) => (

@@ -10,13 +10,13 @@ type Progress = Pick<
   'size' | 'bytesDone' | 'state' | 'etaS' | 'pieces' | 'waitingFor' | 'waitReason' | 'reason'
 >
 
-export function partOf({ size, bytesDone }: Pick<Download, 'size' | 'bytesDone'>): number {
+export function fractionDone({ size, bytesDone }: Pick<Download, 'size' | 'bytesDone'>): number {
   return size === null || size === 0 ? 0 : Math.min(1, bytesDone / size)
 }
 
 /** Returns the piece states for the progress strip. A folder reports only its total progress, so its pieces are derived from that. */
 export function piecesOf(download: Progress): string {
-  return download.pieces ?? sequentialPieces(partOf(download), download.state === 'downloading')
+  return download.pieces ?? sequentialPieces(fractionDone(download), download.state === 'downloading')
 }
 
 /**
@@ -41,7 +41,8 @@ export function awaitedSources(
 /** @param awaited - the names of the download's `awaitedSources` */
 export function progressOf(download: Progress, w: Words, awaited?: string[]): string {
   const { size, state, etaS } = download
-  const amount = size === null ? '' : w.progress(Math.floor(partOf(download) * 100), w.f.bytes(size), '')
+  const amount =
+    size === null ? '' : w.progress(Math.floor(fractionDone(download) * 100), w.f.bytes(size), '')
   const wait = waitOf(download, w, awaited)
   if (wait !== undefined) return amount === '' || state === 'queued' ? wait : `${wait} ${amount}.`
   if (state === 'downloading' && size !== null && etaS !== null) return amount + w.left(w.f.duration(etaS))

@@ -5,10 +5,10 @@
 import type { ComponentChild } from 'preact'
 import { useState } from 'preact/hooks'
 import type { Download, Upload } from '../../node/api/api.ts'
-import { ApiError, checkTicket, isAdmin, isViewer, ticket } from '../api/client.ts'
+import { ApiError, checkTicket, isAdmin, isViewer, requestPreviewUrl } from '../api/client.ts'
 import { groupSubfolders } from '../api/folders.ts'
 import {
-  cancel,
+  cancelDownload,
   clearFinished,
   downloads,
   isFollowed,
@@ -32,7 +32,7 @@ import { lazy } from '../ui/lazy.tsx'
 import { Lines } from '../ui/lines.tsx'
 import { Badge, Strip } from '../ui/parts.tsx'
 import { pathTo, pathToFolder } from '../ui/routes.ts'
-import { report } from '../ui/toast.tsx'
+import { showErrorToast } from '../ui/toast.tsx'
 import { words } from '../words/words.ts'
 import { AllDownloads } from './all-downloads.tsx'
 import { Graph } from './graph.tsx'
@@ -61,7 +61,7 @@ export function Transfers() {
           <h2>{w.comingIn}</h2>
           {isAdmin.value && listed.some(({ state }) => state !== 'done') && <AllDownloads />}
           {mayClear && (
-            <button type="button" onClick={() => void clearFinished().catch(report)}>
+            <button type="button" onClick={() => void clearFinished().catch(showErrorToast)}>
               {w.queue.clear}
             </button>
           )}
@@ -123,7 +123,7 @@ function GroupActions({ group: { stage, peer, folder, items } }: { group: Transf
         <Confirm
           title={w.sure(w.queue.cancelAll(cancelled.length))}
           action={w.queue.cancelNow}
-          run={() => forAll(cancelled, cancel)}
+          run={() => forAll(cancelled, cancelDownload)}
           onClose={() => setCancelled(undefined)}
         >
           <p>
@@ -236,7 +236,7 @@ function DownloadRow({
             <ActionButton
               label={state === 'done' ? w.removeShort : w.cancel}
               name={name}
-              onClick={() => cancel(id)}
+              onClick={() => cancelDownload(id)}
             />
           )}
         </span>
@@ -249,7 +249,7 @@ function DownloadRow({
 async function openFile({ id, path }: Download): Promise<void> {
   const name = path.slice(parentOf(path).length + 1)
   try {
-    const url = await ticket(`download:${id}/${name}`)
+    const url = await requestPreviewUrl(`download:${id}/${name}`)
     await checkTicket(url)
     window.open(`${url}&pdf=true`, '_blank', 'noopener')
   } catch (error) {
@@ -302,7 +302,7 @@ function ActionButton({ label, name, onClick }: { label: string; name: string; o
       type="button"
       class="link"
       aria-label={`${label}: ${name}`}
-      onClick={() => void onClick().catch(report)}
+      onClick={() => void onClick().catch(showErrorToast)}
     >
       {label}
     </button>

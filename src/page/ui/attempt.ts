@@ -28,7 +28,7 @@ export function explain(error: unknown): Explanation {
   const problem = problemOf(error)
   const text = explainMessage(problem, meaning)
   return language.value === 'en' && withoutCommands(problem.message) !== ''
-    ? joined(`${meaning}:`, text)
+    ? prefixExplanation(`${meaning}:`, text)
     : text
 }
 
@@ -47,7 +47,7 @@ function causeOf({ reason }: Problem): string | undefined {
   return reason === undefined ? undefined : words.value.causeOf(reason)
 }
 
-export function joined(first: string, second: Explanation): Explanation {
+export function prefixExplanation(first: string, second: Explanation): Explanation {
   return typeof second === 'string' ? `${first} ${second}` : h(Fragment, null, `${first} `, second)
 }
 

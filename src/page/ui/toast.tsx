@@ -7,8 +7,8 @@ import { useEffect, useState } from 'preact/hooks'
 import { words } from '../words/words.ts'
 import { type Explanation, explain } from './attempt.ts'
 
-export const SHORT_MS = 6_000
-export const LONG_MS = 20_000
+export const TOAST_MS = 6_000
+export const ERROR_TOAST_MS = 20_000
 
 const message = signal<{ text: Explanation; isError: boolean } | undefined>(undefined)
 
@@ -16,13 +16,13 @@ export function showToast(text: string): void {
   message.value = { text, isError: false }
 }
 
-export function warn(text: Explanation): void {
+export function showWarningToast(text: Explanation): void {
   message.value = { text, isError: true }
 }
 
 /** Shows an error as a toast, for actions that have no error display of their own. */
-export function report(error: unknown): void {
-  warn(explain(error))
+export function showErrorToast(error: unknown): void {
+  showWarningToast(explain(error))
 }
 
 export function Message() {
@@ -32,7 +32,7 @@ export function Message() {
     message.value = undefined
   }
   return (
-    <Toast about={value} ms={value.isError ? LONG_MS : SHORT_MS} onClose={close}>
+    <Toast about={value} ms={value.isError ? ERROR_TOAST_MS : TOAST_MS} onClose={close}>
       <p class={value.isError ? 'trouble' : ''}>
         <bdi>{value.text}</bdi>
       </p>

@@ -18,12 +18,12 @@ export interface Fetch {
 }
 
 /** Returns the query for the address bar and the history, or an empty string if it resembles a secret. */
-export function inAddress(text: string): string {
+export function queryForUrl(text: string): string {
   return resemblesSecret(text) ? '' : text
 }
 
 /** @param peers - the connected peers, for resolving `NICKNAME/PATH` */
-export function readTyped(typed: string, peers: readonly NamedPeer[] = []): Typed {
+export function classifyInput(typed: string, peers: readonly NamedPeer[] = []): Typed {
   const target = parseText(typed)
   const { kind, text } = target
   if (kind === 'nothing') return { action: 'nothing' }

@@ -14,8 +14,8 @@ query.addEventListener('change', ({ matches }) => {
 const low = matchMedia('(min-width: 1000px) and (max-height: 939px)')
 
 /** Whether the window is wide but short, as on a laptop. The start page then makes more space for its actions. */
-export const isLow = signal(low.matches)
+export const isShort = signal(low.matches)
 
 low.addEventListener('change', ({ matches }) => {
-  isLow.value = matches
+  isShort.value = matches
 })

@@ -9,7 +9,7 @@ const CONSONANTS = 'bcdfghjklmnprstvwz'
 const VOWELS = 'aeiou'
 
 /** Returns a query of two random words of four or five syllables, which gives more than 50 bits of entropy. */
-export function drawDecoy(random: Random): ParsedQuery {
+export function generateDecoy(random: Random): ParsedQuery {
   const pick = (letters: string): string => letters.charAt(Math.floor(random.next() * letters.length))
   const word = (): string =>
     Array.from({ length: random.next() < 0.5 ? 4 : 5 }, () => pick(CONSONANTS) + pick(VOWELS)).join('')

@@ -6,7 +6,7 @@ import { withDrops } from '../flood/drops.ts'
 import type { StageReport } from './stages.ts'
 
 /** Records how many nodes a flood to all providers reached, and at which distances. */
-export function recordReach(flood: StageReport, report: FloodReport): void {
+export function recordFloodExtent(flood: StageReport, report: FloodReport): void {
   const { nodes, queries, duplicates, truncated, visits } = report
   flood.nodes = nodes
   flood.duplicates = duplicates

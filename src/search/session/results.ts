@@ -84,7 +84,7 @@ export class SearchResults {
    * The number of rows that count towards `ENOUGH_RESULTS`: all rows for this node's own files, but only a few per peer, because
    * a peer's rows are unverified.
    */
-  get counted(): number {
+  get countedRows(): number {
     return this.#counted.size
   }
 

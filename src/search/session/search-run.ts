@@ -23,7 +23,7 @@ import { MIN_FIND_LIMIT } from '../constants.ts'
 import type { FloodRequest, SearchAction, StartedFlood } from '../flood/actions.ts'
 import { HolderAgreement } from '../word-index/index.ts'
 import type { ConfirmRequest } from './confirmations.ts'
-import { drawDecoy } from './decoy.ts'
+import { generateDecoy } from './decoy.ts'
 import type { DecoyRequest } from './hit-trust.ts'
 import { checkHits, type HitContext } from './hits.ts'
 import type { SearchProgress } from './progress.ts'
@@ -383,7 +383,7 @@ export class SearchRun {
 
   #sendDecoy(request: DecoyRequest): void {
     const { ports } = this.#options
-    const decoy = drawDecoy(ports.random)
+    const decoy = generateDecoy(ports.random)
     const common = {
       signal: this.#ended.signal,
       onSent: (bytes: number) => this.#onDecoySent(request, bytes)

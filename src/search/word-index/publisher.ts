@@ -92,7 +92,7 @@ export class IndexPublisher<Peer extends string | number, Key, Item> {
   }
 
   /** Applies added and removed files. If there are too many, the oldest are left out. */
-  change(added: readonly Item[], removed: readonly Item[], now: number): void {
+  applyChanges(added: readonly Item[], removed: readonly Item[], now: number): void {
     for (const item of removed) this.#remove(item, now)
     const fresh = this.#evictOldest(
       added.filter(item => !this.#chosen.has(this.#options.idOf(item))),

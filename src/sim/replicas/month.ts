@@ -4,12 +4,12 @@
  */
 import { sample, seededRandom } from '../../base/random.ts'
 import {
+  applyPollResponse,
   chooseHolders,
   type Holder,
-  onResponse,
-  onSilence,
   REPLICA_DEFAULTS,
   type ReplicatedFile,
+  recordMissedPoll,
   repairPlanOf
 } from '../../replicas/index.ts'
 
@@ -73,7 +73,7 @@ interface SimFile extends ReplicatedFile {
 }
 
 /** Runs the simulation, yielding after each simulated day. */
-export function* replicaMonth(options: MonthOptions): Generator<number, MonthReport> {
+export function* simulateReplicaMonth(options: MonthOptions): Generator<number, MonthReport> {
   const { nodes, seed, copies, days } = options
   const random = seededRandom(seed)
   const machines = Array.from({ length: nodes }, (_, i): Machine => {
@@ -153,8 +153,8 @@ function maintainReplicas(
   else file.authorAwayMs += STEP_MS
   let alive = 0
   for (const { machine, peer, awayMs } of [...holders]) {
-    if (!machine.isOnline) onSilence(file, peer, STEP_MS, REPLICA_DEFAULTS)
-    else if (awayMs > 0) onResponse(file, peer, { state: 'here', bytes: 1 })
+    if (!machine.isOnline) recordMissedPoll(file, peer, STEP_MS, REPLICA_DEFAULTS)
+    else if (awayMs > 0) applyPollResponse(file, peer, { state: 'here', bytes: 1 })
     alive += Number(machine.isOnline || awayMs + STEP_MS < REPLICA_DEFAULTS.repairAfterMs)
   }
   const hasRepairer = author.isOnline || file.authorAwayMs >= REPLICA_DEFAULTS.repairAfterMs

@@ -35,7 +35,7 @@ describe('The gate of a network disk', () => {
     await advance(10)
     await Promise.all([...failing, assert.rejects(gate.run(call), { reason: 'disk-not-responding' })])
     response.resolve('back')
-    await gate.responding()
+    await gate.untilResponding()
     assert.ok(call.mock.callCount() <= 4)
     assert.equal(await gate.run(call), 'back')
   })

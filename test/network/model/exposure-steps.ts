@@ -17,7 +17,7 @@ import {
 } from 'node:fs'
 import { join } from 'node:path'
 import pino from 'pino'
-import { restoreFolder } from '../../../src/daemon/features/group.ts'
+import { restoreDataFolder } from '../../../src/daemon/features/group.ts'
 import { createNode } from '../../../src/daemon.ts'
 import { eventually } from '../../../src/testnet/index.ts'
 import { writeTree } from '../../support/file-tree.ts'
@@ -71,7 +71,7 @@ export class ExposureSteps {
     await this.#share(sharedFolder)
     await this.#world.node(RECEIVER).group.backup(backup)
     await this.#receive(sharedFolder, how, use)
-    await this.#startWith(RECEIVER, data => restoreFolder(data, backup, {}, pino({ level: 'silent' })))
+    await this.#startWith(RECEIVER, data => restoreDataFolder(data, backup, {}, pino({ level: 'silent' })))
   }
 
   /**

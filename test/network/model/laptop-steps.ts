@@ -7,7 +7,7 @@ import assert from 'node:assert/strict'
 import { cpSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { pino } from 'pino'
-import { restoreFolder } from '../../../src/daemon/features/group.ts'
+import { restoreDataFolder } from '../../../src/daemon/features/group.ts'
 import { eventually } from '../../../src/testnet/index.ts'
 import { sharedPart, snapshot } from './trees.ts'
 import { HOLDERS, SOON, type World } from './world.ts'
@@ -108,7 +108,7 @@ export class LaptopSteps {
         if (what.endsWith('and files')) replace(join(backupFolder, 'files'), old)
         if (what.startsWith('old data')) return replace(join(backupFolder, 'data'), data)
         rmSync(data, { recursive: true })
-        await restoreFolder(data, join(backupFolder, 'backup'), {}, pino({ level: 'silent' }))
+        await restoreDataFolder(data, join(backupFolder, 'backup'), {}, pino({ level: 'silent' }))
       })
     if (world.isGroup) return await this.#join()
     this.#own = this.#top

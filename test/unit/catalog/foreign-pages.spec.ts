@@ -48,7 +48,7 @@ describe('ForeignPages', () => {
     pages.onHead(headOver('ana', hashes, 1))
     assert.deepEqual(pages.onPageList(ANA, 1, hashes), MALFORMED)
     assert.deepEqual(pages.onPage(ANA, encodePage(entries(1))), { kind: 'reject', reason: 'unasked' })
-    assert.deepEqual([pages.wanted(), pages.isComplete(ANA)], [[], false])
+    assert.deepEqual([pages.providersToPull(), pages.isComplete(ANA)], [[], false])
   })
 
   it('retains the last complete page set until the next is complete, and serves neither meanwhile', () => {
@@ -56,9 +56,9 @@ describe('ForeignPages', () => {
     const [old, first, second] = [entries(1, 'old'), entries(2, 'first'), entries(3, 'second')]
     deliver(pages, headOf('ana', 1, [old]), [old])
     deliver(pages, headOf('ana', 2, [first, second]), [first, second], [first])
-    assert.deepEqual([store.count(), pages.listOf(ANA), pages.wanted()], [3, undefined, [ANA]])
+    assert.deepEqual([store.count(), pages.listOf(ANA), pages.providersToPull()], [3, undefined, [ANA]])
     pages.onPage(ANA, encodePage(second))
-    assert.deepEqual([store.count(), pages.listOf(ANA)?.length, pages.wanted()], [5, 2, []])
+    assert.deepEqual([store.count(), pages.listOf(ANA)?.length, pages.providersToPull()], [5, 2, []])
   })
 
   it('counts the per-page overhead towards the byte limit', () => {
@@ -76,7 +76,7 @@ describe('ForeignPages', () => {
     const sets = [entries(10), entries(10, `${'a'.repeat(100)}/`.repeat(20))]
     assert.deepEqual(deliver(pages, headOf('ana', 1, sets), sets), NO_ROOM)
     pages.onHead(headOf('ana', 2, sets))
-    assert.deepEqual([store.count(), pages.wanted()], [0, []])
+    assert.deepEqual([store.count(), pages.providersToPull()], [0, []])
   })
 
   it('drops a provider that outgrows its limit, and pulls it again when it shrinks', () => {
@@ -84,7 +84,7 @@ describe('ForeignPages', () => {
     const [few, more] = [entries(10), entries(1, 'more')]
     deliver(pages, headOf('ana', 1, [few]), [few])
     assert.deepEqual(pages.onHead(headOf('ana', 2, [few, more])), { changed: true })
-    assert.deepEqual([store.count(), pages.wanted()], [0, []])
+    assert.deepEqual([store.count(), pages.providersToPull()], [0, []])
     deliver(pages, headOf('ana', 3, [few]), [few], [])
     assert.deepEqual([pages.isComplete(ANA), pages.missingOf(ANA)], [false, hashesOf([few])])
   })
@@ -96,7 +96,7 @@ describe('ForeignPages', () => {
       it(`discards ten entries if the head declares ${files}`, () => {
         const { store, pages } = foreign()
         assert.deepEqual(deliver(pages, headOf('ana', 1, sets, { files }), sets), MALFORMED)
-        assert.deepEqual([store.count(), pages.wanted()], [0, []])
+        assert.deepEqual([store.count(), pages.providersToPull()], [0, []])
       })
     }
 

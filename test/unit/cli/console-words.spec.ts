@@ -5,7 +5,14 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import fc from 'fast-check'
 import { type CompletionSources, completionsFor } from '../../../src/cli/console/complete.ts'
-import { COMMANDS, fold, MENU, menuText, parseLine, shellArgs } from '../../../src/cli/console/menu.ts'
+import {
+  COMMANDS,
+  foldCaseAndAccents,
+  MENU,
+  menuText,
+  parseLine,
+  shellArgs
+} from '../../../src/cli/console/menu.ts'
 import { inLanguage, LANGUAGES, languageOf, t } from '../../../src/cli/language/language.ts'
 import { SPANISH } from '../../../src/cli/language/spanish.ts'
 import { IS_WINDOWS } from '../../support/platform.ts'
@@ -153,9 +160,9 @@ describe('the languages of the console', () => {
     for (const language of LANGUAGES) {
       for (const id of COMMANDS) {
         for (const word of MENU[id][language].words) {
-          const before = meanings.get(fold(word)) ?? id
+          const before = meanings.get(foldCaseAndAccents(word)) ?? id
           assert.equal(id, before, word)
-          meanings.set(fold(word), id)
+          meanings.set(foldCaseAndAccents(word), id)
         }
       }
     }

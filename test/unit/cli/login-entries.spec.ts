@@ -9,7 +9,7 @@ import { ICON, macIcon, windowsIcon } from '../../../src/cli/service/icons.ts'
 import { startSessionAgent } from '../../../src/cli/service/launchd.ts'
 import { LoginService } from '../../../src/cli/service/login-service.ts'
 import { desktopEntry, menuPath } from '../../../src/cli/service/menu-entry.ts'
-import { isDisabled, runCommand } from '../../../src/cli/service/run-key.ts'
+import { isDisabled, runKeyCommand } from '../../../src/cli/service/run-key.ts'
 import { checkStableProgramPath, stableNodePath } from '../../../src/cli/service/stable-paths.ts'
 import { openClient } from '../../../src/client/client.ts'
 import { aProcessContext } from '../../support/cli-context.ts'
@@ -242,10 +242,10 @@ describe('the Run key', () => {
 
   it('quotes both paths, and refuses a command that Windows would ignore', () => {
     assert.equal(
-      runCommand('C:\\a b\\node.exe', 'C:\\a b\\p'),
+      runKeyCommand('C:\\a b\\node.exe', 'C:\\a b\\p'),
       '"C:\\a b\\node.exe" "C:\\a b\\p" service run'
     )
-    assert.throws(() => runCommand('node.exe', 'x'.repeat(250)), /move the program to a shorter path/)
+    assert.throws(() => runKeyCommand('node.exe', 'x'.repeat(250)), /move the program to a shorter path/)
   })
 })
 

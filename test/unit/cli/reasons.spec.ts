@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { buildApi } from '../../../src/adapters/http/index.ts'
-import { noSource } from '../../../src/node/api/errors.ts'
+import { noSourceError } from '../../../src/node/api/errors.ts'
 import { startCliNode } from '../../support/cli-node.ts'
 import { FakeNode } from '../../support/fake-node.ts'
 
@@ -14,7 +14,7 @@ describe('the reason of an error', () => {
     node.search = async function* (...args) {
       for await (const event of search.apply(node, args)) {
         yield event
-        throw noSource('a.txt', 'behind-router')
+        throw noSourceError('a.txt', 'behind-router')
       }
     }
     await using cli = await startCliNode(node)

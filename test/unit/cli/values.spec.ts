@@ -2,9 +2,9 @@ import assert from 'node:assert/strict'
 import { parseDurationMs, parseInteger } from '../../../src/cli/input/values.ts'
 import type { CliError } from '../../../src/client/errors.ts'
 import {
-  checkMultiaddr,
   parseChoice,
   parseHostPort,
+  parseMultiaddr,
   parseSizeBytes,
   parseYesNo
 } from '../../../src/node/api/typed-values.ts'
@@ -105,10 +105,10 @@ describe('option value parsing', () => {
   ]
   for (const [text, address] of nodes) {
     it(`reads ${JSON.stringify(text)} as ${address === undefined ? 'no node' : `the node ${address}`}`, () => {
-      if (address !== undefined) assert.equal(checkMultiaddr('address', text, ''), address)
+      if (address !== undefined) assert.equal(parseMultiaddr('address', text, ''), address)
       else
         assert.throws(
-          () => checkMultiaddr('address', text, '1.2.3.4'),
+          () => parseMultiaddr('address', text, '1.2.3.4'),
           /address must be HOST:PORT.*1\.2\.3\.4/
         )
     })

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { rename } from 'node:fs/promises'
 import { Readable } from 'node:stream'
-import { byPath } from '../../../src/node/announce/browse.ts'
+import { sortByPath } from '../../../src/node/announce/browse.ts'
 import { apiOf } from '../../../src/node/api/methods.ts'
 import { FetchRequests, type FetchRequestsPorts } from '../../../src/node/fetch-requests.ts'
 import { Lookups, type LookupsPorts } from '../../../src/node/lookups.ts'
@@ -141,7 +141,7 @@ describe('The node API', () => {
       },
       catalog: {},
       store: { byCid: () => [] },
-      peerFolders: { entries: () => byPath(Readable.from(entries)) },
+      peerFolders: { entries: () => sortByPath(Readable.from(entries)) },
       downloads: {
         async *get({ target }: { target: { name: string } }) {
           fetched.push(target.name)

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { diskError } from '../../../src/adapters/files/common/disk-error.ts'
-import { noSource } from '../../../src/node/api/errors.ts'
+import { noSourceError } from '../../../src/node/api/errors.ts'
 import { es } from '../../../src/page/words/es.ts'
 
 describe('Spanish error causes', () => {
@@ -28,7 +28,7 @@ describe('Spanish error causes', () => {
       'relay-used-up',
       'unreachable'
     ] as const
-    const causes = problems.flatMap(problem => es.causeOf(noSource('a.txt', problem).reason ?? '') ?? [])
+    const causes = problems.flatMap(problem => es.causeOf(noSourceError('a.txt', problem).reason ?? '') ?? [])
     assert.equal(new Set(causes).size, problems.length)
   })
 })

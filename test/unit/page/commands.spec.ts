@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { readFile } from 'node:fs/promises'
-import { noSource } from '../../../src/node/api/errors.ts'
+import { noSourceError } from '../../../src/node/api/errors.ts'
 import { COMMAND, withoutCommands } from '../../../src/page/ui/commands.ts'
 
 describe('node messages shown in the web page', () => {
@@ -30,7 +30,7 @@ describe('node messages shown in the web page', () => {
 
   it('keep the cause of a missing source', () => {
     for (const problem of ['not-dialled', 'behind-router', 'relay-used-up'] as const) {
-      const shown = withoutCommands(noSource('a.txt', problem).message)
+      const shown = withoutCommands(noSourceError('a.txt', problem).message)
       assert.match(shown, /a\.txt/)
       assert.doesNotMatch(shown, /p2pnode|--/)
     }

@@ -7,7 +7,7 @@ import {
   needsConfirmation,
   outermost,
   visibleRowsOf,
-  without
+  withoutRows
 } from '../../../src/page/files/rows.ts'
 import { NO_FILTER } from '../../../src/page/search/filter.ts'
 import { shownRows } from '../../../src/page/search/shown-rows.ts'
@@ -68,10 +68,10 @@ describe('file list rows', () => {
   it('are deselected with their parent folders, while their siblings stay selected', () => {
     const shown = ['a', 'a/b', 'a/b/1', 'a/b/2', 'a/c', 'd'].map(path => folder(path))
     assert.deepEqual(
-      without([folder('a')], [folder('a/b/1')], shown).map(({ path }) => path),
+      withoutRows([folder('a')], [folder('a/b/1')], shown).map(({ path }) => path),
       ['a/b/2', 'a/c']
     )
-    assert.deepEqual(without(shown, [folder('a')], shown), [folder('d')])
+    assert.deepEqual(withoutRows(shown, [folder('a')], shown), [folder('d')])
   })
 
   it('need a folder listing to be deselected from a partly loaded folder', () => {

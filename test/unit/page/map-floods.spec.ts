@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { floods, keepFlood } from '../../../src/page/search/floods.ts'
+import { floods, recordFlood } from '../../../src/page/search/floods.ts'
 
 describe('floods recorded for the map', () => {
   const visit = (peer: string, hops: number) => ({ peer, from: 'me', hops, hits: 0, again: false })
@@ -18,7 +18,7 @@ describe('floods recorded for the map', () => {
   })
 
   it('omit peers that report more hops than the query’s ttl', () => {
-    keepFlood({ text: 'lake', ttl: 3 }, [], done([visit('ann', 1), visit('liar', 4_000_000_000)]))
+    recordFlood({ text: 'lake', ttl: 3 }, [], done([visit('ann', 1), visit('liar', 4_000_000_000)]))
     assert.deepEqual(
       floods.value.map(({ visits }) => visits.map(({ peer }) => peer)),
       [['ann']]
@@ -26,7 +26,7 @@ describe('floods recorded for the map', () => {
   })
 
   it('exclude searches that reached no peer', () => {
-    keepFlood({ text: 'lake', ttl: 3 }, [], done([]))
+    recordFlood({ text: 'lake', ttl: 3 }, [], done([]))
     assert.deepEqual(floods.value, [])
   })
 })

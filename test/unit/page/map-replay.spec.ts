@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { mapLayout } from '../../../src/page/network/map/layout.ts'
-import { duplicateDeliveries, frameAt, lastMoment } from '../../../src/page/network/map/replay.ts'
+import { duplicateDeliveries, frameAt, replayLength } from '../../../src/page/network/map/replay.ts'
 
 const delivery = (from: string, peer: string, hops: number, more = {}) => ({
   from,
@@ -42,7 +42,7 @@ describe('the flood replay', () => {
     const later = frameAt(layout, 3)
     assert.deepEqual(later.responses, [positionOf('ann')])
     assert.equal(later.back.length, 2)
-    assert.equal(lastMoment(deliveries), 4)
+    assert.equal(replayLength(deliveries), 4)
     assert.deepEqual(frameAt(layout, 4).responses, [])
   })
 

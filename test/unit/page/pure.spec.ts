@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { EventParser } from '../../../src/base/event-parser.ts'
-import { drawnRange, MAX_DRAWN } from '../../../src/page/list/drawn-range.ts'
-import { filtered, NO_FILTER } from '../../../src/page/search/filter.ts'
+import { MAX_RENDERED, renderedRange } from '../../../src/page/list/rendered-range.ts'
+import { filteredQuery, NO_FILTER } from '../../../src/page/search/filter.ts'
 import { leftOutText } from '../../../src/page/shares/left-out.ts'
 import { graphPaths } from '../../../src/page/transfers/graph-paths.ts'
 import { kindOf, splitByMatches, viewOf } from '../../../src/page/ui/kinds.ts'
@@ -12,7 +12,7 @@ import { PEER } from '../../support/api-samples.ts'
 
 describe('search hits in the web page', () => {
   it('are filtered by the node, as part of the query', () => {
-    const query = (change: object) => filtered('night', { ...NO_FILTER, ...change })
+    const query = (change: object) => filteredQuery('night', { ...NO_FILTER, ...change })
     assert.deepEqual(query({}), { text: 'night' })
     assert.deepEqual(query({ kind: 'video', size: 'small' }), { text: 'mime:video size:<=10MB night' })
     assert.deepEqual(query({ hideMine: true }), { text: 'night', without: 'own' })
@@ -112,13 +112,13 @@ describe('the rendered range of a long list', () => {
   const view = { total: 50_000, columns: 1, rowHeight: 50, scrolled: 0, height: 500, spare: 2 }
 
   it('covers the viewport and some spare rows', () => {
-    assert.deepEqual(drawnRange({ ...view, scrolled: 5_000 }), [98, 112])
-    assert.deepEqual(drawnRange({ ...view, scrolled: 5_000, columns: 3 }), [294, 336])
+    assert.deepEqual(renderedRange({ ...view, scrolled: 5_000 }), [98, 112])
+    assert.deepEqual(renderedRange({ ...view, scrolled: 5_000, columns: 3 }), [294, 336])
   })
 
   it('is bounded on any screen, and never empty', () => {
-    assert.deepEqual(drawnRange({ ...view, columns: 20, height: 4_000 }), [0, MAX_DRAWN])
-    assert.deepEqual(drawnRange({ ...view, scrolled: -9_000 }), [0, 1])
-    assert.deepEqual(drawnRange({ ...view, scrolled: 1e9 }), [49_997, 50_000])
+    assert.deepEqual(renderedRange({ ...view, columns: 20, height: 4_000 }), [0, MAX_RENDERED])
+    assert.deepEqual(renderedRange({ ...view, scrolled: -9_000 }), [0, 1])
+    assert.deepEqual(renderedRange({ ...view, scrolled: 1e9 }), [49_997, 50_000])
   })
 })

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
 import {
+  applyPollResponse,
   expiryReasonOf,
   type Holder,
   inPlacementOrder,
   isSurplus,
-  onResponse,
-  onSilence,
   REPLICA_DEFAULTS,
   type ReplicatedFile,
+  recordMissedPoll,
   repairPlanOf
 } from '../../../src/replicas/index.ts'
 
@@ -53,12 +53,12 @@ describe('a replicated file', () => {
   it('needs another holder after one is silent for an hour, and keeps the best-ranked holders when it returns', () => {
     const replicated = file([holder('bea'), holder('cay')])
     assert.equal(repairPlanOf(replicated, 'ann', REPLICA_DEFAULTS).missing, 0)
-    onSilence(replicated, 'bea', HOUR_MS / 2, REPLICA_DEFAULTS)
+    recordMissedPoll(replicated, 'bea', HOUR_MS / 2, REPLICA_DEFAULTS)
     assert.equal(repairPlanOf(replicated, 'ann', REPLICA_DEFAULTS).missing, 0)
-    onSilence(replicated, 'bea', HOUR_MS / 2, REPLICA_DEFAULTS)
+    recordMissedPoll(replicated, 'bea', HOUR_MS / 2, REPLICA_DEFAULTS)
     assert.equal(repairPlanOf(replicated, 'ann', REPLICA_DEFAULTS).missing, 1)
     replicated.holders.push(holder('dan'))
-    onResponse(replicated, 'bea', { state: 'here', bytes: 10 })
+    applyPollResponse(replicated, 'bea', { state: 'here', bytes: 10 })
     const { missing, needed } = repairPlanOf(replicated, 'ann', REPLICA_DEFAULTS)
     assert.deepEqual([missing, needed.size], [0, 2])
     assert.deepEqual(
@@ -71,9 +71,9 @@ describe('a replicated file', () => {
 
   it('drops a holder that reports no replica, or that goes silent with an incomplete one', () => {
     const replicated = file([holder('bea'), holder('cay', { hasAll: false }), holder('dan')])
-    onResponse(replicated, 'bea', { state: 'gone', bytes: 0 })
-    onSilence(replicated, 'cay', HOUR_MS, REPLICA_DEFAULTS)
-    onSilence(replicated, 'dan', HOUR_MS, REPLICA_DEFAULTS)
+    applyPollResponse(replicated, 'bea', { state: 'gone', bytes: 0 })
+    recordMissedPoll(replicated, 'cay', HOUR_MS, REPLICA_DEFAULTS)
+    recordMissedPoll(replicated, 'dan', HOUR_MS, REPLICA_DEFAULTS)
     assert.deepEqual(
       replicated.holders.map(({ peer }) => peer),
       ['dan']

@@ -22,7 +22,7 @@ function run(sender: CodeGuard, asker: PeerKey, secret = SECRET, now = 0): strin
   if (typeof share === 'string') return share
   const tag = sender.onTag(asker, side.prove(share))
   if (typeof tag === 'string') return tag
-  return side.isProof(tag) ? 'proved' : 'no proof'
+  return side.isValidSenderTag(tag) ? 'proved' : 'no proof'
 }
 
 describe('the code exchange', () => {
@@ -41,13 +41,13 @@ describe('the code exchange', () => {
     const eve = guard({ secret: 'fox-fox' })
     const share = eve.onRequest('bob', side.request, 0) as Uint8Array
     assert.equal(eve.onTag('bob', side.prove(share)), 'wrong')
-    assert.equal(side.isProof(new Uint8Array(64)), false)
+    assert.equal(side.isValidSenderTag(new Uint8Array(64)), false)
     const sender = guard()
     const first = initiator('bob')
     const tag = sender.onTag('bob', first.prove(sender.onRequest('bob', first.request, 0) as Uint8Array))
     const second = initiator('bob')
     second.prove(sender.onRequest('bob', second.request, 0) as Uint8Array)
-    assert.equal(second.isProof(tag as Uint8Array), false)
+    assert.equal(second.isValidSenderTag(tag as Uint8Array), false)
   })
 
   it('treats a man in the middle as a peer with the wrong code', () => {
@@ -74,7 +74,7 @@ describe('a send code', () => {
   it('is revoked after five wrong confirmation tags, even for a peer that knows it', () => {
     const sender = guard()
     for (let i = 0; i < MAX_WRONG_TAGS; i++) assert.equal(run(sender, `eve${i}`, `fox-${i}`), 'wrong')
-    assert.deepEqual([sender.isGuessed, run(sender, 'bob')], [true, 'over'])
+    assert.deepEqual([sender.hasTooManyWrongTags, run(sender, 'bob')], [true, 'over'])
   })
 
   it('allows 100 concurrent guessers five attempts in total @slow', () => {

@@ -57,7 +57,7 @@ function chosenBy({ library, index }: World, node: number): Set<string> {
     },
     0
   )
-  publisher.change(files, [], 0)
+  publisher.applyChanges(files, [], 0)
   const chosen = new Set<string>()
   for (let now = 0; ; now += 10_000) {
     const commands = publisher.tick(now, { isIndexed: true, refreshMs: Number.MAX_SAFE_INTEGER })

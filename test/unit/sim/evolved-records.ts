@@ -166,7 +166,7 @@ export class EvolvedRecords implements IndexSpace<number, number> {
       },
       this.#now
     )
-    publisher.change([ITEM], [], this.#now)
+    publisher.applyChanges([ITEM], [], this.#now)
     return { id: this.#next++, key, leavesAt: this.#leavesAt(), publisher }
   }
 

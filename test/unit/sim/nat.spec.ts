@@ -71,7 +71,7 @@ describe('the path to a virtual provider', () => {
         ![node, ...world.graph.neighboursOf(node)].some(each => near.has(each))
     ) as number
     const routes = new Routes(world, nat, asker)
-    routes.learn(provider, ageMs)
+    routes.recordAddressAge(provider, ageMs)
     return { asker, provider, routes }
   }
 
@@ -98,7 +98,7 @@ describe('the path to a virtual provider', () => {
   it('does not exist while all known relays have left, until newer addresses arrive', () => {
     const { provider, routes } = aPair('none', 'punchable', Number.MAX_VALUE)
     assert.equal(routes.pathTo(provider, 1), 'none')
-    routes.learn(provider, 0)
+    routes.recordAddressAge(provider, 0)
     assert.equal(routes.pathTo(provider, 1), 'direct')
   })
 

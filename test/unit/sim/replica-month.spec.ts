@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
-import { MONTH_DEFAULTS, type MonthReport, replicaMonth } from '../../../src/sim/replicas/month.ts'
+import { MONTH_DEFAULTS, type MonthReport, simulateReplicaMonth } from '../../../src/sim/replicas/month.ts'
 
 function report(copies: number, given: Partial<typeof MONTH_DEFAULTS> = {}): MonthReport {
-  const days = replicaMonth({ ...MONTH_DEFAULTS, nodes: 200, days: 10, copies, ...given })
+  const days = simulateReplicaMonth({ ...MONTH_DEFAULTS, nodes: 200, days: 10, copies, ...given })
   for (;;) {
     const day = days.next()
     if (day.done === true) return day.value

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { plot } from '../../../src/sim/plot.ts'
 import { QueryRun } from '../../../src/sim/query-run.ts'
-import { classReport, quantiles, type SimReport, wilson } from '../../../src/sim/report.ts'
+import { classReport, quantiles, type SimReport, wilsonInterval } from '../../../src/sim/report.ts'
 import { runTogether, type SimulationOptions, simulate } from '../../../src/sim/simulation.ts'
 import { AUTO, EXHAUSTIVE, floodStrategy, INDEX_ONLY, strategyOf } from '../../../src/sim/strategies.ts'
 import { drawQueries, type SimQuery } from '../../../src/sim/workload.ts'
@@ -190,8 +190,8 @@ describe('report statistics', () => {
 
   it('include a Wilson confidence interval', () => {
     // The Wilson score interval for 10 of 10 starts at 0.7225.
-    assert.deepEqual(wilson(10, 10), [0.7225, 1])
-    assert.deepEqual(wilson(0, 10), [0, 0.2775])
+    assert.deepEqual(wilsonInterval(10, 10), [0.7225, 1])
+    assert.deepEqual(wilsonInterval(0, 10), [0, 0.2775])
   })
 
   it('cover only valid strategy names', () => {

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto'
 import fc from 'fast-check'
 import { formatLink, formatPlainLink, readPasted } from '../../../src/content/index.ts'
 import { formatEncryptedLink } from '../../../src/encryption/index.ts'
-import { readTyped } from '../../../src/page/ui/typed.ts'
+import { classifyInput } from '../../../src/page/ui/typed.ts'
 import { bootstrapIn, parseTarget, parseText } from '../../../src/typed/parse-target.ts'
 import { peersNamed } from '../../../src/typed/peer-name.ts'
 
@@ -135,19 +135,19 @@ describe('parsing typed or pasted text', () => {
     const command = `npx p2pnode get ${CODE} --bootstrap a.example:4801 --bootstrap '[::1]:9'`
     const bootstrap = ['a.example:4801', '[::1]:9']
     assert.deepEqual(bootstrapIn(command), bootstrap)
-    assert.deepEqual(readTyped(command), { action: 'fetch', target: CODE, isCode: true, bootstrap })
+    assert.deepEqual(classifyInput(command), { action: 'fetch', target: CODE, isCode: true, bootstrap })
   })
 
   it('extracts the rendezvous addresses from a pasted command only for an Internet code', () => {
     const target = `${CODE}-apricot`
     const fetch = { action: 'fetch', target, isCode: true, bootstrap: [] }
     const flag = '--rendezvous dht.example:49737'
-    assert.deepEqual(readTyped(target), { ...fetch, rendezvous: [] })
-    assert.deepEqual(readTyped(`p2pnode get ${target} ${flag}`), {
+    assert.deepEqual(classifyInput(target), { ...fetch, rendezvous: [] })
+    assert.deepEqual(classifyInput(`p2pnode get ${target} ${flag}`), {
       ...fetch,
       rendezvous: ['dht.example:49737']
     })
-    assert.deepEqual(readTyped(`p2pnode get ${CODE} ${flag}`), { ...fetch, target: CODE })
+    assert.deepEqual(classifyInput(`p2pnode get ${CODE} ${flag}`), { ...fetch, target: CODE })
   })
 
   it('classifies arbitrary input without throwing', () => {

@@ -123,7 +123,7 @@ export async function readBackup(path: string): Promise<Backup> {
     )
   const body = Buffer.from(text.slice(begin + BEGIN.length, Math.max(0, end)), 'base64')
   const json = body.subarray(0, -CHECKSUM_BYTES)
-  if (!checksumOf(json).equals(body.subarray(-CHECKSUM_BYTES))) throw damagedBackup(path)
+  if (!checksumOf(json).equals(body.subarray(-CHECKSUM_BYTES))) throw damagedBackupError(path)
   try {
     return BACKUP.parse(JSON.parse(json.toString()))
   } catch {
@@ -132,7 +132,7 @@ export async function readBackup(path: string): Promise<Backup> {
   }
 }
 
-export function damagedBackup(path: string): NodeError {
+export function damagedBackupError(path: string): NodeError {
   return badInput(
     'path',
     `the backup ${path} is damaged or incomplete; copy it again, or use another backup`,

@@ -4,7 +4,7 @@
 
 import { dirname } from 'node:path'
 import type { NodeFault } from '../../../node/api/errors.ts'
-import { diskFull, RESERVE_BYTES } from '../../../node/download/disk-full.ts'
+import { diskFullFault, RESERVE_BYTES } from '../../../node/download/disk-full.ts'
 import type { Disk } from '../../../node/download/download-ports.ts'
 import { freeBytes, type StatfsResult } from '../../os/free-space.ts'
 import { stat, statfs } from '../../os/user-fs.ts'
@@ -13,7 +13,7 @@ import { isMissing } from '../common/disk-error.ts'
 /** Returns a disk-full fault if `bytes` more do not fit on the disk of `folder`, otherwise undefined. */
 export function freeSpaceFault(folder: string, bytes: number, space: StatfsResult): NodeFault | undefined {
   const free = freeBytes(space) - RESERVE_BYTES
-  return bytes <= free ? undefined : diskFull(folder, bytes, free)
+  return bytes <= free ? undefined : diskFullFault(folder, bytes, free)
 }
 
 /** Returns the id and free space of the disk that holds `path`, or its nearest existing ancestor. */

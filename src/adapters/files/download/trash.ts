@@ -7,7 +7,7 @@ import { dirname, join, relative, sep } from 'node:path'
 import { conflict } from '../../../node/api/errors.ts'
 import type { OldFile, Trash } from '../../../node/download/download-ports.ts'
 import {
-  expired,
+  expiredFiles,
   MAX_TRASH_BYTES,
   TRASH_FOLDER,
   type TrashedFile
@@ -73,7 +73,7 @@ export class DiskTrash implements Trash {
     try {
       if (!(await lstat(trash)).isDirectory()) return 0
       const files = await listFiles(trash)
-      const old = expired(files, now, currentAt)
+      const old = expiredFiles(files, now, currentAt)
       for (const { absolute } of old) {
         await unlink(absolute)
         await removeEmptyFolders(dirname(absolute), trash)

@@ -213,7 +213,7 @@ export class HashPool implements FileHasher {
       .catch((error: Error) => batch.map((): HashResponse => ({ kind: 'failed', code: error.message })))
     if (isShared) this.#usesSharedThread = false
     // Replace the thread, because it is stuck on a disk that is not responding.
-    if (!isShared && thread.open > 0) {
+    if (!isShared && thread.pendingCount > 0) {
       this.#threads[this.#threads.indexOf(thread)] = newReadThread()
       await thread.stop()
     }
@@ -237,7 +237,7 @@ export class HashPool implements FileHasher {
 
   /** Returns an idle thread, preferring one whose worker is already running. */
   #idleThread(): ReadThread | undefined {
-    const idle = this.#threads.filter(thread => thread.open === 0 && !this.#throttled.has(thread))
+    const idle = this.#threads.filter(thread => thread.pendingCount === 0 && !this.#throttled.has(thread))
     return idle.find(({ isRunning }) => isRunning) ?? idle[0]
   }
 

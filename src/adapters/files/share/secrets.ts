@@ -61,7 +61,7 @@ const WALLET_TEXT = /"(?:ciphertext|seed_version)"/
  * @param isOwnerOnly - only its owner can read it, as with a new key or group backup and its copies
  * @throws if the file cannot be read
  */
-export async function secretIn(
+export async function detectSecret(
   absolute: string,
   names: readonly string[],
   isPaired: boolean,

@@ -9,7 +9,7 @@ import { PassThrough, pipeline, Readable } from 'node:stream'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import * as z from 'zod'
 import { isHiddenName } from '../../../base/hidden-name.ts'
-import { free } from '../../../base/read-buffers.ts'
+import { freeBuffer } from '../../../base/read-buffers.ts'
 import type { FileToAdd, NodeApi, PutRequest, Replica } from '../../../node/api/api.ts'
 import { badInput } from '../../../node/api/errors.ts'
 import type { Folder } from '../../../node/api/file-shapes.ts'
@@ -158,7 +158,7 @@ export async function* transientChunks(body: Readable): AsyncGenerator<Uint8Arra
     yield chunk
     // Only chunks from the HTTP parser have their own memory. Another kind of stream may still be using a chunk's buffer.
     const isOwn = body instanceof IncomingMessage && chunk.byteLength === chunk.buffer.byteLength
-    if (isOwn) free(chunk.buffer as ArrayBuffer)
+    if (isOwn) freeBuffer(chunk.buffer as ArrayBuffer)
   }
 }
 

@@ -26,7 +26,7 @@ export class OpenRequests {
     this.#open.delete(reply)
   }
 
-  endOrphans(): void {
+  interruptEndedSessions(): void {
     const live = new Set(this.#sessions.hashes)
     for (const [reply, session] of this.#open) if (!live.has(session)) this.#responses.interrupt(reply)
   }

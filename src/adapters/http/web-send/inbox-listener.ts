@@ -7,7 +7,7 @@ import type { IncomingMessage } from 'node:http'
 import type { FastifyInstance } from 'fastify'
 import * as z from 'zod'
 import { badInput, NodeError } from '../../../node/api/errors.ts'
-import type { UploadFailure } from '../../../node/api/upload-words.ts'
+import type { UploadFailure } from '../../../node/api/upload-strings.ts'
 import type { InboxListener, UploadResult, WebInbox } from '../../../node/receive/receive-ports.ts'
 import type { UploadBytes, UploadState } from '../../../node/receive/resumable-uploads.ts'
 import { REQUEST_TIMEOUT_MS } from '../constants.ts'
@@ -108,7 +108,7 @@ function put(
   const { data: query, error } = querySchema.safeParse(rawQuery)
   if (query === undefined) {
     const isPath = error.issues.some(({ path: [field] }) => field === 'name' || field === 'folder')
-    return uploads.remember(id, Promise.resolve({ failure: isPath ? 'name' : 'broken' }))
+    return uploads.storeResult(id, Promise.resolve({ failure: isPath ? 'name' : 'broken' }))
   }
   const length = body.headers['content-length']
   const file = { ...query, size: query.size ?? (length === undefined ? undefined : Number(length)) }
@@ -121,7 +121,7 @@ function put(
   const { size } = query
   const bytes = chunksOf(body, signal)
   if (size === undefined)
-    return query.offset > 0 ? Promise.resolve(BROKEN) : uploads.remember(id, save(bytes))
+    return query.offset > 0 ? Promise.resolve(BROKEN) : uploads.storeResult(id, save(bytes))
   return uploads.put(
     { ...query, id, size, file: fileKey(query), bytes, abort: () => destroyIfIncomplete(body) },
     save

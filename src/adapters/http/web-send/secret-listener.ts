@@ -8,7 +8,7 @@ import { randomBytes } from 'node:crypto'
 import type { AddressInfo } from 'node:net'
 import fastify, { type FastifyInstance } from 'fastify'
 import { sameToken } from '../guard.ts'
-import { close } from '../server.ts'
+import { closeServer } from '../server.ts'
 
 /** A fixed port, so that a firewall rule can allow it. If it is in use, the server uses an ephemeral port. */
 const PORT = 4802
@@ -31,5 +31,5 @@ export async function listenOnSecretPath(
   addRoutes(app, path)
   await app.listen({ host, port: PORT }).catch(async () => await app.listen({ host, port: 0 }))
   const { port } = app.server.address() as AddressInfo
-  return { url: `http://${host}:${port}/${path}`, [Symbol.asyncDispose]: () => close(app) }
+  return { url: `http://${host}:${port}/${path}`, [Symbol.asyncDispose]: () => closeServer(app) }
 }

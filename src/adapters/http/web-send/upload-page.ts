@@ -2,7 +2,7 @@
  * The page that the QR code of `receive` opens: a file picker, a text field, and the progress of each upload.
  */
 
-import { UPLOAD_WORDS } from '../../../node/api/upload-words.ts'
+import { UPLOAD_STRINGS } from '../../../node/api/upload-strings.ts'
 import { EXPIRY_GRACE_MS, type UploadAudience } from '../../../node/receive/receive-ports.ts'
 import { readPageFile } from '../page/page-files.ts'
 import { BASE_STYLE, escapeHtml, type PhoneLanguage, phonePage, policyFor } from './phone-page.ts'
@@ -38,7 +38,7 @@ export async function uploadPage(
   remainingMs: number
 ): Promise<{ html: string; policy: string }> {
   const script = String(await readPageFile('upload.js'))
-  const words = UPLOAD_WORDS[language]
+  const words = UPLOAD_STRINGS[language]
   const folder = audience?.kind === 'share' ? undefined : audience
   const [action, name] = folder ? [words.addTo, folder.name] : [words.title, nickname]
   const recipient = `<bdi>${escapeHtml(folder?.recipient ?? '')}</bdi>`

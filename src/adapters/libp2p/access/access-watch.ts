@@ -38,7 +38,7 @@ export class AccessWatch extends HostService<AccessWatchOptions> {
     })
     this.every(CHECK_INTERVAL_MS, () => {
       networks.check()
-      if (networks.isDue()) void access.lan.refresh()
+      if (networks.isRefreshDue()) void access.lan.refresh()
     })
     this.listen(host(), 'connection:open', this.#onOpen)
     this.listen(host(), 'peer:identify', this.#onIdentify)
@@ -77,7 +77,7 @@ export class AccessWatch extends HostService<AccessWatchOptions> {
     const { access, networks } = this.options
     if (networks.subnetsOf(detail).length === 0) return
     networks.check()
-    if (networks.isDue()) void access.lan.refresh()
+    if (networks.isRefreshDue()) void access.lan.refresh()
   }
 
   readonly #onIdentify = ({ detail: { connection, listenAddrs } }: CustomEvent<IdentifyResult>): void => {

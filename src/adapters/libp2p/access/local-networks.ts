@@ -69,16 +69,18 @@ export class LocalNetworks {
   }
 
   /** Whether to read the routing and ARP tables now. Except on Linux, that starts two processes. */
-  isDue(): boolean {
+  isRefreshDue(): boolean {
     const intervalMs = backoffMs(this.#unchangedReadings, FIRST_INTERVAL_MS, MAX_INTERVAL_MS)
     if (isReadingCheap() || this.#hasChanged || Math.abs(Date.now() - this.#readAt) >= intervalMs) return true
     return this.#options
       .connections()
-      .some(connection => !this.covers(connection.timeline.open) && this.subnetsOf(connection).length > 0)
+      .some(
+        connection => !this.hasReadingFor(connection.timeline.open) && this.subnetsOf(connection).length > 0
+      )
   }
 
   /** Whether the last reading of the tables is recent enough to classify a connection that was opened at this time. */
-  covers(openedAt: number): boolean {
+  hasReadingFor(openedAt: number): boolean {
     const maxAge = isReadingCheap() ? MAX_GAP_MS : MAX_READING_AGE_MS
     return openedAt - this.#readAt <= maxAge && this.#readAt <= Date.now()
   }
@@ -89,7 +91,7 @@ export class LocalNetworks {
     if (!isInNetworkOf(ip, lanInterfaces())) return false
     const isUnread = this.#attachments.values().some(({ network }) => network === undefined)
     // Leaves a margin for the rest of the handshake.
-    return isUnread || !this.covers(Date.now() + MAX_READING_AGE_MS / 2)
+    return isUnread || !this.hasReadingFor(Date.now() + MAX_READING_AGE_MS / 2)
   }
 
   async refresh(): Promise<void> {
@@ -174,7 +176,10 @@ export class LocalNetworks {
     const used = matching.filter(({ address }) => address === localIp)
     return {
       ip,
-      networks: this.#networksOf(used.length > 0 ? used : matching, this.covers(connection.timeline.open))
+      networks: this.#networksOf(
+        used.length > 0 ? used : matching,
+        this.hasReadingFor(connection.timeline.open)
+      )
     }
   }
 

@@ -156,6 +156,6 @@ export class CatalogExchange extends HostService<CatalogExchangeInit> implements
 
   #onFailure(peer: PeerKey, error: unknown): void {
     if (isMalformed(error)) this.counts.add('malformed')
-    this.options.protocols.report(CATALOG, peer, error)
+    this.options.protocols.reportFailure(CATALOG, peer, error)
   }
 }

@@ -21,10 +21,10 @@ import {
   isPunchedPath,
   scopeOf
 } from './addresses.ts'
-import { dialFailure } from './dial-failure.ts'
+import { userFacingDialError } from './dial-failure.ts'
 import { type DialPolicy, peerAtEnd } from './dial-policy.ts'
 import type { Host } from './host.ts'
-import { forgetIfNeverConnected, forgetOldest, recentPeers, recordConnection } from './recent-peers.ts'
+import { forgetIfNeverConnected, recentPeers, recordConnection, trimPeerStore } from './recent-peers.ts'
 import { acceptedAddresses, scopesFor, storeReportedAddresses } from './reported-addresses.ts'
 
 /** The maximum number of recently connected peers, including those of earlier runs, that `remembered` returns. */
@@ -60,13 +60,13 @@ export class HostContacts extends HostService<HostContactsOptions> implements Co
   readonly #relays = new Map<PeerKey, string>()
 
   async start(): Promise<void> {
-    await forgetOldest(this.options.host)
+    await trimPeerStore(this.options.host)
     this.listen(this.options.host, 'peer:connect', this.#onConnect)
     this.listen(this.options.host, 'peer:disconnect', this.#onDisconnect)
     this.listen(this.options.host, 'peer:identify', this.#onIdentify)
     this.every(LAST_SEEN_INTERVAL_MS, () => {
       for (const id of this.options.host.getPeers()) this.#recordSeen(id)
-      forgetOldest(this.options.host).catch(() => undefined)
+      trimPeerStore(this.options.host).catch(() => undefined)
     })
   }
 
@@ -83,7 +83,7 @@ export class HostContacts extends HostService<HostContactsOptions> implements Co
   }
 
   /** Whether the peer is connected and has reported support for the search protocol. */
-  speaks(peer: PeerKey): boolean {
+  runsP2pnode(peer: PeerKey): boolean {
     return this.#p2pnodePeers.has(peer)
   }
 
@@ -116,7 +116,7 @@ export class HostContacts extends HostService<HostContactsOptions> implements Co
       })
       return remotePeer.toString()
     } catch (error) {
-      throw dialFailure(error)
+      throw userFacingDialError(error)
     }
   }
 
@@ -140,7 +140,7 @@ export class HostContacts extends HostService<HostContactsOptions> implements Co
     await this.options.host.peerStore.merge(peerIdFromString(peer), { multiaddrs })
   }
 
-  async learn(peer: PeerKey, addresses: string[], from: PeerKey | 'lan'): Promise<boolean> {
+  async addDiscoveredAddresses(peer: PeerKey, addresses: string[], from: PeerKey | 'lan'): Promise<boolean> {
     return await storeReportedAddresses(this.options.host, { peer, addresses }, from)
   }
 

@@ -40,7 +40,7 @@ export class DialObstacle extends Error {
   }
 }
 
-export function dialFailure(error: unknown, platform: NodeJS.Platform = process.platform): Error {
+export function userFacingDialError(error: unknown, platform: NodeJS.Platform = process.platform): Error {
   const errors: unknown[] = error instanceof AggregateError ? error.errors : [error]
   const obstacle = errors.find(each => each instanceof DialObstacle)
   if (obstacle !== undefined) return new Error(`${obstacle.message}; ${obstacle.advice}`, { cause: obstacle })

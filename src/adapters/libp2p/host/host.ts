@@ -180,7 +180,7 @@ export async function createHost(options: HostOptions): Promise<Host> {
       ...(onlyInMemory
         ? []
         : [
-            tcpFirst.limit(
+            tcpFirst.withConnectTimeout(
               lanTcp({
                 anyPort: !options.strictListen,
                 earlier: options.listenedOn,

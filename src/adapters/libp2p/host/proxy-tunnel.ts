@@ -60,7 +60,7 @@ function matchesException(exception: string, { host, port }: TunnelEndpoint): bo
 }
 
 /** @throws DialObstacle */
-export async function tunnel(proxy: URL, to: TunnelEndpoint, signal: AbortSignal): Promise<Socket> {
+export async function openTunnel(proxy: URL, to: TunnelEndpoint, signal: AbortSignal): Promise<Socket> {
   const target = authorityOf(to)
   const login =
     proxy.username && Buffer.from(`${decode(proxy.username)}:${decode(proxy.password)}`).toString('base64')

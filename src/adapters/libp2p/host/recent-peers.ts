@@ -40,7 +40,7 @@ export async function recentPeers(host: Store, count: number): Promise<Peer[]> {
 }
 
 /** Trims the peer store to `limit` peers. Peers that never connected are deleted first, then the least recently connected. */
-export async function forgetOldest(host: Store, limit = MAX_STORED): Promise<void> {
+export async function trimPeerStore(host: Store, limit = MAX_STORED): Promise<void> {
   for (const { id } of (await latestFirst(host)).slice(limit)) await host.peerStore.delete(id)
 }
 

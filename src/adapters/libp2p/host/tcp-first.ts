@@ -41,7 +41,9 @@ export class TcpFirst {
   }
 
   /** Wraps the TCP transport with the shorter timeout, which applies only to the TCP handshake. */
-  limit<Components>(makeTcp: (components: Components) => Transport): (components: Components) => Transport {
+  withConnectTimeout<Components>(
+    makeTcp: (components: Components) => Transport
+  ): (components: Components) => Transport {
     return components => {
       const tcp = makeTcp(components)
       const dial = tcp.dial.bind(tcp)

@@ -12,7 +12,7 @@ import type { Uint8ArrayList } from 'uint8arraylist'
 import type { WebSocket } from 'ws'
 
 /** The options of every WebSocket. A message longer than `maxPayload` ends the connection as soon as its header has arrived. */
-export const LIMITS = { maxPayload: 256 * 1024, perMessageDeflate: false, autoPong: false } as const
+export const WEBSOCKET_LIMITS = { maxPayload: 256 * 1024, perMessageDeflate: false, autoPong: false } as const
 /**
  * The maximum size of a sent message. A message is delivered only when complete, so a large one would make a slow connection
  * appear idle.

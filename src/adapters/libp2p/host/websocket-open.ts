@@ -11,9 +11,9 @@ import { systemClock } from '../../../node/timing/system-clock.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
 import { isSecureWebSocket, scopeOfIp } from './addresses.ts'
 import { trustedContext, untrustedCertificateError } from './certificates.ts'
-import { DialObstacle, dialFailure } from './dial-failure.ts'
-import { authorityOf, proxyFor, type TunnelEndpoint, tunnel } from './proxy-tunnel.ts'
-import { LIMITS } from './websocket-connection.ts'
+import { DialObstacle, userFacingDialError } from './dial-failure.ts'
+import { authorityOf, openTunnel, proxyFor, type TunnelEndpoint } from './proxy-tunnel.ts'
+import { WEBSOCKET_LIMITS } from './websocket-connection.ts'
 
 /**
  * The timeout for opening a WebSocket, in ms. It is below libp2p's per-address timeout, whose error does not identify the stalled
@@ -36,7 +36,7 @@ export async function openWebSocket(
   const to = { host: host?.value ?? '', port: Number(port?.value) }
   const proxy = proxyFor(to, process.env)
   let socket = proxy
-    ? await tunnel(proxy, to, limit.signal)
+    ? await openTunnel(proxy, to, limit.signal)
     : connect({ ...to, family: FAMILIES[host?.name ?? ''], ...(!isExplicit && { lookup: publicLookup }) })
   try {
     if (socket.connecting) await waitForConnect(socket, to, limit.signal)
@@ -55,7 +55,7 @@ export async function openWebSocket(
 async function waitForConnect(socket: Socket, to: TunnelEndpoint, signal: AbortSignal): Promise<void> {
   await once(socket, 'connect', { signal }).catch(cause => {
     throw new DialObstacle(
-      `${authorityOf(to)} cannot be reached directly (${dialFailure(cause).message})`,
+      `${authorityOf(to)} cannot be reached directly (${userFacingDialError(cause).message})`,
       'check that the address is correct and that the web server at that address is running; if the port is blocked on this network, check HTTPS_PROXY and NO_PROXY',
       { cause }
     )
@@ -92,7 +92,7 @@ async function secure(socket: Socket, { host }: TunnelEndpoint, signal: AbortSig
 }
 
 async function upgrade(socket: Socket, url: string, signal: AbortSignal): Promise<WebSocket> {
-  const websocket = new WebSocket(url, { ...LIMITS, createConnection: () => socket })
+  const websocket = new WebSocket(url, { ...WEBSOCKET_LIMITS, createConnection: () => socket })
   websocket
     .on('error', () => socket.destroy())
     .once('open', () => websocket.pause())

@@ -10,7 +10,7 @@ import type { Multiaddr } from '@multiformats/multiaddr'
 import type { WebSocket, WebSocketServer } from 'ws'
 import { inSubnets } from '../../../node/peers/subnet.ts'
 import { isSecureWebSocket } from './addresses.ts'
-import { LIMITS, WebSocketConnection } from './websocket-connection.ts'
+import { WEBSOCKET_LIMITS, WebSocketConnection } from './websocket-connection.ts'
 import { openWebSocket } from './websocket-open.ts'
 
 /** The timeout for the HTTP upgrade request, in ms. The library would wait for it indefinitely, even while closing. */
@@ -75,7 +75,7 @@ function withLimits(
     shutdownController: { signal }
   } = listener
   const timeouts = new WeakMap<Socket, NodeJS.Timeout>()
-  Object.assign(wsServer.options, LIMITS)
+  Object.assign(wsServer.options, WEBSOCKET_LIMITS)
   server.maxConnections = MAX_SOCKETS
   server.on('connection', socket => {
     const destroy = (): void => void socket.destroy()

@@ -135,7 +135,7 @@ export class PacedConnection implements ConnectionActivity {
     pacedConnections.set(stream, this)
     const send = stream.sendData.bind(stream)
     stream.sendData = (data: Uint8ArrayList): SendResult => {
-      const allowed = this.#window.allow(data.byteLength)
+      const allowed = this.#window.nextFrameBytes(data.byteLength)
       if (allowed === 0) {
         this.#waiting.add(stream)
         return { sentBytes: 0, canSendMore: false }

@@ -99,7 +99,7 @@ export class DialBacks extends HostService<DialBacksOptions> {
       if (hadDirect) await connection.close({ signal: limit.signal })
       return 'called'
     } catch (error) {
-      this.options.protocols.report(DIAL_BACK, peer, error)
+      this.options.protocols.reportFailure(DIAL_BACK, peer, error)
       return 'unreachable'
     }
   }

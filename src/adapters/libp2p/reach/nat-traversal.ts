@@ -17,7 +17,7 @@ import type { Protocols } from '../protocols.ts'
 import { AddressTests, type OwnAddress } from './address-tests.ts'
 import { hasInternetPeer } from './circuits.ts'
 import { DialBacks } from './dial-backs.ts'
-import { canFindPaths, DirectPaths } from './direct/direct-paths.ts'
+import { DirectPaths, isWebRtcAvailable } from './direct/direct-paths.ts'
 import { StunServer } from './direct/stun.ts'
 import { TcpPunches } from './direct/tcp-punches.ts'
 import { PeerDialer, type PeerDialerOptions } from './peer-dialer.ts'
@@ -26,7 +26,7 @@ import { RelayReservations } from './relay-reservations.ts'
 import { RelayServer } from './relay-server.ts'
 
 const CHECK_INTERVAL_MS = 5_000
-const CAN_FIND_PATHS = canFindPaths()
+const CAN_FIND_PATHS = isWebRtcAvailable()
 
 export interface NatTraversalOptions {
   clock: Clock
@@ -172,7 +172,7 @@ export class NatTraversal extends HostService<NatTraversalOptions> {
       relays: this.#reservations.reservedRelays(),
       findsPaths: CAN_FIND_PATHS,
       randomPorts: this.#punches?.obstacle(),
-      mappedPort: this.#mapping.mapped(),
+      mappedPort: this.#mapping.publicEndpoint(),
       isMappingOff: !this.options.mapPorts,
       router: this.#mapping.obstacle(),
       isOnline: hasInternetPeer(host)

@@ -58,7 +58,7 @@ export class PortMapping {
   }
 
   /** Returns the public endpoint of the mapping. */
-  mapped(): { ip: string; port: number } | undefined {
+  publicEndpoint(): { ip: string; port: number } | undefined {
     return this.#mapped && { ip: this.#mapped.ip, port: this.#mapped.port }
   }
 

@@ -35,7 +35,7 @@ export class AddressWatch {
   }
 
   /** Returns the nodes to ping: the nodes that responded in the last round, and replacements for the rest. */
-  choose(known: readonly DhtEndpoint[]): DhtEndpoint[] {
+  nodesToPing(known: readonly DhtEndpoint[]): DhtEndpoint[] {
     const pinged = new Set(this.#pinged.map(hostPort))
     const fresh = known.filter(node => !pinged.has(hostPort(node)))
     this.#pinged = [...this.#pongs.map(({ from }) => from), ...fresh].slice(0, WITNESSES)

@@ -130,7 +130,7 @@ export class DhtSession {
     const known = dht.toArray()
     const replies = await Promise.all(
       this.#watch
-        .choose(known.length > 0 ? known : dht.bootstrapNodes)
+        .nodesToPing(known.length > 0 ? known : dht.bootstrapNodes)
         .map(node =>
           dht.ping(node).catch(error => this.#options.onDebug(error, `DHT node ${hostPort(node)}`))
         )

@@ -35,7 +35,9 @@ const WITH_LIST: RequestProtocol<ReplicaMessage> = { ...REPLICAS, id: '/p2pnode/
 export interface ReplicaStreamsOptions {
   host: Pick<Libp2p, 'getPeers' | 'getConnections' | 'peerStore' | 'addEventListener' | 'removeEventListener'>
   dialer: Pick<Libp2p, 'dialProtocol'>
-  contacts: Pick<Contacts, 'learn'> & { addressesFor(requester: PeerKey, peer: PeerKey): Promise<string[]> }
+  contacts: Pick<Contacts, 'addDiscoveredAddresses'> & {
+    addressesFor(requester: PeerKey, peer: PeerKey): Promise<string[]>
+  }
   protocols: Protocols
   access: Pick<Access, 'mayStore' | 'mayHold'>
 }
@@ -117,6 +119,6 @@ export class ReplicaStreams implements ReplicaLinks {
   }
 
   async recordContact({ peer, addresses }: HolderContact, from: PeerKey): Promise<void> {
-    await this.#options.contacts.learn(peer, addresses, from)
+    await this.#options.contacts.addDiscoveredAddresses(peer, addresses, from)
   }
 }

@@ -103,7 +103,7 @@ export class RestrictedStreams extends HostService<RestrictedStreamsOptions> imp
       if (listing !== undefined) onListing?.(listing)
     } catch (error) {
       if ((error as Error).name === 'UnsupportedProtocolError') return
-      this.options.protocols.report(RESTRICTED, peer, error)
+      this.options.protocols.reportFailure(RESTRICTED, peer, error)
       throw error
     } finally {
       frames?.abort('the listing has ended')

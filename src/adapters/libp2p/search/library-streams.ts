@@ -133,7 +133,7 @@ export class LibraryStreams extends HostService<LibraryStreamsInit> implements L
     try {
       return await connect(peer, limit.signal)
     } catch (error) {
-      protocols.report(LIBRARY, peer, error)
+      protocols.reportFailure(LIBRARY, peer, error)
       return undefined
     }
   }

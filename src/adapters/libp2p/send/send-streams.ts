@@ -50,7 +50,7 @@ export class SendStreams extends HostService<SendStreamsOptions> implements Send
     try {
       await this.#handler(peer, messages)
     } catch (error) {
-      this.options.protocols.report(SEND, peer, error)
+      this.options.protocols.reportFailure(SEND, peer, error)
     } finally {
       await messages.close()
     }

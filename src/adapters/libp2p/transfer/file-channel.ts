@@ -31,7 +31,7 @@ import {
 import { pacedConnectionOf } from '../pacing/paced-connection.ts'
 import { type FrameStream, isMalformed } from '../streams.ts'
 import { unpack } from './packing.ts'
-import { protocolFault, sourceError } from './source-errors.ts'
+import { protocolError, sourceError } from './source-errors.ts'
 
 /** A stream with open requests is aborted after this time without data, in ms. */
 export const RESPONSE_TIMEOUT_MS = 15_000
@@ -171,13 +171,13 @@ export class FileChannel {
         partial,
         onInterrupted,
         lengthAfter(response) {
-          if (response.type !== 'block' || response.block !== block) throw protocolFault('unasked-block')
+          if (response.type !== 'block' || response.block !== block) throw protocolError('unasked-block')
           if (length === undefined ? response.length > BLOCK_BYTES : response.length !== length) {
-            throw protocolFault('wrong-length')
+            throw protocolError('wrong-length')
           }
           // A legacy server ignores `skip`.
           if (response.skip !== undefined && response.skip !== partial?.length)
-            throw protocolFault('wrong-length')
+            throw protocolError('wrong-length')
           return response.length
         },
         take: (response, bytes) => ({ kind: 'block', bytes, traits: traitsOf(response) })
@@ -199,7 +199,7 @@ export class FileChannel {
     const responses: BlockResponse[] = []
     let received = 0
     const checkPart = (block: number): void => {
-      if (block !== responses.length) throw protocolFault('unasked-block')
+      if (block !== responses.length) throw protocolError('unasked-block')
     }
     const response = await this.#request<BlockResponse[]>(
       id => ({ type: 'get-leaves', id, roots: [...roots], zstd: true, crowd: options.crowd }),
@@ -209,10 +209,10 @@ export class FileChannel {
         onBytes: options.onBytes,
         checkPart,
         lengthAfter(response) {
-          if (response.type !== 'block' || response.skip !== undefined) throw protocolFault('wrong-answer')
+          if (response.type !== 'block' || response.skip !== undefined) throw protocolError('wrong-answer')
           checkPart(response.block)
           received += response.length
-          if (received > MAX_STREAM_BYTES) throw protocolFault('wrong-length')
+          if (received > MAX_STREAM_BYTES) throw protocolError('wrong-length')
           return response.length
         },
         take(response, bytes) {
@@ -238,8 +238,8 @@ export class FileChannel {
       cost: 0,
       lengthAfter(response) {
         if (response.type === 'end') return 0
-        if (response.type !== 'node') throw protocolFault('wrong-answer')
-        if (response.length > MAX_DIRECTORY_NODE_BYTES) throw protocolFault('wrong-length')
+        if (response.type !== 'node') throw protocolError('wrong-answer')
+        if (response.length > MAX_DIRECTORY_NODE_BYTES) throw protocolError('wrong-length')
         return response.length
       },
       take(response, bytes) {
@@ -259,7 +259,7 @@ export class FileChannel {
       {
         cost: 0,
         lengthAfter(response) {
-          if (response.type !== 'have' || response.first !== first) throw protocolFault('wrong-answer')
+          if (response.type !== 'have' || response.first !== first) throw protocolError('wrong-answer')
           return 0
         },
         take(response) {
@@ -275,7 +275,7 @@ export class FileChannel {
     const response = await this.#request<KnownSource[]>(id => ({ type: 'get-sources', id, root }), options, {
       cost: 0,
       lengthAfter(response) {
-        if (response.type !== 'sources') throw protocolFault('wrong-answer')
+        if (response.type !== 'sources') throw protocolError('wrong-answer')
         return 0
       },
       take: response => (response as Extract<FileResponse, { type: 'sources' }>).sources
@@ -396,7 +396,7 @@ export class FileChannel {
 
   async #onResponse(response: FileResponse): Promise<void> {
     const pending = this.#pending.get(response.id)
-    if (pending === undefined) throw protocolFault('unasked')
+    if (pending === undefined) throw protocolError('unasked')
     if (response.type === 'packed') return await this.#unpack(response)
     const bytes = await this.#readBytes(pending, response)
     this.#onBytes(pending, 0)
@@ -432,7 +432,7 @@ export class FileChannel {
   }
 
   async #unpack({ length, unpacked }: Extract<FileResponse, { type: 'packed' }>): Promise<void> {
-    if (this.#isUnpacking()) throw protocolFault('bad-packing')
+    if (this.#isUnpacking()) throw protocolError('bad-packing')
     const packed = Buffer.allocUnsafeSlow(length)
     await this.#readInto(packed, count => this.#onReceived(count))
     const responses = await unpack(packed, unpacked).catch(cause => {
@@ -454,7 +454,7 @@ export class FileChannel {
     } catch (error) {
       // The error can only be about the received data, because the `onNode` callback verifies each DAG node.
       pending.fail(error as Error)
-      if (!(error instanceof ContentError) || isSendersFault(error)) throw protocolFault('bad-node')
+      if (!(error instanceof ContentError) || isSendersFault(error)) throw protocolError('bad-node')
       // The DAG node has the requested hash but is not a supported file format, so the peer is not at fault.
       this.#cancel(response.id)
       return false

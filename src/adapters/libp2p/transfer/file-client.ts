@@ -33,7 +33,7 @@ import { FrameStream, isMalformed } from '../streams.ts'
 import { type ChannelOptions, costOf, FileChannel } from './file-channel.ts'
 import { FILE_PROTOCOL } from './file-server.ts'
 import { HAVE_PROTOCOL, watchPieces } from './have-streams.ts'
-import { protocolFault, sourceError } from './source-errors.ts'
+import { protocolError, sourceError } from './source-errors.ts'
 
 const MAX_CHANNELS = 2
 const OPEN_TIMEOUT_MS = 10_000
@@ -183,7 +183,7 @@ class ChannelPool {
           await frames.write(encodeFileMessage({ type: 'cancel', id: 0, rejected }), { signal })
         await frames.close({ signal })
         // The server closes its side when it has read the reports.
-        if ((await frames.read({ signal })) !== undefined) throw protocolFault('unasked')
+        if ((await frames.read({ signal })) !== undefined) throw protocolError('unasked')
       } catch (error) {
         frames.abort('failed')
         throw error

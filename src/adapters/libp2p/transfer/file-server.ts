@@ -49,7 +49,7 @@ export class FileServer {
       if (file?.has(block)) await file.verify?.(block)
     },
     onDropped: () => this.drops.add('too-many-rejections'),
-    onError: (error, peer) => this.#options.protocols.report(FILE, peer, error)
+    onError: (error, peer) => this.#options.protocols.reportFailure(FILE, peer, error)
   })
   #recheck: NodeJS.Immediate | undefined
   #ended = new AbortController()
@@ -93,12 +93,12 @@ export class FileServer {
     const session = new FileServerSession(frames, peer, {
       uploads,
       find: root => this.#find(root, peer),
-      innerNodes: file => this.#nodes.of(file),
-      directoryNode: (folder, slots) => this.#nodes.at(folder, slots),
+      innerNodes: file => this.#nodes.innerNodesOf(file),
+      directoryNode: (folder, slots) => this.#nodes.directoryNodeAt(folder, slots),
       knownSources: async root => (await knownSources?.(root, peer))?.slice(0, MAX_SOURCES) ?? [],
       onRejected: block => this.#rejected.add(peer, block, this.#ended.signal),
       drops: this.drops,
-      onFailure: error => protocols.report(FILE, peer, error)
+      onFailure: error => protocols.reportFailure(FILE, peer, error)
     })
     this.#sessions.add(session)
     uploads.onStreamOpened(peer)

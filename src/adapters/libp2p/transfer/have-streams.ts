@@ -10,7 +10,7 @@ import { decodeFileMessage, encodeFileMessage, type FileResponse } from '../../.
 import { MAX_CONTROL_FRAME_BYTES, MAX_PIECE_RUNS } from '../../../wire/limits.ts'
 import type { Protocol } from '../protocols.ts'
 import type { FrameStream } from '../streams.ts'
-import { protocolFault } from './source-errors.ts'
+import { protocolError } from './source-errors.ts'
 
 export const HAVE_PROTOCOL = '/p2pnode/have/1.0.0'
 /** `maxStreams` allows for four folder downloads, with one stream for each file in progress. */
@@ -77,11 +77,11 @@ export async function watchPieces(
       const response = decodeFileMessage(bytes)
       if (response.type === 'end') break
       if (response.type === 'refused') return { kind: 'refused', reason: response.reason }
-      if (response.type !== 'pieces') throw protocolFault('wrong-answer')
+      if (response.type !== 'pieces') throw protocolError('wrong-answer')
       const count = response.runs.reduce((sum, run) => sum + run.count, 0)
       // Each piece is reported once, which bounds the work that a peer can cause.
       const isExcess = (reported ?? 0) + count > total || (count === 0 && reported !== undefined)
-      if (response.total !== total || isExcess) throw protocolFault('wrong-size')
+      if (response.total !== total || isExcess) throw protocolError('wrong-size')
       reported = (reported ?? 0) + count
       onPieces(response.runs)
     }

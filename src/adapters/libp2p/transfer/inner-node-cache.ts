@@ -23,7 +23,7 @@ export class InnerNodeCache {
   }
 
   /** Returns a file's inner nodes. Builds one file at a time, and concurrent requests for a file share one build. */
-  async of(file: ServedFile): Promise<Uint8Array[]> {
+  async innerNodesOf(file: ServedFile): Promise<Uint8Array[]> {
     const known = this.#nodes.get(file.root)
     if (known !== undefined) {
       this.#store(file.root, known.nodes)
@@ -44,7 +44,7 @@ export class InnerNodeCache {
   }
 
   /** Returns one node of a folder, without waiting for the complete manifests that are being built. */
-  async at(folder: ServedFile, slots: readonly number[]): Promise<Uint8Array | undefined> {
+  async directoryNodeAt(folder: ServedFile, slots: readonly number[]): Promise<Uint8Array | undefined> {
     const key = `${folder.root}/${slots.join('/')}`
     const node = this.#nodes.get(key)?.nodes[0] ?? (await folder.directoryNode?.(slots))
     if (node !== undefined && node.byteLength >= MIN_CACHED_SHARD_BYTES) this.#store(key, [node])

@@ -5,7 +5,7 @@ import { SourceError } from '../../../swarm/index.ts'
 import { StreamError } from '../streams.ts'
 
 /** Returns the error for a protocol violation by the server. */
-export function protocolFault(reason: string): SourceError {
+export function protocolError(reason: string): SourceError {
   return new SourceError({ code: 'protocol', reason })
 }
 

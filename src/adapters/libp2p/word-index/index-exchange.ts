@@ -105,7 +105,7 @@ export class IndexExchange extends HostService<IndexExchangeInit> implements Ind
     } catch (error) {
       frames.abort('the request failed')
       if (isMalformed(error)) this.counts.add('malformed')
-      this.options.protocols.report(INDEX, peer, error)
+      this.options.protocols.reportFailure(INDEX, peer, error)
       throw error
     } finally {
       if (this.#dialled.has(connection)) this.#dialled.set(connection, performance.now())
@@ -113,7 +113,7 @@ export class IndexExchange extends HostService<IndexExchangeInit> implements Ind
   }
 
   /** Dials a peer unless it is connected. The connection is closed when idle, unless it is then needed for another purpose. */
-  async reach(peer: PeerKey, signal: AbortSignal): Promise<void> {
+  async ensureConnected(peer: PeerKey, signal: AbortSignal): Promise<void> {
     if (this.#connectionTo(peer) === undefined) await this.#dial(peer, signal)
   }
 
@@ -151,7 +151,7 @@ export class IndexExchange extends HostService<IndexExchangeInit> implements Ind
     await storeReportedAddresses(this.options.host, contact, from)
   }
 
-  async remembered(): Promise<PeerKey[]> {
+  async rememberedServers(): Promise<PeerKey[]> {
     const peers = await this.options.host.peerStore.all({
       filters: [({ protocols }) => protocols.includes(INDEX_PROTOCOL)]
     })

@@ -12,7 +12,7 @@ import type {
   FileIndex,
   HashedFile,
   NewRow,
-  PageOrder,
+  PageBuildRequest,
   SectionKey
 } from '../../../node/library/ports.ts'
 import type { Entry, EntryKey } from '../../../wire/entry.ts'
@@ -141,7 +141,7 @@ export class SqliteFileIndex extends IndexReader implements FileIndex {
     this.#purge()
   }
 
-  async updatePages(order: PageOrder): Promise<PageSet> {
+  async updatePages(order: PageBuildRequest): Promise<PageSet> {
     const announced = new Set(order.sections)
     const rowsOf = (isAnnounced: boolean): number =>
       this.known

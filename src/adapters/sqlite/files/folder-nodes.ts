@@ -9,11 +9,11 @@ import {
   editShards,
   fileDagSize,
   isSharded,
+  isShardedLegacy,
   linkBytes,
   parseCid,
   rootSlotOf,
-  type ShardStore,
-  wasSharded
+  type ShardStore
 } from '../../../content/index.ts'
 import type { DatabaseFile } from '../database-file.ts'
 import { joinPath, nameFrom, storedName } from './schema.ts'
@@ -82,14 +82,14 @@ function* buildFolder(database: DatabaseFile, id: number): Generator<void, void>
     )
   const needsShards = isSharded(fileBytes, bytesOf(false))
   const differs =
-    needsShards !== wasSharded(fileBytes, bytesOf(true)) || subfolders.some(each => each[3] !== null)
+    needsShards !== isShardedLegacy(fileBytes, bytesOf(true)) || subfolders.some(each => each[3] !== null)
   if (needsShards && !folder?.is_sharded) yield* markAllStale(database, id)
   if (!needsShards && folder?.is_sharded)
     for (const table of ['shard', 'stale']) database.sql(`delete from ${table} where folder = ?`).run(id)
   const built = needsShards
     ? yield* updateShards(database, id)
     : buildDirectory(entriesIn(database, id, false))
-  const earlier = differs ? buildDirectory(entriesIn(database, id, true), wasSharded) : undefined
+  const earlier = differs ? buildDirectory(entriesIn(database, id, true), isShardedLegacy) : undefined
   const newest = database
     .sql('select max(modified) as time from file where folder = ? and withheld is null')
     .get(id)

@@ -35,7 +35,7 @@ export function inodeKey(file: FileMetadata | undefined): bigint | null {
   return file === undefined || file.isRenumbered || file.written ? null : BigInt.asIntN(64, file.inode)
 }
 
-export function remember(database: DatabaseFile, files: readonly Hashed[]): void {
+export function putHashRecords(database: DatabaseFile, files: readonly Hashed[]): void {
   for (const { absolute, stamp, status, inode, cid, digests, at } of files) {
     database.sql(PUT).run(absolute, stamp, status, inode, cid, Number(at === null), null, null, at)
     rememberContent(database, cid, digests)
@@ -74,7 +74,7 @@ export function rememberContent(database: DatabaseFile, cid: string, digests: Ui
       .run(first48Bits(digests, at), added.lastInsertRowid, at / HASH_BYTES)
 }
 
-export function forget(
+export function deleteHashRecords(
   database: DatabaseFile,
   files: ReadonlyArray<[absolute: string, stamp: string]>
 ): void {

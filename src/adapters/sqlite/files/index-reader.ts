@@ -4,7 +4,7 @@
 import { randomBytes } from 'node:crypto'
 import type { SQLInputValue } from 'node:sqlite'
 import { setImmediate as yieldToOthers } from 'node:timers/promises'
-import { buildDirectory, shardAt, shardPath, wasSharded } from '../../../content/index.ts'
+import { buildDirectory, isShardedLegacy, shardAt, shardPath } from '../../../content/index.ts'
 import type { FileRow, FolderMatch, FolderRow, RowSearch, Section } from '../../../node/library/ports.ts'
 import { entriesIn } from './folder-nodes.ts'
 import { IndexStorage, type StorageOptions } from './index-storage.ts'
@@ -245,7 +245,7 @@ export class IndexReader {
     const entries = this.storage.read([], database =>
       current() ? entriesIn(database, id, Boolean(isLegacy)) : []
     )
-    const built = buildDirectory(entries, isLegacy ? wasSharded : undefined)
+    const built = buildDirectory(entries, isLegacy ? isShardedLegacy : undefined)
     if (built.cid !== cid) return undefined
     return slots === undefined ? built.nodes : shardAt(built.nodes, slots)
   }

@@ -123,7 +123,7 @@ export class IndexStorage {
   }
 
   async #runOnce(database: DatabaseFile, task: Task, isSmall: () => boolean): Promise<TaskResult> {
-    using _writing = database.writing()
+    using _writing = database.guardWrite()
     // Reading `connection` also creates the file, and keeps its WAL from being deleted whenever the worker closes the database.
     const isInline = database.connection && (!database.isShared || isSmall())
     if (isInline) return await runInSlices(runTask(database, task))

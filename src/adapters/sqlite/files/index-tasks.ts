@@ -1,12 +1,12 @@
 /**
  * The tasks that modify the file index. A task is one transaction, and runs in the worker thread or inline.
  */
-import type { NewRow, PageOrder, SectionKey } from '../../../node/library/ports.ts'
+import type { NewRow, PageBuildRequest, SectionKey } from '../../../node/library/ports.ts'
 import type { Entry, EntryKey } from '../../../wire/entry.ts'
 import type { MusicMetadata } from '../../../wire/tags.ts'
 import type { DatabaseFile } from '../database-file.ts'
 import { buildFolders } from './folder-nodes.ts'
-import { forget, forgetContent, type Hashed, remember } from './hash-cache.ts'
+import { deleteHashRecords, forgetContent, type Hashed, putHashRecords } from './hash-cache.ts'
 import { applyOrder, buildPages } from './page-builder.ts'
 import { openSection, RowWriter, type StoredSection } from './row-writer.ts'
 
@@ -23,7 +23,7 @@ export type Task =
   | { kind: 'remember'; files: readonly Hashed[] }
   | { kind: 'forget'; files: ReadonlyArray<[absolute: string, stamp: string]> }
   | { kind: 'forget-content' }
-  | { kind: 'order'; order: PageOrder }
+  | { kind: 'order'; order: PageBuildRequest }
   | { kind: 'pages'; from: number }
 
 /** The id of the first added row, or the position at which the next task of the same kind continues. */
@@ -67,9 +67,9 @@ function* stepsOf(database: DatabaseFile, task: Task): Generator<void, TaskResul
       return void (dropped && new RowWriter(database, dropped, task.now).purge(PURGE_BATCH_ROWS))
     }
     case 'remember':
-      return void remember(database, task.files)
+      return void putHashRecords(database, task.files)
     case 'forget':
-      return void forget(database, task.files)
+      return void deleteHashRecords(database, task.files)
     case 'forget-content':
       return void (yield* forgetContent(database))
     case 'order':

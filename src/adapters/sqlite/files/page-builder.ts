@@ -1,7 +1,7 @@
 /**
  * Builds the catalog pages whose rows have changed. A page is a range of the index on key and rank: src/wire/SPEC.md, "Pages".
  */
-import type { PageOrder } from '../../../node/library/ports.ts'
+import type { PageBuildRequest } from '../../../node/library/ports.ts'
 import type { Entry } from '../../../wire/entry.ts'
 import { MAX_PAGE_ENTRIES } from '../../../wire/limits.ts'
 import { encodePage, pageHash } from '../../../wire/page.ts'
@@ -28,10 +28,10 @@ type EntryColumns = [
 ]
 
 /**
- * Marks the keys that a new `PageOrder` adds to or removes from the pages as dirty, and deletes the replaced pages that are not
+ * Marks the keys that a new `PageBuildRequest` adds to or removes from the pages as dirty, and deletes the replaced pages that are not
  * in `keep`.
  */
-export function applyOrder(database: DatabaseFile, { sections, blocked, keep }: PageOrder): void {
+export function applyOrder(database: DatabaseFile, { sections, blocked, keep }: PageBuildRequest): void {
   const switched = database
     .rows(`update section set is_paged = not is_paged
       where is_paged <> coalesce(id in (select value from json_each(?)), 0) returning number`)

@@ -32,7 +32,7 @@ export function changedShards(node: Uint8Array, old: Uint8Array | undefined): Di
  *
  * @param nodes - all nodes of the folder, breadth first
  */
-export function bySlots(nodes: readonly Uint8Array[]): Map<string, Uint8Array> {
+export function nodesBySlotPath(nodes: readonly Uint8Array[]): Map<string, Uint8Array> {
   const slotPaths = ['']
   if (nodes.length > 1)
     for (const [i, node] of nodes.entries())

@@ -13,7 +13,7 @@ import { buildManifest, type Manifest } from '../../../content/index.ts'
 import type { ReaderId } from '../../../swarm/index.ts'
 import { type ServedFile, Swarm } from '../../../swarm/index.ts'
 import type { FileTraits } from '../../../wire/file-message.ts'
-import { NodeError, noSource } from '../../api/errors.ts'
+import { NodeError, noSourceError } from '../../api/errors.ts'
 import { KEEP_ALIVE } from '../../timing/timers.ts'
 import type { BlockResponse, DownloadedFile, PartFile } from '../download-ports.ts'
 import type { FileTask } from '../download-record.ts'
@@ -147,7 +147,7 @@ export class DownloadJob implements Job {
   }
 
   get hasSource(): boolean {
-    return this.pool.count > 0 && this.#fetch?.swarm.canProgress !== false
+    return this.pool.respondingCount > 0 && this.#fetch?.swarm.canProgress !== false
   }
 
   /** Whether the job has a source with blocks that it needs, or is verifying and needs no source. */
@@ -187,7 +187,7 @@ export class DownloadJob implements Job {
 
   /** The error that explains why the job has no source. */
   get problem(): NodeError {
-    return noSource(this.#task.name, this.pool.noSourceReason, this.pool.owner)
+    return noSourceError(this.#task.name, this.pool.noSourceReason, this.pool.ownerNickname)
   }
 
   /** Registers a reader at `block` until `endReading`. The blocks from there on are fetched first. */
@@ -357,7 +357,7 @@ export class DownloadJob implements Job {
   async #reuse(fetch: Omit<Fetch, 'swarm'>): Promise<void> {
     const [{ cid }, target] = [this.#task, this.#target]
     const { manifest, blocks } = fetch
-    if (manifest.blocks === 1 || (await this.#ports.own(cid)) !== undefined) return
+    if (manifest.blocks === 1 || (await this.#ports.findLocal(cid)) !== undefined) return
     const save = (block: number, bytes: Uint8Array<ArrayBuffer>): Promise<boolean> =>
       this.#storeBlock(fetch, block, { kind: 'block', bytes })
     await this.#verifying(

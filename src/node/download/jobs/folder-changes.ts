@@ -76,7 +76,7 @@ export function changesOf(
   if (listing.isDifference)
     for (const row of placed.withState(copy.id, copy.follow ? RETRIED : UNSETTLED))
       if (isOpen(row)) want(row, row.wanted)
-  if (copy.follow !== undefined && files > MAX_FOLLOWED_FILES) throw tooManyFiles(record.name)
+  if (copy.follow !== undefined && files > MAX_FOLLOWED_FILES) throw tooManyFilesError(record.name)
   const { only: typed, sourceName = record.name } = record
   // A pattern that matches nothing yet may or may not start with the folder's own name, so both forms are stored.
   const later = insideFolder(listing.unmatched, sourceName, each => !listing.unmatched.includes(each))
@@ -98,7 +98,7 @@ export function changesOf(
   }
 }
 
-export function tooManyFiles(name: string): NodeError {
+export function tooManyFilesError(name: string): NodeError {
   const message = `${name} has more than ${MAX_FOLLOWED_FILES.toLocaleString('en')} files, which is the limit for a followed folder; follow its subfolders, or select fewer files with --only`
   return new NodeError({ code: 'bad-input', field: 'target', reason: 'too-many-files', message })
 }

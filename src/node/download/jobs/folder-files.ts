@@ -51,7 +51,7 @@ export class FolderFiles {
    * Runs `work` at most once at a time per file. All callers await the same work, because a reader may have started a file ahead
    * of the queue.
    */
-  async once(wanted: WantedFile[], work: (left: readonly WantedFile[]) => Promise<void>): Promise<void> {
+  async runOnce(wanted: WantedFile[], work: (left: readonly WantedFile[]) => Promise<void>): Promise<void> {
     this.#ports.signal.throwIfAborted()
     const left = wanted.filter(file => !this.placed.has(file) && !this.#inProgress.has(file))
     if (left.length > 0) {

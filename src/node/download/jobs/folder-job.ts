@@ -8,7 +8,7 @@
 
 import type { PeerKey } from '../../../base/ports.ts'
 import type { ServedFile } from '../../../swarm/index.ts'
-import { blockedContent, hasFault, NodeError, noSource } from '../../api/errors.ts'
+import { blockedContentError, hasFault, NodeError, noSourceError } from '../../api/errors.ts'
 import { servedFolder } from '../../holdings/verified-folder.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
 import { KEEP_ALIVE, sleep } from '../../timing/timers.ts'
@@ -116,7 +116,7 @@ export class FolderJob implements Job {
   get hasSource(): boolean {
     const swarm = this.#groups?.runner?.plan.swarm
     if (this.#isLocal || this.#jobs.running.values().some(job => job.hasSource)) return true
-    return this.pool.count > 0 && (swarm === undefined || (!swarm.isDone && swarm.canProgress))
+    return this.pool.respondingCount > 0 && (swarm === undefined || (!swarm.isDone && swarm.canProgress))
   }
 
   get isBusy(): boolean {
@@ -151,7 +151,7 @@ export class FolderJob implements Job {
    * Whether a large file has been downloading for longer than a new run would need to resume it. Interrupting only then ensures
    * progress, however often new versions arrive.
    */
-  get isHeldUp(): boolean {
+  get isSafeToInterrupt(): boolean {
     return this.#jobs.running.values().some(job => job.gainMs >= MIN_UNINTERRUPTED_MS + this.#planningMs)
   }
 
@@ -159,10 +159,10 @@ export class FolderJob implements Job {
     const left = (this.#files?.plan.files ?? []).filter(file => !this.#files?.placed.has(file))
     const unread = this.#files?.plan.unread ?? []
     const missing = [...unread, ...left.map(({ shown }) => shown)]
-    const { fault } = noSource(
+    const { fault } = noSourceError(
       unread[0] ?? left[0]?.shown ?? this.#record.name,
       this.pool.noSourceReason,
-      this.pool.owner
+      this.pool.ownerNickname
     )
     return multiFileError(
       this.#files?.plan,
@@ -297,7 +297,7 @@ export class FolderJob implements Job {
     const { plan, failed } = files
     const signal = this.#signal
     for (const file of plan.files)
-      if (this.#ports.isBlocked?.(file.cid)) failed.set(file, blockedContent(file.shown))
+      if (this.#ports.isBlocked?.(file.cid)) failed.set(file, blockedContentError(file.shown))
     const onFault = (error: unknown): void => this.#ended.abort(error)
     const groups = new GroupFetcher(this.#record, files, { ...this.#ports, pool: this.pool, signal, onFault })
     this.#groups = groups
@@ -349,7 +349,7 @@ export class FolderJob implements Job {
   }
 
   #fetch(wanted: WantedFile, files: FolderFiles): Promise<void> {
-    return files.once([wanted], async () => {
+    return files.runOnce([wanted], async () => {
       try {
         files.onFetched(wanted, await this.#jobs.fetch(wanted, files.plan, this.#signal))
       } catch (error) {

@@ -11,7 +11,7 @@ import { forEachLimit } from '../../timing/for-each-limit.ts'
 import type { PartFiles } from '../download-ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
 import { insideFolder, pathFilterFor } from '../placing/only-patterns.ts'
-import { bySlots, changedLinks, type NodeAt } from './changed-links.ts'
+import { changedLinks, type NodeAt, nodesBySlotPath } from './changed-links.ts'
 import type { FolderOrFile } from './folder-reader.ts'
 
 /** The number of folders read concurrently. */
@@ -225,13 +225,13 @@ class TreeWalk {
     const { entries = [], nodes = [] } = read.kind === 'folder' ? read : {}
     this.found.nodes.set(cid, nodes)
     this.found.completeFolders.add(folder)
-    for (const [slots, bytes] of bySlots(nodes)) this.found.stored.push({ folder, slots, bytes })
+    for (const [slots, bytes] of nodesBySlotPath(nodes)) this.found.stored.push({ folder, slots, bytes })
     const present = new Set(this.#base && entries.map(({ name }) => sourceName(name)))
     return { changed: entries, isRemoved: name => !present.has(name) }
   }
 
   #readDifference(folder: string, old: NodeAt, read: Exclude<FolderOrFile, { kind: 'file' }>): Links {
-    const next = read.kind === 'folder' ? bySlots(read.nodes) : read.shards
+    const next = read.kind === 'folder' ? nodesBySlotPath(read.nodes) : read.shards
     const { changed, removed, nodes } = changedLinks(old, slots => next.get(slots))
     for (const [slots, bytes] of nodes) this.found.stored.push({ folder, slots, bytes })
     const removedNames = new Set(removed.map(sourceName))

@@ -13,7 +13,7 @@ import type { JobPorts } from '../job-ports.ts'
 import type { Placement } from '../placing/placement.ts'
 import type { SourcePool } from '../sources/source-pool.ts'
 import type { NodeAt } from './changed-links.ts'
-import { baseOf, MAX_FOLLOWED_FILES, tooManyFiles } from './folder-changes.ts'
+import { baseOf, MAX_FOLLOWED_FILES, tooManyFilesError } from './folder-changes.ts'
 import { type FetchListing, type ListedFile, listFolder, shownPath } from './folder-listing.ts'
 import { readFolder } from './folder-reader.ts'
 
@@ -49,20 +49,21 @@ export interface FolderPlan extends Pick<FetchListing, 'nodes' | 'unread' | 'fol
 export async function planFolder(
   record: DownloadRecord,
   pool: SourcePool,
-  { files, placed, own, plan, listed, progress, onListed }: JobPorts,
+  { files, placed, findLocal, plan, listed, progress, onListed }: JobPorts,
   { skipMissing, signal }: { skipMissing: boolean; signal: AbortSignal }
 ): Promise<FolderPlan> {
   // An update needs the complete listing before it removes anything.
   const mayMiss = skipMissing && record.update === undefined
   const read = (cid: string, old?: NodeAt) =>
     listed.read(cid, () =>
-      readFolder(cid, pool, own, { signal, isOptional: mayMiss && cid !== record.cid, old })
+      readFolder(cid, pool, findLocal, { signal, isOptional: mayMiss && cid !== record.cid, old })
     )
   const copy = placed.copy(record.copy ?? record.id)
   // In a recovery, this node signed the names itself, so they are trusted and only Windows needs their portable form.
   const names = record.recovery && sep === '/' ? { ...files, safeName: String } : files
   const listing = await listFolder(record, read, names, baseOf(record, copy, placed))
-  if (copy?.follow !== undefined && listing.files.length > MAX_FOLLOWED_FILES) throw tooManyFiles(record.name)
+  if (copy?.follow !== undefined && listing.files.length > MAX_FOLLOWED_FILES)
+    throw tooManyFilesError(record.name)
   const { isFiltered, unmatched } = listing
   progress.updateRecord({
     ...(isFiltered && { filtered: true }),

@@ -36,10 +36,10 @@ export async function resultOf(
   return {
     path,
     files: placement.files(),
-    isAllFound: plan.files.length + placement.skipped().length === 0 && plan.there.length > 0,
+    isAllFound: plan.files.length + placement.skippedPaths().length === 0 && plan.there.length > 0,
     nodes,
     renamed: [...new Map(renamed.map(each => [each.name, each])).values()],
-    skipped: placement.skipped(),
+    skipped: placement.skippedPaths(),
     updated: placement.report(),
     trash: await placement.usedTrash(),
     failure: withChangeCounts(failureOf(plan), copy.follow ? undefined : placement.report())

@@ -55,7 +55,7 @@ export class GroupFetcher {
     const files = this.#files
     const small = files.plan.files.filter(file => !file.isLarge && files.isMissing(file))
     await forEachLimit(groupsOf(small), CONCURRENT_GROUPS, group =>
-      files.once(group, remaining => this.#copyLocal(remaining))
+      files.runOnce(group, remaining => this.#copyLocal(remaining))
     )
     const byPath = new Map(small.map(file => [file.path, file]))
     const plan = files.small.plan(this.#record.cid, this.#record.sequential, {
@@ -64,10 +64,10 @@ export class GroupFetcher {
       place: fetched =>
         this.#write([...fetched].map(([{ path }, leaf]) => [byPath.get(path) as WantedFile, leaf]))
     })
-    const onKept = (): void => this.#changes.notify()
+    const onPieceProcessed = (): void => this.#changes.notify()
     const runner = new SwarmRunner({ ...plan, isIsolated: !files.plan.isShared }, pool, {
       ...this.#ports,
-      onKept
+      onPieceProcessed
     })
     this.runner = runner
     pool.attach({
@@ -118,17 +118,17 @@ export class GroupFetcher {
     batch.written ??= this.#writing.run('', () => {
       if (this.#next === batch) this.#next = undefined
       const free = [...batch.leaves.keys()].filter(file => this.#files.isFree(file))
-      return this.#files.once(free, remaining => this.#place(remaining, batch.leaves))
+      return this.#files.runOnce(free, remaining => this.#place(remaining, batch.leaves))
     })
     return batch.written
   }
 
   /** Copies the small files that this node already stores elsewhere. */
   async #copyLocal(wanted: readonly WantedFile[]): Promise<void> {
-    const { own, onError } = this.#ports
+    const { findLocal, onError } = this.#ports
     const leaves = new Map<WantedFile, Leaf>()
     const readLocal = async (file: WantedFile): Promise<void> => {
-      const local = await own(file.cid)
+      const local = await findLocal(file.cid)
       const bytes = await local?.read(0).catch(onError)
       const leaf = bytes && leafOf({ bytes: new Uint8Array(bytes), traits: mergeTraits({}, local) })
       if (leaf && leaf.manifest.root === file.cid) leaves.set(file, leaf)

@@ -6,7 +6,7 @@ import { abortable } from '../../../base/abort.ts'
 import type { PeerKey } from '../../../base/ports.ts'
 import { cidText, isDirectoryNode, type Manifest, ManifestVerifier, sha256 } from '../../../content/index.ts'
 import { SourceError } from '../../../swarm/index.ts'
-import { type NodeError, noSource } from '../../api/errors.ts'
+import { type NodeError, noSourceError } from '../../api/errors.ts'
 import { disposableTimer, KEEP_ALIVE } from '../../timing/timers.ts'
 import type { BlockSession, SourcePorts } from '../download-ports.ts'
 import type { FileTask } from '../download-record.ts'
@@ -42,11 +42,11 @@ export class RootJob implements Job {
   }
 
   get problem(): NodeError {
-    return noSource(this.#task.name, this.pool.noSourceReason, this.pool.owner)
+    return noSourceError(this.#task.name, this.pool.noSourceReason, this.pool.ownerNickname)
   }
 
   get hasSource(): boolean {
-    return this.pool.count > 0
+    return this.pool.respondingCount > 0
   }
 
   usefulPeers(expected: readonly PeerKey[]): PeerKey[] {
@@ -54,12 +54,12 @@ export class RootJob implements Job {
   }
 
   /** Fetches the root node, and leaves the pool open for the next job. @throws NodeError `bad-content`, or the reason of `signal` */
-  async run({ own }: Pick<SourcePorts, 'own'>, signal: AbortSignal): Promise<Root> {
+  async run({ findLocal }: Pick<SourcePorts, 'findLocal'>, signal: AbortSignal): Promise<Root> {
     using _retries = disposableTimer(
       this.pool.clock.timers.every(RETRY_MS, () => this.pool.retry(), KEEP_ALIVE)
     )
     this.pool.attach({
-      local: () => own(this.#task.cid),
+      local: () => findLocal(this.#task.cid),
       onFault: this.#root.reject,
       use: (source, session) =>
         this.#requestRoot(source, session).catch(error => {

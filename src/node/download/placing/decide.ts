@@ -61,7 +61,7 @@ export type PathAction =
   | 'unavailable'
   | 'kept'
 
-export function decide(state: PathState, { equalFiles, keepsDeleted }: UpdatePolicy): PathAction {
+export function decidePathAction(state: PathState, { equalFiles, keepsDeleted }: UpdatePolicy): PathAction {
   const { wanted, written, disk, isProtected, isUnavailable } = state
   if (wanted === undefined) {
     if (written === undefined || disk.whose === 'nothing' || isProtected) return 'forget'

@@ -312,14 +312,14 @@ export class Placement {
   }
 
   /** Returns the absolute paths that no longer hold a file of the author's version. */
-  withdrawn(): string[] {
+  withdrawnPaths(): string[] {
     return [
       ...this.#deleted.map(({ row }) => savedPathOf(row)),
       ...this.#wanted.values().flatMap(({ row }) => (row.savedAs ? [row.path] : []))
     ].map(path => this.#absolute(path))
   }
 
-  skipped(): string[] {
+  skippedPaths(): string[] {
     return [...this.#wanted].flatMap(([target, { action }]) => (action === 'skipped' ? target : []))
   }
 

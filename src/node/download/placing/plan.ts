@@ -20,7 +20,7 @@ import {
 import { forEachLimit } from '../../timing/for-each-limit.ts'
 import type { DownloadsOptions, OldFile } from '../download-ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
-import { decide, type PathAction, type PathContent } from './decide.ts'
+import { decidePathAction, type PathAction, type PathContent } from './decide.ts'
 import type { EarlierFiles } from './earlier-files.ts'
 import { existingCopy, NumberedFiles } from './existing-copy.ts'
 import {
@@ -275,7 +275,7 @@ export class Planner {
     if (isUsers && isIntact(step.found, row.written) && row.written?.cid === row.wanted?.cid) return 'keep'
     const disk = this.#classify(row, savedPathOf(row), step.found)
     const written = row.isUsers ? undefined : (row.written?.cid ?? row.placing ?? undefined)
-    const action = decide(
+    const action = decidePathAction(
       { wanted: row.wanted?.cid, written, disk, isProtected, isUnavailable: this.#isUnavailable(row) },
       {
         equalFiles: follow === undefined ? 'found' : follow.isAdopting ? 'adopt' : 'fetch',

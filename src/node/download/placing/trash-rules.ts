@@ -20,7 +20,7 @@ export interface TrashedFile {
 }
 
 /** Returns the files to delete. Files trashed by the update that started at `currentAt` are always retained. */
-export function expired<File extends TrashedFile>(
+export function expiredFiles<File extends TrashedFile>(
   files: readonly File[],
   now: number,
   currentAt: number

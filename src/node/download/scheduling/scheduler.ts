@@ -43,7 +43,7 @@ export function schedule({ downloads, freeBytes, servedAt }: SchedulerInput, now
   // When few downloads can start, an idle source gets a download before a busy source gets a second one.
   const later: DownloadSnapshot[] = []
   for (const download of ordered.filter(({ status }) => status !== 'ending'))
-    if (!isRunning(download) && grants.sourceSlots.isShared(download)) later.push(download)
+    if (!isRunning(download) && grants.sourceSlots.wouldShareSources(download)) later.push(download)
     else serve(download)
   later.forEach(serve)
 

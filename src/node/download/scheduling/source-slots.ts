@@ -35,7 +35,7 @@ export class SourceSlots {
   }
 
   /** Whether the download is a file, and each of its sources is already serving another file. */
-  isShared({ kind, sources }: DownloadSnapshot): boolean {
+  wouldShareSources({ kind, sources }: DownloadSnapshot): boolean {
     return (
       kind === 'file' &&
       sources.length > 0 &&

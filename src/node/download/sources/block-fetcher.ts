@@ -48,7 +48,7 @@ export class BlockFetcher {
   start(): void {
     this.#pool.attach({
       onFault: this.#ports.onFault,
-      local: () => this.#ports.own(this.#cid),
+      local: () => this.#ports.findLocal(this.#cid),
       swarm: () => this.#runner?.plan.swarm,
       blocks: () => this.#runner?.plan.pieces,
       use: async (source, session) => {

@@ -61,7 +61,7 @@ export class SourceCandidates {
   }
 
   /** Returns the connected candidates that have not failed on their current connection. */
-  promising(connectionOf: ConnectionOf): PeerKey[] {
+  usablePeers(connectionOf: ConnectionOf): PeerKey[] {
     return this.peers.filter(
       peer => ![undefined, this.#missed.get(peer)?.connection].includes(connectionOf(peer))
     )

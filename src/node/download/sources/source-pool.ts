@@ -66,7 +66,7 @@ export interface PoolPorts
       | 'finder'
       | 'self'
       | 'clock'
-      | 'secret'
+      | 'restrictedSignal'
       | 'nicknameOf'
       | 'connectedAt'
       | 'neighbours'
@@ -151,10 +151,10 @@ export class SourcePool {
         setMostRecent(this.#departed, source.peerId, { bytes: 0, state }, MAX_REMEMBERED)
     }
     this.#banCount = this.#departed.size
-    const { finder, clock, secret } = ports
+    const { finder, clock, restrictedSignal } = ports
     this.#search = new SourceSearch(cid, {
       clock,
-      secret,
+      restrictedSignal,
       finder: {
         known: async () =>
           (await this.#joinLocal())
@@ -175,7 +175,7 @@ export class SourcePool {
       },
       joinNeighbours: () => this.#joinNeighbours(),
       hasDenied: peer => this.#isBanned(peer) || this.#retries.hasRefused(peer),
-      isCovered: () => this.count > 0 && this.#ports.swarm?.()?.isCovered !== false
+      isCovered: () => this.respondingCount > 0 && this.#ports.swarm?.()?.isCovered !== false
     })
   }
 
@@ -190,7 +190,7 @@ export class SourcePool {
   }
 
   /** The number of current sources that have responded. */
-  get count(): number {
+  get respondingCount(): number {
     return this.#sources.values().reduce((count, { hasResponded }) => count + Number(hasResponded), 0)
   }
 
@@ -236,16 +236,19 @@ export class SourcePool {
 
   /** Whether sources are known, but none can be reached until a relay or a reservation appears. */
   get awaitsPath(): boolean {
-    return this.count === 0 && AWAITING_PATH_REASONS.some(reason => reason === this.noSourceReason)
+    return this.respondingCount === 0 && AWAITING_PATH_REASONS.some(reason => reason === this.noSourceReason)
   }
 
   /** Whether sources are known, but all are unreachable for a reason that waiting will not fix. */
   get isUnreachable(): boolean {
-    return this.count === 0 && ['not-dialled', 'relay-used-up', 'random-ports'].includes(this.noSourceReason)
+    return (
+      this.respondingCount === 0 &&
+      ['not-dialled', 'relay-used-up', 'random-ports'].includes(this.noSourceReason)
+    )
   }
 
   /** The nickname of a peer that is expected to have the content, if known. */
-  get owner(): string | undefined {
+  get ownerNickname(): string | undefined {
     return this.views().flatMap(({ peer }) => this.#ports.nicknameOf?.(peer) ?? [])[0]
   }
 
@@ -258,7 +261,7 @@ export class SourcePool {
     this.#ports = { ...this.#ports, local: undefined, ...client }
     const own = this.#sources.get(this.#ports.self)
     if (own !== undefined && client.local === undefined) this.#disconnect(own)
-    for (const [source, session] of this.open())
+    for (const [source, session] of this.openSessions())
       if (client.use) this.track(client.use(source, session).catch(error => this.leave(source, error)))
     this.#searching ??= this.#search.run(this.#closing.signal)
   }
@@ -281,7 +284,7 @@ export class SourcePool {
    */
   joinSwarmPeer(peer: PeerKey, isFollower = false): void {
     const isAllowed =
-      this.isOpenToAll && !this.#ports.secret.aborted && this.size < MAX_SESSIONS_FOR_SWARM_PEERS
+      this.isOpenToAll && !this.#ports.restrictedSignal.aborted && this.size < MAX_SESSIONS_FOR_SWARM_PEERS
     if (!isAllowed || this.#sources.has(peer) || this.#sources.has(this.#ports.self)) return
     if (!this.#departed.has(peer)) setMostRecent(this.#swarmPeers, peer, true, MAX_REMEMBERED)
     if (isFollower) this.#retries.onBlock(peer)
@@ -303,7 +306,7 @@ export class SourcePool {
   }
 
   /** Returns the sources whose session is open. */
-  open(): Array<[PooledSource, BlockSession]> {
+  openSessions(): Array<[PooledSource, BlockSession]> {
     return [...this.#sources.values()].flatMap(source => (source.session ? [[source, source.session]] : []))
   }
 
@@ -455,7 +458,7 @@ export class SourcePool {
       this.#ports.connectedAt?.(peer)
     )
     this.#disconnect(source)
-    if (this.count === 0) this.#search.wake()
+    if (this.respondingCount === 0) this.#search.wake()
     this.#ports.onChange()
   }
 

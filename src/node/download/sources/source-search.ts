@@ -20,7 +20,7 @@ const NETWORK_SEARCH_DELAY_MS = 5_000
 /** The maximum interval between network searches, in ms. Unavailable content is searched for as long as the node runs. */
 const MAX_NETWORK_SEARCH_INTERVAL_MS = 10 * 60_000
 
-export interface SourceSearchPorts extends Pick<SourcePorts, 'finder' | 'clock' | 'secret'> {
+export interface SourceSearchPorts extends Pick<SourcePorts, 'finder' | 'clock' | 'restrictedSignal'> {
   /** Whether the source policy allows unknown peers. */
   isOpenToAll(): boolean
   /** Tries a peer as a source, and returns whether it was newly added. */
@@ -76,7 +76,7 @@ export class SourceSearch {
   }
 
   #maySearchNetwork(known: readonly PeerKey[]): boolean {
-    const { clock, secret, hasDenied, isCovered, isOpenToAll } = this.#ports
+    const { clock, restrictedSignal, hasDenied, isCovered, isOpenToAll } = this.#ports
     const now = clock.steadyNow()
     if (isCovered()) {
       this.#stalledSince = undefined
@@ -84,21 +84,21 @@ export class SourceSearch {
       return false
     }
     this.#stalledSince ??= now
-    if (secret.aborted || !isOpenToAll() || now < this.#nextNetworkSearchAt) return false
+    if (restrictedSignal.aborted || !isOpenToAll() || now < this.#nextNetworkSearchAt) return false
     return known.every(hasDenied) || now - this.#stalledSince >= NETWORK_SEARCH_DELAY_MS
   }
 
   async #searchNetwork(signal: AbortSignal): Promise<boolean> {
-    const { finder, clock, secret, join } = this.#ports
+    const { finder, clock, restrictedSignal, join } = this.#ports
     let hasNewSource = false
     const searching = new AbortController()
     const end = (): void => searching.abort(new Error('strangers are not asked any more'))
-    for (const each of [signal, secret]) each.addEventListener('abort', end)
+    for (const each of [signal, restrictedSignal]) each.addEventListener('abort', end)
     try {
       for await (const peer of finder.find(this.#cid, searching.signal))
         hasNewSource = join(peer) || hasNewSource
     } finally {
-      for (const each of [signal, secret]) each.removeEventListener('abort', end)
+      for (const each of [signal, restrictedSignal]) each.removeEventListener('abort', end)
       this.#nextNetworkSearchAt =
         clock.steadyNow() +
         backoffMs(this.#networkSearches++, MIN_INTERVAL_MS, MAX_NETWORK_SEARCH_INTERVAL_MS)
@@ -108,7 +108,7 @@ export class SourceSearch {
 
   /** Returns the time until a network search may be due, in ms. */
   #untilNetworkSearch(): number {
-    if (this.#ports.secret.aborted) return MAX_INTERVAL_MS
+    if (this.#ports.restrictedSignal.aborted) return MAX_INTERVAL_MS
     // Poll, because no event is raised when the only source of some blocks leaves.
     if (this.#stalledSince === undefined) return NETWORK_SEARCH_DELAY_MS
     const at = Math.max(this.#stalledSince + NETWORK_SEARCH_DELAY_MS, this.#nextNetworkSearchAt)

@@ -51,11 +51,11 @@ export interface FetchPlan {
 
 export type RunnerPorts = Pick<
   SourcePorts,
-  'limit' | 'clock' | 'random' | 'introduce' | 'secret' | 'requester' | 'onChange' | 'onError'
+  'limit' | 'clock' | 'random' | 'introduce' | 'restrictedSignal' | 'requester' | 'onChange' | 'onError'
 > & {
   /** Reports a fatal error that no other source can fix. */
   onFault(error: unknown): void
-  onKept?(): void
+  onPieceProcessed?(): void
 }
 
 export class SwarmRunner {
@@ -182,7 +182,7 @@ export class SwarmRunner {
   }
 
   get #isPublic(): boolean {
-    return this.plan.isIsolated !== true && this.#pool.isOpenToAll && !this.#ports.secret.aborted
+    return this.plan.isIsolated !== true && this.#pool.isOpenToAll && !this.#ports.restrictedSignal.aborted
   }
 
   /** The number of sources in whose upload queue this node waits. */
@@ -338,6 +338,6 @@ export class SwarmRunner {
       swarm.onDiscarded(peer, piece, this.#now())
       this.#ports.onFault(error)
     }
-    this.#ports.onKept?.()
+    this.#ports.onPieceProcessed?.()
   }
 }

@@ -3,7 +3,7 @@
  * including one that this node may fetch but the manifest's or order's author may not.
  */
 import type { ServedFile } from '../../../swarm/index.ts'
-import { blockedContent } from '../../api/errors.ts'
+import { blockedContentError } from '../../api/errors.ts'
 import type { BlockClient, DownloadsOptions, Refused } from '../download-ports.ts'
 import type { DownloadRecord, DownloadTarget } from '../download-record.ts'
 
@@ -19,7 +19,7 @@ export function refuseBlocked(
   { cid, name = cid }: DownloadTarget,
   ports: Pick<DownloadsOptions, 'isBlocked'>
 ): void {
-  if (ports.isBlocked?.(cid)) throw blockedContent(name)
+  if (ports.isBlocked?.(cid)) throw blockedContentError(name)
 }
 
 /**
@@ -39,7 +39,7 @@ export async function localContentFor(
 }
 
 /** Wraps a client so that a session reports all content as not found once the peer marks a response as restricted. */
-export function publicOnly(client: BlockClient): BlockClient {
+export function publicOnlyClient(client: BlockClient): BlockClient {
   return {
     async open(peer, options) {
       let isRestricted = false

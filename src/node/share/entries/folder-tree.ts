@@ -9,9 +9,9 @@ import {
   type DirectorySource,
   fileDagSize,
   isSharded,
+  isShardedLegacy,
   linkBytes,
-  parseCid,
-  wasSharded
+  parseCid
 } from '../../../content/index.ts'
 import type { ServedFile } from '../../../swarm/index.ts'
 import { runInSlices } from '../../timing/run-in-slices.ts'
@@ -243,7 +243,7 @@ function buildsOf({ built, earlier }: Folder): BuiltDirectory[] {
 /** Builds a folder in the current layout and, if it differs, in the layout of version 0.1.0. All subfolders must be built. */
 function* buildBoth(folder: Folder): Generator<void, Builds> {
   const isShardedNow = isSharded(folder.fileBytes, folder.folderBytes)
-  const wasShardedEarlier = wasSharded(folder.fileBytes, folder.earlierFolderBytes)
+  const wasShardedEarlier = isShardedLegacy(folder.fileBytes, folder.earlierFolderBytes)
   const built = yield* folder.builder.build(sourceOf(folder, false), isShardedNow)
   // Yields after each folder, because there may be many small ones.
   yield

@@ -45,7 +45,7 @@ export class ShareFolder {
   }
 
   /** Schedules a rebuild if the folder has changed. Call it when all known files are hashed. The first build starts immediately. */
-  settle(): void {
+  scheduleBuild(): void {
     if (this.#closed || this.#building || this.isCurrent || this.#cancelTimer !== undefined) return
     const { timers } = this.#ports.clock
     const waitMs = this.#cid === undefined ? 0 : Math.max(COALESCE_MS, this.#cooldownUntil - timers.uptime())
@@ -53,14 +53,14 @@ export class ShareFolder {
   }
 
   /** Cancels the scheduled rebuild until the next `scheduleBuild`, because more unhashed files were found. */
-  unsettle(): void {
+  cancelScheduledBuild(): void {
     this.#cancelTimer?.()
     this.#cancelTimer = undefined
   }
 
   close(): void {
     this.#closed = true
-    this.unsettle()
+    this.cancelScheduledBuild()
   }
 
   async idle(): Promise<void> {
@@ -84,7 +84,7 @@ export class ShareFolder {
     const cid = index.section(this.#section.id)?.cid
     if (this.#closed) return
     // The folder changed during the build.
-    if (cid === undefined) return this.settle()
+    if (cid === undefined) return this.scheduleBuild()
     this.#cid = cid
     onBuilt()
   }

@@ -26,7 +26,7 @@ export interface RootPorts {
 
 export type RootFailure = 'missing' | 'replaced' | 'unreadable' | 'special'
 
-export function missingRoot(failure: RootFailure): ShareError {
+export function missingRootError(failure: RootFailure): ShareError {
   if (failure === 'replaced')
     return {
       path: '',

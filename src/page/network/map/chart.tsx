@@ -9,7 +9,7 @@ import { boxAround, LABEL_HEIGHT } from './labels.ts'
 import type { MapLayout, MapSize, Point } from './layout.ts'
 import { type Label, ringLabelY, type Text } from './names.ts'
 import { ringPath } from './paths.ts'
-import { mapWords } from './words.ts'
+import { mapStrings } from './words.ts'
 
 const SEED = 2.4
 const canvasContext = document.createElement('canvas').getContext('2d') as CanvasRenderingContext2D
@@ -103,7 +103,7 @@ export function Chart({
       <g transform={`translate(${middle.x} ${middle.y})`}>
         <path d={avatarPath(you.peer, you.radius)} class="land" />
         <text class="you" y={own === '' ? 0 : -8}>
-          {mapWords.value.map.you}
+          {mapStrings.value.map.you}
         </text>
         {own !== '' && (
           <text class="value" y="9">

@@ -14,9 +14,9 @@ import { HOP_RINGS } from './collapse.ts'
 import { type MapLayout, type Mark, mapLayout } from './layout.ts'
 import { type Label, labelsFor, shortName, type Text } from './names.ts'
 import { arrowPath, crossPath, diamondPath, linesPath } from './paths.ts'
-import { hop, moment } from './player.ts'
+import { hop, replayPosition } from './player.ts'
 import { duplicateDeliveries, frameAt, interpolate, wasReached } from './replay.ts'
-import { mapWords } from './words.ts'
+import { mapStrings } from './words.ts'
 
 export function FloodChart({
   flood,
@@ -25,7 +25,7 @@ export function FloodChart({
   flood: Flood | undefined
   copies: readonly QueryDelivery[]
 }) {
-  const w = mapWords.value
+  const w = mapStrings.value
   const { box, size } = useSize()
   useEffect(() => {
     // Mouse only: the map is a single image to a screen reader, and the tables offer the same links to keyboard users.
@@ -106,7 +106,7 @@ function ringLabels(ttl: number, deepest: number, isNarrow: boolean): Text[] {
     const first = ttl - i
     const last = i === rings - 1 ? ttl - deepest + 1 : first
     const name = first === last ? `TTL ${first}` : `TTL ${first}–${last}`
-    return { name, rest: last === 1 && !isNarrow ? `, ${mapWords.value.map.endsHere}` : '' }
+    return { name, rest: last === 1 && !isNarrow ? `, ${mapStrings.value.map.endsHere}` : '' }
   })
 }
 
@@ -120,7 +120,7 @@ function Routes({
   isRest: boolean
 }) {
   const duplicates = useMemo(() => duplicateDeliveries(layout, copies), [layout, copies])
-  const { travelled, ahead, back } = frameAt(layout, isRest ? Number.POSITIVE_INFINITY : moment.value)
+  const { travelled, ahead, back } = frameAt(layout, isRest ? Number.POSITIVE_INFINITY : replayPosition.value)
   const dropped = duplicates.filter(({ hops }) => hops <= hop.value)
   return (
     <>
@@ -142,7 +142,7 @@ function Marks({
   names: ReadonlyMap<string, string>
   isRest: boolean
 }) {
-  const w = mapWords.value
+  const w = mapStrings.value
   const now = isRest ? Number.POSITIVE_INFINITY : hop.value
   return (
     <>
@@ -178,7 +178,7 @@ function Marks({
 }
 
 function MovingMessages({ layout }: { layout: MapLayout }) {
-  const { queries, responses } = frameAt(layout, moment.value)
+  const { queries, responses } = frameAt(layout, replayPosition.value)
   return (
     <>
       <path class="asks" d={queries.map(each => arrowPath(each)).join('')} />

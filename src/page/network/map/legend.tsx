@@ -10,13 +10,13 @@ import { Wave } from '../../ui/parts.tsx'
 import { arrowPath, crossPath, diamondPath } from './paths.ts'
 import { hop } from './player.ts'
 import { isQuerying, queryError, queryNetwork } from './query.ts'
-import { mapWords } from './words.ts'
+import { mapStrings } from './words.ts'
 
 /** The TTL of the first query, which covers the map's three rings. */
 const FIRST_TTL = 3
 
 export function MapLegend({ flood }: { flood: Flood | undefined }) {
-  const { map: w } = mapWords.value
+  const { map: w } = mapStrings.value
   const isAlone = flood === undefined && !peers.value.some(({ neighbour }) => neighbour)
   return (
     <section class="about">
@@ -31,7 +31,7 @@ export function MapLegend({ flood }: { flood: Flood | undefined }) {
 }
 
 function QueryForm({ flood }: { flood: Flood | undefined }) {
-  const { map: w } = mapWords.value
+  const { map: w } = mapStrings.value
   const submit = (event: SubmitEvent): void => {
     event.preventDefault()
     const words = String(new FormData(event.target as HTMLFormElement).get('words')).trim()
@@ -75,7 +75,7 @@ function QueryForm({ flood }: { flood: Flood | undefined }) {
 }
 
 function Hops({ flood: { visits, ttl, nodes } }: { flood: Flood }) {
-  const { map: w, f } = mapWords.value
+  const { map: w, f } = mapStrings.value
   const first = visits.filter(({ again }) => !again)
   const deepest = Math.max(1, ...first.map(({ hops }) => hops))
   const unnamed = nodes - first.length
@@ -130,7 +130,7 @@ function Hops({ flood: { visits, ttl, nodes } }: { flood: Flood }) {
 }
 
 function Legend({ flood: { visits } }: { flood: Flood }) {
-  const { map: w } = mapWords.value
+  const { map: w } = mapStrings.value
   const duplicates = visits.filter(({ again }) => again).length
   return (
     <ul class="legend">

@@ -7,16 +7,16 @@ import type { Flood } from '../../search/floods.ts'
 import { BrowseLink } from '../../ui/browse-link.tsx'
 import { FloodChart, nicknames } from './flood-chart.tsx'
 import { MapLegend } from './legend.tsx'
-import { shown, usePlayer } from './player.ts'
+import { shownFlood, usePlayer } from './player.ts'
 import { Timeline } from './timeline.tsx'
 import { useTwoHopPeers } from './two-hop-peers.ts'
-import { mapWords } from './words.ts'
+import { mapStrings } from './words.ts'
 
 export { ValueChart } from './value-chart.tsx'
 
 export function NetworkMap() {
   usePlayer()
-  const flood = shown.value
+  const flood = shownFlood.value
   const nearby = useTwoHopPeers(flood === undefined)
   return (
     <div class="sea-map">
@@ -30,7 +30,7 @@ export function NetworkMap() {
 
 /** The trace as a table, for screen readers and for details that the map omits. */
 function TraceTable({ flood }: { flood: Flood }) {
-  const w = mapWords.value
+  const w = mapStrings.value
   const names = nicknames(flood)
   const nameOf = (peer: string): string =>
     peer === status.value?.peerId ? w.map.you : shownName({ peerId: peer, nickname: names.get(peer) })

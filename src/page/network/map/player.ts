@@ -3,8 +3,8 @@
  */
 import { batch, computed, signal } from '@preact/signals'
 import { useEffect } from 'preact/hooks'
-import { type Flood, floods, isWatched } from '../../search/floods.ts'
-import { lastMoment } from './replay.ts'
+import { type Flood, floods, wasMapOpened } from '../../search/floods.ts'
+import { replayLength } from './replay.ts'
 
 /** Replay speeds, in hops per second. */
 export const SPEEDS = [0.5, 1, 2, 4] as const
@@ -13,14 +13,14 @@ const MAX_FRAME_MS = 100
 /** The fraction of a hop at which stepping stops, so that the arrows are visible between the nodes. */
 const STEP_OFFSET = 0.6
 
-export const shown = signal<Flood | undefined>(undefined)
+export const shownFlood = signal<Flood | undefined>(undefined)
 /** The replay position, in hops since the query was sent. */
-export const moment = signal(0)
+export const replayPosition = signal(0)
 export const isPlaying = signal(false)
 export const speed = signal<number>(1)
-export const end = computed(() => lastMoment(shown.value?.visits ?? []))
+export const replayEnd = computed(() => replayLength(shownFlood.value?.visits ?? []))
 /** The number of completed hops. Static parts of the map are redrawn only when it changes. */
-export const hop = computed(() => Math.floor(moment.value))
+export const hop = computed(() => Math.floor(replayPosition.value))
 
 /** Matches if the user has turned off animations. */
 export const prefersReducedMotion = matchMedia('(prefers-reduced-motion: reduce)')
@@ -28,15 +28,15 @@ export const prefersReducedMotion = matchMedia('(prefers-reduced-motion: reduce)
 /** Replays a flood from the start, or shows its final state if the user prefers reduced motion. */
 export function replay(flood: Flood): void {
   batch(() => {
-    shown.value = flood
-    moment.value = prefersReducedMotion.matches ? end.value : 0
+    shownFlood.value = flood
+    replayPosition.value = prefersReducedMotion.matches ? replayEnd.value : 0
     isPlaying.value = !prefersReducedMotion.matches
   })
 }
 
 export function playOrPause(): void {
   batch(() => {
-    if (!isPlaying.value && moment.value >= end.value) moment.value = 0
+    if (!isPlaying.value && replayPosition.value >= replayEnd.value) replayPosition.value = 0
     isPlaying.value = !isPlaying.value
   })
 }
@@ -44,25 +44,25 @@ export function playOrPause(): void {
 export function goTo(flood: Flood | undefined, at: number): void {
   batch(() => {
     isPlaying.value = false
-    shown.value = flood
-    moment.value = Math.max(0, Math.min(end.value, at))
+    shownFlood.value = flood
+    replayPosition.value = Math.max(0, Math.min(replayEnd.value, at))
   })
 }
 
 /** Steps one hop forward or back, stopping where the arrows are visible. */
 export function step(by: 1 | -1): void {
-  const now = moment.value - STEP_OFFSET
-  goTo(shown.value, (by > 0 ? Math.floor(now + 0.001) + 1 : Math.ceil(now - 0.001) - 1) + STEP_OFFSET)
+  const now = replayPosition.value - STEP_OFFSET
+  goTo(shownFlood.value, (by > 0 ? Math.floor(now + 0.001) + 1 : Math.ceil(now - 0.001) - 1) + STEP_OFFSET)
 }
 
 /** Replays each new flood, and animates it while the map is open. */
 export function usePlayer(): void {
   const latest = floods.value.at(-1)
   useEffect(() => {
-    isWatched.value = true
+    wasMapOpened.value = true
   }, [])
   useEffect(() => {
-    if (latest !== undefined && latest !== shown.peek()) replay(latest)
+    if (latest !== undefined && latest !== shownFlood.peek()) replay(latest)
   }, [latest])
   const isOn = isPlaying.value
   useEffect(() => {
@@ -71,8 +71,8 @@ export function usePlayer(): void {
     const draw = (now: number): void => {
       const hops = (Math.min(MAX_FRAME_MS, Math.max(0, now - before)) / 1_000) * speed.value
       before = now
-      moment.value = Math.min(end.value, moment.value + hops)
-      if (moment.value >= end.value) isPlaying.value = false
+      replayPosition.value = Math.min(replayEnd.value, replayPosition.value + hops)
+      if (replayPosition.value >= replayEnd.value) isPlaying.value = false
       else frame = requestAnimationFrame(draw)
     }
     let frame = requestAnimationFrame(draw)

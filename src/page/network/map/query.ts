@@ -5,10 +5,10 @@
 import { signal } from '@preact/signals'
 import type { Hit } from '../../../node/api/api.ts'
 import { stream } from '../../api/client.ts'
-import { keepFlood, MAX_TTL } from '../../search/floods.ts'
+import { MAX_TTL, recordFlood } from '../../search/floods.ts'
 import { type Explanation, explain } from '../../ui/attempt.ts'
 import { divertInvitation } from '../../ui/invitation.ts'
-import { readTyped } from '../../ui/typed.ts'
+import { classifyInput } from '../../ui/typed.ts'
 import { words } from '../../words/words.ts'
 
 /** A high result limit, so that the search does not end after the first hits. */
@@ -19,7 +19,7 @@ export const queryError = signal<Explanation>('')
 
 export async function queryNetwork(text: string, ttl: number): Promise<void> {
   if (divertInvitation(text)) return
-  if (readTyped(text).action === 'fetch') {
+  if (classifyInput(text).action === 'fetch') {
     queryError.value = words.value.notAQuery
     return
   }
@@ -36,7 +36,7 @@ export async function queryNetwork(text: string, ttl: number): Promise<void> {
   try {
     for await (const { data } of stream('GET /search', { query })) {
       if (data.type !== 'done') hits.set(data.row, data)
-      else keepFlood({ text, ttl }, hits.values(), data)
+      else recordFlood({ text, ttl }, hits.values(), data)
     }
   } catch (error) {
     queryError.value = explain(error)

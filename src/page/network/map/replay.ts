@@ -22,7 +22,7 @@ const MAX_DUPLICATES = 30
 const SHORT_FRACTION = 0.2
 
 /** Returns the replay position at which the flood is over and the last response has arrived. */
-export function lastMoment(deliveries: readonly Pick<QueryDelivery, 'hops' | 'hits'>[]): number {
+export function replayLength(deliveries: readonly Pick<QueryDelivery, 'hops' | 'hits'>[]): number {
   return Math.max(1, ...deliveries.map(({ hops, hits }) => (hits > 0 ? 2 * hops : hops)))
 }
 

@@ -7,25 +7,25 @@ import { SPAN_S, samples } from '../../transfers/rates.ts'
 import { isWide } from '../../ui/wide.ts'
 import { shortName } from './names.ts'
 import {
-  end,
   goTo,
   isPlaying,
-  moment,
   playOrPause,
   prefersReducedMotion,
   replay,
+  replayEnd,
+  replayPosition,
   SPEEDS,
-  shown,
+  shownFlood,
   speed,
   step
 } from './player.ts'
-import { mapWords } from './words.ts'
+import { mapStrings } from './words.ts'
 
 /** The space that a search's label needs on the timeline, in seconds. */
 const LABEL_SPAN_S = { wide: 40, narrow: 95 }
 
 export function Timeline({ flood }: { flood: Flood }) {
-  const { map: w } = mapWords.value
+  const { map: w } = mapStrings.value
   const latest = floods.value.at(-1) ?? flood
   return (
     <section class="timeline" aria-label={w.moment}>
@@ -51,8 +51,8 @@ export function Timeline({ flood }: { flood: Flood }) {
       <button
         type="button"
         onClick={() => {
-          shown.value = latest
-          goTo(latest, end.value)
+          shownFlood.value = latest
+          goTo(latest, replayEnd.value)
         }}
       >
         {w.backToNow}
@@ -63,9 +63,9 @@ export function Timeline({ flood }: { flood: Flood }) {
 
 /** The time axis. One hop of a replay counts as one second, so the same slider selects both the search and the hop. */
 function TimeAxis({ flood }: { flood: Flood }) {
-  const { map: w } = mapWords.value
+  const { map: w } = mapStrings.value
   const latest = floods.value.at(-1) ?? flood
-  const last = Math.max(Date.now(), latest.at + end.value * 1_000)
+  const last = Math.max(Date.now(), latest.at + replayEnd.value * 1_000)
   const first = last - SPAN_S * 1_000
   const secondOf = (at: number): number => Math.max(0, (at - first) / 1_000)
   const seen = floods.value.filter(({ at }) => at >= first)
@@ -104,7 +104,7 @@ function TimeAxis({ flood }: { flood: Flood }) {
         step="any"
         aria-label={w.moment}
         aria-valuetext={momentName(flood)}
-        value={secondOf(flood.at + moment.value * 1_000)}
+        value={secondOf(flood.at + replayPosition.value * 1_000)}
         onInput={({ currentTarget }) => move(Number(currentTarget.value))}
         onKeyDown={event => {
           const by = { ArrowRight: 1, ArrowUp: 1, ArrowLeft: -1, ArrowDown: -1 }[event.key]
@@ -132,9 +132,9 @@ function labelledFloods(seen: readonly Flood[], flood: Flood): Flood[] {
 }
 
 function momentName({ at, visits }: Flood): string {
-  const { map: w, f } = mapWords.value
+  const { map: w, f } = mapStrings.value
   const time = f.time(at)
-  if (moment.value >= end.value) return w.over(time)
+  if (replayPosition.value >= replayEnd.value) return w.over(time)
   const deepest = Math.max(...visits.map(({ hops }) => hops))
-  return moment.value < deepest ? w.hop(time, Math.floor(moment.value) + 1) : w.answers(time)
+  return replayPosition.value < deepest ? w.hop(time, Math.floor(replayPosition.value) + 1) : w.answers(time)
 }

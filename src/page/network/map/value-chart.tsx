@@ -12,13 +12,13 @@ import { withoutOverlaps } from './labels.ts'
 import { type Mark, mapLayout } from './layout.ts'
 import { labelsFor, shortName, type Text } from './names.ts'
 import { linesPath } from './paths.ts'
-import { mapWords } from './words.ts'
+import { mapStrings } from './words.ts'
 
 /** The maximum length of a displayed value, in characters. */
 const MAX_VALUE_LENGTH = 9
 
 export function ValueChart({ answer }: { answer: AggregateAnswer | undefined }) {
-  const w = mapWords.value
+  const w = mapStrings.value
   const { box, size } = useSize()
   const { width, height, isNarrow } = size
   const me = status.value?.peerId ?? ''

@@ -124,4 +124,4 @@ const es: typeof en = {
 
 const LANGUAGES: Readonly<Record<string, typeof en>> = { en, es }
 
-export const mapWords = computed(() => ({ ...words.value, map: LANGUAGES[language.value] ?? en }))
+export const mapStrings = computed(() => ({ ...words.value, map: LANGUAGES[language.value] ?? en }))

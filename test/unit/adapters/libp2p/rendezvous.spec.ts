@@ -13,7 +13,7 @@ const pongs = (ports: readonly number[], host = '203.0.113.1') =>
 describe('AddressWatch', () => {
   const started = (beatMs?: number) => {
     const watch = new AddressWatch(beatMs)
-    watch.choose(nodes)
+    watch.nodesToPing(nodes)
     assert.equal(watch.classify(pongs([7, 8, 9]), 0), 'unchanged')
     return watch
   }
@@ -36,7 +36,7 @@ describe('AddressWatch', () => {
   it('replaces a DHT node that does not respond to pings', () => {
     const watch = started()
     watch.classify(pongs([7, 0, 9]), 15_000)
-    assert.deepEqual(watch.choose(nodes), [nodes[0], nodes[2], nodes[3]])
+    assert.deepEqual(watch.nodesToPing(nodes), [nodes[0], nodes[2], nodes[3]])
   })
 
   it('pings more often behind a NAT that expires mappings quickly, until the node leaves that network', () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { type CatalogLinks, HeadOpener, KnownCatalog } from '../../../../src/catalog/index.ts'
-import { browse, byPath, type PageReader, readPages } from '../../../../src/node/announce/browse.ts'
+import { browse, type PageReader, readPages, sortByPath } from '../../../../src/node/announce/browse.ts'
 import { CatalogResponder } from '../../../../src/node/announce/catalog-responder.ts'
 import { completeClock } from '../../../../src/node/timing/system-clock.ts'
 import type { CatalogMessage } from '../../../../src/wire/catalog-message.ts'
@@ -106,7 +106,7 @@ describe('browse', () => {
       const found = async function* () {
         for (const path of ['b/2', 'a', 'b/1', 'c', 'B']) yield entry(path)
       }
-      return (await Array.fromAsync(byPath(found(), batchSize))).map(({ path }) => path)
+      return (await Array.fromAsync(sortByPath(found(), batchSize))).map(({ path }) => path)
     }
     assert.deepEqual(await paths(), ['B', 'a', 'b/1', 'b/2', 'c'])
     assert.deepEqual(await paths(3), ['a', 'b/1', 'b/2', 'B', 'c'])

@@ -221,7 +221,7 @@ describe('CatalogSync', () => {
       await node.become('whole', 5_000)
       assert.deepEqual(await node.listings(), [])
       await node.become('scanning', 5_000)
-      assert.deepEqual(node.sync.own(), { files: 0, listing: 'scanning' })
+      assert.deepEqual(node.sync.ownSummary(), { files: 0, listing: 'scanning' })
       await node.become('whole', 5_000)
       assert.deepEqual(await node.listings(), ['0 scanning', '0 whole'])
     })
@@ -276,7 +276,7 @@ describe('CatalogSync', () => {
       await node.clock.advance(5_000)
       await node.become('partial', 5_000)
       assert.deepEqual((await node.listings()).slice(-2), ['2 whole', '2 partial'])
-      assert.deepEqual(node.sync.own(), { files: 1, listing: 'partial' })
+      assert.deepEqual(node.sync.ownSummary(), { files: 1, listing: 'partial' })
     })
 
     it('renews a head without entries while its listing is unfinished', async () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { Bitset } from '../../../../src/base/bitset.ts'
-import { piecesOf } from '../../../../src/node/download/pieces.ts'
+import { progressMapOf } from '../../../../src/node/download/pieces.ts'
 
 const flags = (blocks: number, present: readonly number[]): Uint8Array => {
   const set = new Bitset(blocks)
@@ -10,15 +10,15 @@ const flags = (blocks: number, present: readonly number[]): Uint8Array => {
 
 describe('the piece states of a download', () => {
   it('are listed in file order', () => {
-    const pieces = piecesOf(flags(120, [0, 1, 2, 118, 119]), 120)
+    const pieces = progressMapOf(flags(120, [0, 1, 2, 118, 119]), 120)
     assert.equal(pieces, `21${'0'.repeat(57)}2`)
   })
 
   it('number 60 even for a file of two blocks', () => {
-    assert.equal(piecesOf(flags(2, [1]), 2), '0'.repeat(30) + '2'.repeat(30))
+    assert.equal(progressMapOf(flags(2, [1]), 2), '0'.repeat(30) + '2'.repeat(30))
   })
 
   it('are undefined if the block bitmap does not match the block count', () => {
-    assert.equal(piecesOf(flags(9, []), 120), undefined)
+    assert.equal(progressMapOf(flags(9, []), 120), undefined)
   })
 })

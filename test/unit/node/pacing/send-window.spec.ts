@@ -13,7 +13,7 @@ function saturate(rateAt: (now: number) => number, rttAt: (now: number) => numbe
       responseTimes.shift()
       window.onResponse(now)
     }
-    for (let frame = window.allow(1 << 20); frame > 0; frame = window.allow(1 << 20)) {
+    for (let frame = window.nextFrameBytes(1 << 20); frame > 0; frame = window.nextFrameBytes(1 << 20)) {
       window.onSent(frame)
       freeAt = Math.max(freeAt, now) + (1_000 * frame) / rateAt(now)
       if (freeAt > 30_000 && freeAt < 60_000) bytes += frame
@@ -60,6 +60,6 @@ describe('SendWindow', () => {
   it('allows a small control message even when the window is full', () => {
     const window = new SendWindow()
     window.onSent(1 << 20)
-    assert.deepEqual([window.allow(100_000), window.allow(200)], [0, 200])
+    assert.deepEqual([window.nextFrameBytes(100_000), window.nextFrameBytes(200)], [0, 200])
   })
 })

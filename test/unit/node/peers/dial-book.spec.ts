@@ -46,7 +46,7 @@ describe('DialBook', () => {
     book.add({ peer: 'ann', source: 'neighbour' }, 0)
     for (let i = 0; i < 9; i++) book.onFailed('ann', 0)
     assert.deepEqual(keysDue(book, 2_000), [])
-    book.retry(2_000)
+    book.resetBackoffs(2_000)
     assert.deepEqual(keysDue(book, 2_000), ['ann'])
   })
 

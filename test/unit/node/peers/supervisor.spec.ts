@@ -43,7 +43,7 @@ class FakeNetwork {
         hangUp: async peer => this.lose(peer),
         remembered: async () => this.remembered,
         remember: async () => undefined,
-        learn: async (_peer, addresses, from) => {
+        addDiscoveredAddresses: async (_peer, addresses, from) => {
           this.learned.push({ from, addresses })
           return from === 'lan' || this.isTrusted(from)
         },

@@ -270,7 +270,7 @@ export class VirtualSearches implements AsyncDisposable {
       nicknameOf: () => undefined,
       store: node.store,
       catalog: {
-        own: () => node.own,
+        ownSummary: () => node.own,
         census: () => ({ ...node, own: node.own, providers: [...node.heads.values()] }),
         readPages: async (peer, { choose, onPage }) => {
           onPage(choose(['page'])[0] as string, this.node(this.#numberOf(peer)).entries)

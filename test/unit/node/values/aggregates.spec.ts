@@ -5,7 +5,7 @@ import { seededRandom } from '../../../../src/base/random.ts'
 import type { AggregateRequest } from '../../../../src/node/api/api.ts'
 import { NodeError } from '../../../../src/node/api/errors.ts'
 import { completeClock } from '../../../../src/node/timing/system-clock.ts'
-import { Aggregates, builtInSummary, MAX_RUNNING_QUESTIONS } from '../../../../src/node/values/aggregates.ts'
+import { Aggregates, builtInSummary, MAX_RUNNING_AGGREGATES } from '../../../../src/node/values/aggregates.ts'
 import type { AggregateLinks } from '../../../../src/node/values/ports.ts'
 import {
   type AggregateMessage,
@@ -283,7 +283,7 @@ describe('aggregate queries', () => {
     // A neighbour that never responds, so that no query ends.
     chain.links[0]?.join(new TestLinks(peerId(100), () => {}))
     const queries: Promise<unknown>[] = []
-    for (let i = 0; i < MAX_RUNNING_QUESTIONS; i++) {
+    for (let i = 0; i < MAX_RUNNING_AGGREGATES; i++) {
       queries.push(chain.query(0, { name: `${i}`, timeoutMs: 120_000 }))
       await Promise.resolve()
       if (i >= 40) chain.now += 1_250

@@ -210,7 +210,7 @@ export class ClusterLinks implements IndexLinks {
 
   async introduce(): Promise<void> {}
 
-  async remembered(): Promise<string[]> {
+  async rememberedServers(): Promise<string[]> {
     return []
   }
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { peersByHop, recordReach } from '../../../../src/search/session/flood-cost.ts'
+import { peersByHop, recordFloodExtent } from '../../../../src/search/session/flood-cost.ts'
 import type { StageReport } from '../../../../src/search/session/stages.ts'
 import type { FloodReport, Visit } from '../../../../src/wire/search-message.ts'
 
@@ -22,7 +22,7 @@ function charged(given: Partial<FloodReport>, queried: number): StageReport {
     peersByHop: [queried]
   }
   const report = { nodes: 0, queries: 0, answers: 0, bytes: 0, duplicates: 0, truncated: false, ...given }
-  recordReach(flood, report)
+  recordFloodExtent(flood, report)
   return flood
 }
 

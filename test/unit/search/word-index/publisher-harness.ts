@@ -39,11 +39,11 @@ export class PublisherHarness {
   )
 
   add(...items: Item[]): void {
-    this.publisher.change(items, [], this.now)
+    this.publisher.applyChanges(items, [], this.now)
   }
 
   remove(...items: Item[]): void {
-    this.publisher.change([], items, this.now)
+    this.publisher.applyChanges([], items, this.now)
   }
 
   /** Advances time by `ms`, ticking once a second. */

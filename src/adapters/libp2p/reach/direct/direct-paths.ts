@@ -58,7 +58,7 @@ export interface DirectPathsOptions {
  *
  * @param from - the module from which the package is resolved
  */
-export function canFindPaths(from: string = import.meta.url): boolean {
+export function isWebRtcAvailable(from: string = import.meta.url): boolean {
   const resolve = (name: string, parent: string): string | undefined => {
     try {
       return createRequire(parent).resolve(name)

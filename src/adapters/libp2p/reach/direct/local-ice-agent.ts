@@ -7,7 +7,7 @@ import { systemClock } from '../../../../node/timing/system-clock.ts'
 import { timeLimit } from '../../../../node/timing/time-limit.ts'
 import type { IpEndpoint } from '../../../../reach/dial-back-limits.ts'
 import type { IceParameters } from '../../../../wire/direct-message.ts'
-import { descriptionOf, iceParametersOf, MAX_MESSAGE_BYTES } from './session-description.ts'
+import { iceParametersOf, MAX_MESSAGE_BYTES, sessionDescriptionOf } from './session-description.ts'
 
 /** Timeout for gathering candidates. After it, the agent continues without a server-reflexive address. */
 const GATHER_TIMEOUT_MS = 2_000
@@ -52,12 +52,12 @@ export class LocalIceAgent {
     endpoints: readonly IpEndpoint[],
     signal: AbortSignal
   ): Promise<IceParameters> {
-    this.#connection.setRemoteDescription(descriptionOf(offer, endpoints, 'offer'), 'offer')
+    this.#connection.setRemoteDescription(sessionDescriptionOf(offer, endpoints, 'offer'), 'offer')
     return await this.#describe(signal)
   }
 
   acceptAnswer(answer: IceParameters, endpoints: readonly IpEndpoint[]): void {
-    this.#connection.setRemoteDescription(descriptionOf(answer, endpoints, 'answer'), 'answer')
+    this.#connection.setRemoteDescription(sessionDescriptionOf(answer, endpoints, 'answer'), 'answer')
   }
 
   /** Resolves with the data channel once it is open. */

@@ -50,7 +50,7 @@ export function publicEndpointsOf({ addresses }: IceParameters): { ip: string; p
   })
 }
 
-export function descriptionOf(
+export function sessionDescriptionOf(
   end: IceParameters,
   endpoints: readonly { ip: string; port: number }[],
   type: 'offer' | 'answer'

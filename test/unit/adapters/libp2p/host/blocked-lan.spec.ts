@@ -6,7 +6,7 @@ import assert from 'node:assert/strict'
 import type { Socket } from 'node:dgram'
 import { EventEmitter } from 'node:events'
 import type { Interface } from '../../../../../src/adapters/libp2p/host/addresses.ts'
-import { dialFailure } from '../../../../../src/adapters/libp2p/host/dial-failure.ts'
+import { userFacingDialError } from '../../../../../src/adapters/libp2p/host/dial-failure.ts'
 import { LAN_SERVICE, LanDiscovery } from '../../../../../src/adapters/libp2p/host/lan-discovery.ts'
 import { eventually } from '../../../../../src/testnet/eventually.ts'
 import { PEER } from '../../../wire/samples.ts'
@@ -128,7 +128,7 @@ describe('LAN diagnostics', () => {
   it('point to the macOS permission when a LAN address cannot be dialled', () => {
     const failure = (endpoint: string, platform: NodeJS.Platform): string => {
       const text = `connection error ${endpoint}: connect EHOSTUNREACH ${endpoint} - Local (10.1.1.5:50000)`
-      return dialFailure(new AggregateError([new Error(text)]), platform).message
+      return userFacingDialError(new AggregateError([new Error(text)]), platform).message
     }
     assert.match(failure('10.1.1.7:4801', 'darwin'), PERMISSION)
     assert.match(failure('fe80::7%en0:4801', 'darwin'), PERMISSION)

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import {
-  descriptionOf,
   iceParametersOf,
-  publicEndpointsOf
+  publicEndpointsOf,
+  sessionDescriptionOf
 } from '../../../../../src/adapters/libp2p/reach/direct/session-description.ts'
 
 const FINGERPRINT = 'ab'.repeat(32)
@@ -16,7 +16,7 @@ const iceParameters = (...addresses: string[]) => ({
 describe('a session description', () => {
   it('yields the ICE parameters and public addresses, without LAN addresses', () => {
     const ips = ['192.168.1.2', '11.2.0.1', 'fe80::1', '2a00:1::2', '2a00:1::3']
-    const text = descriptionOf(
+    const text = sessionDescriptionOf(
       iceParameters(),
       ips.map((ip, i) => ({ ip, port: 5_000 + i })),
       'offer'

@@ -44,8 +44,8 @@ async function requestNodes(folder: ServedFile, slots?: number[]): Promise<unkno
   const served = new FileServerSession(frames, peerId(1), {
     uploads: new Uploads({ clock: systemClock }),
     find: async () => folder,
-    innerNodes: file => cache.of(file),
-    directoryNode: (file, path) => cache.at(file, path),
+    innerNodes: file => cache.innerNodesOf(file),
+    directoryNode: (file, path) => cache.directoryNodeAt(file, path),
     knownSources: async () => [],
     onRejected: () => assert.fail(),
     drops: new Counters(),
@@ -99,9 +99,9 @@ describe('requests for single directory nodes', () => {
   it('are served from the cache for large nodes, separately from the complete manifest', async () => {
     const cache = new InnerNodeCache()
     const folder: ServedFile = { ...unsharded, directoryNode: async () => new Uint8Array(10_000) }
-    const node = await cache.at(folder, [])
-    assert.equal(await cache.at(folder, []), node)
-    assert.notEqual(await cache.at(folder, [0]), node)
-    assert.equal((await cache.of(folder)).length, 3)
+    const node = await cache.directoryNodeAt(folder, [])
+    assert.equal(await cache.directoryNodeAt(folder, []), node)
+    assert.notEqual(await cache.directoryNodeAt(folder, [0]), node)
+    assert.equal((await cache.innerNodesOf(folder)).length, 3)
   })
 })

@@ -22,31 +22,31 @@ function fileOf(root: string, bytes: number, built: string[], fails = false): Se
 describe('InnerNodeCache', () => {
   it('builds the nodes of a file once for concurrent requests, one file at a time', async () => {
     const [cache, built] = [new InnerNodeCache(100), [] as string[]]
-    const requests = ['a', 'b', 'a', 'b', 'a'].map(root => cache.of(fileOf(root, 10, built)))
+    const requests = ['a', 'b', 'a', 'b', 'a'].map(root => cache.innerNodesOf(fileOf(root, 10, built)))
     assert.deepEqual(built, [])
     const [first, , third] = await Promise.all(requests)
     assert.equal(first, third)
     assert.deepEqual(built, ['a', 'b'])
-    assert.equal(await cache.of(fileOf('a', 10, built)), first)
+    assert.equal(await cache.innerNodesOf(fileOf('a', 10, built)), first)
     assert.deepEqual(built, ['a', 'b'])
   })
 
   it('evicts the least recently used file when full, but never the newest', async () => {
     const [cache, built] = [new InnerNodeCache(100), [] as string[]]
-    for (const root of ['a', 'b', 'a', 'c', 'a', 'b']) await cache.of(fileOf(root, 40, built))
+    for (const root of ['a', 'b', 'a', 'c', 'a', 'b']) await cache.innerNodesOf(fileOf(root, 40, built))
     assert.deepEqual(built, ['a', 'b', 'c', 'b'])
-    await cache.of(fileOf('huge', 1_000, built))
-    await cache.of(fileOf('huge', 1_000, built))
+    await cache.innerNodesOf(fileOf('huge', 1_000, built))
+    await cache.innerNodesOf(fileOf('huge', 1_000, built))
     assert.deepEqual(built, ['a', 'b', 'c', 'b', 'huge'])
   })
 
   it('does not cache a failure, and continues with other files', async () => {
     const [cache, built] = [new InnerNodeCache(100), [] as string[]]
-    const failed = cache.of(fileOf('a', 10, built, true))
-    const other = cache.of(fileOf('b', 10, built))
+    const failed = cache.innerNodesOf(fileOf('a', 10, built, true))
+    const other = cache.innerNodesOf(fileOf('b', 10, built))
     await assert.rejects(failed, /changed/)
     assert.equal((await other).length, 1)
-    assert.equal((await cache.of(fileOf('a', 10, built))).length, 1)
+    assert.equal((await cache.innerNodesOf(fileOf('a', 10, built))).length, 1)
     assert.deepEqual(built, ['a', 'b', 'a'])
   })
 })

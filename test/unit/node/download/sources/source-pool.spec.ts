@@ -18,7 +18,7 @@ async function poolWithAnn(ports: Partial<PoolPorts> = {}): Promise<SourcePool> 
       self: 'me',
       random: seededRandom(1),
       clock: completeClock({ now: () => 0 }),
-      secret: new AbortController().signal,
+      restrictedSignal: new AbortController().signal,
       onRestricted: () => assert.fail('nobody says so'),
       onChange: () => undefined,
       onFault: () => assert.fail('nothing is wrong'),

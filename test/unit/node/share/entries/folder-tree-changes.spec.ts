@@ -7,9 +7,9 @@ import {
   type Directory,
   type DirectoryEntry,
   isSharded,
+  isShardedLegacy,
   type ShardRule,
-  sha256,
-  wasSharded
+  sha256
 } from '../../../../../src/content/index.ts'
 import { FolderTree } from '../../../../../src/node/share/entries/folder-tree.ts'
 import type { ServedFile } from '../../../../../src/swarm/index.ts'
@@ -71,7 +71,12 @@ describe('FolderTree: nodes', () => {
   for (const { title, count, suffix, rule } of [
     { title: 'files at the sharding threshold', count: 299, suffix: '', rule: isSharded },
     { title: 'subfolders at the sharding threshold', count: 299, suffix: '/a', rule: isSharded },
-    { title: 'subfolders at the threshold of version 0.1.0', count: 1_196, suffix: '/a', rule: wasSharded }
+    {
+      title: 'subfolders at the threshold of version 0.1.0',
+      count: 1_196,
+      suffix: '/a',
+      rule: isShardedLegacy
+    }
   ]) {
     it(`match a build from scratch, with ${title} @slow`, async () => {
       const hasShards = new Set<boolean>()
@@ -87,7 +92,7 @@ describe('FolderTree: nodes', () => {
         put(`${longName(0)}${suffix}`, Buffer.alloc(300))
         for (const end of ['', '/a']) put(`${longName(1)}${end}`, Buffer.from('x'))
         build(tree)
-        for (const each of [isSharded, wasSharded]) {
+        for (const each of [isSharded, isShardedLegacy]) {
           const { cid, digest, dagSize, nodes } = fullBuild(files, each)
           const parent = buildDirectory([{ name: 'in', codec: 'dag-pb', digest, dagSize, isFolder: true }])
           assert.ok(tree.find(parent.cid))

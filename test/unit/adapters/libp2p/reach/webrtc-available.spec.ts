@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { mkdir, mkdtempDisposable, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { canFindPaths } from '../../../../../src/adapters/libp2p/reach/direct/direct-paths.ts'
+import { isWebRtcAvailable } from '../../../../../src/adapters/libp2p/reach/direct/direct-paths.ts'
 
 it('node-datachannel counts as installed only with its binary', async () => {
   const binary = `@node-datachannel/${process.platform}-${process.arch}`
@@ -12,6 +12,6 @@ it('node-datachannel counts as installed only with its binary', async () => {
       await mkdir(join(folder.path, 'node_modules', name), { recursive: true })
       await writeFile(join(folder.path, 'node_modules', name, 'index.js'), '')
     }
-    assert.equal(canFindPaths(join(folder.path, 'main.js')), packages.includes(binary), packages.join())
+    assert.equal(isWebRtcAvailable(join(folder.path, 'main.js')), packages.includes(binary), packages.join())
   }
 })

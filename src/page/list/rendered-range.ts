@@ -3,7 +3,7 @@
  */
 
 /** The maximum number of rendered items, regardless of screen size. */
-export const MAX_DRAWN = 200
+export const MAX_RENDERED = 200
 
 export interface Viewport {
   total: number
@@ -19,7 +19,7 @@ export interface Viewport {
 }
 
 /** Returns the range of items to render. `from` is the first item of a row; `to` is exclusive. */
-export function drawnRange({
+export function renderedRange({
   total,
   columns,
   rowHeight,
@@ -31,5 +31,5 @@ export function drawnRange({
   const first = Math.max(0, Math.min(lastRow, Math.floor(scrolled / rowHeight)) - spare)
   const end = Math.max(first + 1, Math.ceil((scrolled + height) / rowHeight) + spare)
   const from = first * columns
-  return [from, Math.min(total, end * columns, from + MAX_DRAWN)]
+  return [from, Math.min(total, end * columns, from + MAX_RENDERED)]
 }

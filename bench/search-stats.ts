@@ -2,13 +2,13 @@
  * Computes and formats the statistics of the search benchmarks.
  */
 
-export function at(values: readonly number[], fraction: number): number {
+export function percentile(values: readonly number[], fraction: number): number {
   const sorted = values.toSorted((a, b) => a - b)
   return sorted[Math.max(0, Math.ceil(fraction * sorted.length) - 1)] ?? Number.NaN
 }
 
-export function both(values: readonly number[]): string {
-  return `${ms(at(values, 0.5))} / ${ms(at(values, 0.99))}`
+export function formatP50P99(values: readonly number[]): string {
+  return `${ms(percentile(values, 0.5))} / ${ms(percentile(values, 0.99))}`
 }
 
 export function ms(value: number): string {

@@ -5,9 +5,9 @@ import { useEffect } from 'preact/hooks'
 import { usePager } from '../files/pager.ts'
 import { pathToFolder } from '../ui/routes.ts'
 
-export function Namesakes({ at, path }: { at: string; path: string }) {
+export function SameNameShares({ at, path }: { at: string; path: string }) {
   const pager = usePager({ place: at })
-  useEffect(() => pager.want(0, 1), [pager])
+  useEffect(() => pager.loadRange(0, 1), [pager])
   const [share, ...inside] = path.split('/')
   const paths = (pager.listing.value?.items ?? []).flatMap(({ name }) =>
     name.startsWith(`${share}~`) ? [name, ...inside].join('/') : []

@@ -61,9 +61,9 @@ export type UploadFailure =
   | 'stopped'
   | 'expired'
 
-export type UploadWords = typeof ENGLISH
+export type UploadStrings = typeof ENGLISH
 
-export const UPLOAD_WORDS: Record<'en' | 'es', UploadWords> = {
+export const UPLOAD_STRINGS: Record<'en' | 'es', UploadStrings> = {
   en: ENGLISH,
   es: {
     title: 'Enviar a',
