@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { eventually } from '../../src/testnet/index.ts'
+import { SkippingClock } from '../support/manual-clock.ts'
 import { type BackupNode, BackupNodes } from './backup-nodes.ts'
 
 /** Starts an owner that lists two files of Trip, whose hashes are cached, and is paused before hashing the third. */
@@ -65,8 +66,10 @@ describe('get of a folder that its owner is still scanning', () => {
   it('stays queued if it was requested while the owner was offline, however long the scan takes', async () => {
     await using nodes = await BackupNodes.create()
     const owner = await startScan(nodes)
-    let skippedMs = 0
-    const other = await nodes.start('ben', { clock: { now: () => Date.now() + skippedMs } }, [])
+    const clock = new SkippingClock()
+    const skippedMs = () => clock.now() - Date.now()
+    clock.timers.uptime = () => performance.now() + skippedMs()
+    const other = await nodes.start('ben', { clock }, [])
     await assert.rejects(
       other.get({ target: `${owner.peerId}/Trip/day/c.txt`, timeoutMs: 1 }),
       /cannot be reached/
@@ -74,14 +77,17 @@ describe('get of a folder that its owner is still scanning', () => {
     await other.connect(owner.address)
     const state = () => other.api.downloads()[0]?.state
     await eventually(async () => {
-      skippedMs += 1_000
+      await clock.skip(5_000)
       return (
         state() === 'failed' ||
-        (skippedMs > 70_000 && ((await owner.stats()).search?.['list-answered'] ?? 0) > 8)
+        (skippedMs() > 70_000 && ((await owner.stats()).search?.['list-answered'] ?? 0) > 8)
       )
     })
     owner.api.resumeHashing()
-    await eventually(() => state() !== 'finding')
+    await eventually(async () => {
+      await clock.skip(1_000)
+      return state() !== 'finding'
+    })
     assert.notEqual(state(), 'failed')
     await eventually(() => state() === 'done')
   })
