@@ -117,7 +117,7 @@ export class KnownCatalog {
     return Array.from(this.#heads, ([provider]) => provider)
   }
 
-  /** Returns the number of hops to a provider. */
+  /** Returns the number of hops to a provider: MAX_HEAD_HOPS if the distance is unknown, undefined if the provider is. */
   hops(provider: PeerKey): number | undefined {
     return this.#heads.get(provider)?.hops
   }

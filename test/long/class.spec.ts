@@ -79,7 +79,7 @@ describe(`a class behind routers${ifRouters}`, () => {
   skipWithoutRouters()
 
   for (const layout of ['one address', 'an address each'])
-    it(`finds and downloads a file from another home, and is counted in an aggregate, with ${layout} @alone`, async () => {
+    it(`finds and downloads a file from another node behind NAT, and is counted in an aggregate, with ${layout} @alone`, async () => {
       await using net = await HomeNodes.create({ homes: ['plain', 'plain'], servers: 1 })
       if (layout === 'an address each') {
         const router = net.internet.homes[1]!.namespace.replace(/0$/, 'hub')

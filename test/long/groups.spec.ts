@@ -20,7 +20,7 @@ async function pathTo(node: ProcessNode, other: ProcessNode): Promise<string | u
   return (await node.peers()).find(({ peerId }) => peerId === other.peerId)?.path
 }
 
-describe(`a group across homes${ifRouters}`, () => {
+describe(`a group of nodes behind separate NAT routers${ifRouters}`, () => {
   skipWithoutRouters()
 
   it('admits an invited node while the founder is offline, rejects non-members and disconnects a removed member', async () => {

@@ -13,11 +13,11 @@ const ADDRESS = '/ip4/11.2.0.1/tcp/4801'
 const HOUR_MS = 60 * 60_000
 const WITHIN = { within: 30_000 }
 
-describe(`three homes without a server${ifRouters}`, () => {
+describe(`three nodes behind NAT routers without a server${ifRouters}`, () => {
   skipWithoutRouters()
 
   for (const kind of ['mapping', 'forwarding'] as const) {
-    it(`a home with a ${kind} router lets two other homes connect directly by hole punching`, async function () {
+    it(`a node behind a ${kind} router lets two other nodes connect directly by hole punching`, async function () {
       if (kind === 'mapping' && mappingSkipReason !== undefined) this.skip()
       await using net = await HomeNodes.create({ homes: [kind, 'plain', 'plain'], servers: 0 })
       const ana = await net.start(
@@ -44,7 +44,7 @@ describe(`clock skew${ifRouters}`, () => {
   skipWithoutRouters()
 
   for (const hours of [2, 3, -2, 24, -24]) {
-    it(`a home whose clock is off by ${hours} hours exchanges files over a relay, and doctor reports the skew`, async () => {
+    it(`a node whose clock is off by ${hours} hours exchanges files over a relay, and doctor reports the skew`, async () => {
       await using net = await HomeNodes.create({ homes: ['plain', 'random-ports'], servers: 1 })
       const server = await net.start({ server: 0 }, 'server')
       const [ana, ben] = await Promise.all([

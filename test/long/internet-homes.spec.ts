@@ -27,7 +27,7 @@ async function publishes(author: ProcessNode, text: string, ...localCopies: stri
     )
 }
 
-describe(`homes without a public node${whyNoHomes ? ` (skipped: ${whyNoHomes})` : ''}`, () => {
+describe(`nodes behind NAT routers without a public node${whyNoHomes ? ` (skipped: ${whyNoHomes})` : ''}`, () => {
   before(function () {
     if (whyNoHomes) this.skip()
   })
@@ -169,7 +169,7 @@ describe(`homes without a public node${whyNoHomes ? ` (skipped: ${whyNoHomes})` 
   })
 })
 
-describe(`members in two homes with a public founder${whyNoHomes ? ` (skipped: ${whyNoHomes})` : ''}`, () => {
+describe(`members behind two NAT routers with a public founder${whyNoHomes ? ` (skipped: ${whyNoHomes})` : ''}`, () => {
   before(function () {
     if (whyNoHomes) this.skip()
   })

@@ -1,5 +1,5 @@
 /**
- * Tests fallback routes between two homes behind routers when the preferred route fails.
+ * Tests fallback routes between two nodes behind separate NAT routers when the preferred route fails.
  */
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
@@ -34,7 +34,7 @@ describe(`two homes behind routers${ifRouters}`, function () {
     assert.match((await ben.peers()).find(({ peerId }) => peerId === ana.peerId)?.address ?? '', /webrtc/)
   })
 
-  it('fetch by a link that has only a LAN address, although both homes use the same private range', async () => {
+  it('fetch by a link that has only a LAN address, although both LANs use the same private range', async () => {
     await using net = await HomeNodes.create({ homes: ['plain', 'plain'], servers: 1 })
     const server = await net.start({ server: 0 }, 'server')
     const offline = await net.start({ home: 0 }, 'ana')

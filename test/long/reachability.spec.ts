@@ -39,7 +39,7 @@ async function fetches(requester: ProcessNode, name: string, bytes: Buffer): Pro
   assert.ok((await readFile(path)).equals(bytes))
 }
 
-describe(`homes behind routers${ifRouters}`, () => {
+describe(`nodes behind NAT routers${ifRouters}`, () => {
   skipWithoutRouters()
 
   it("find and download each other's files through a public node", async () => {

@@ -9,7 +9,7 @@ import { type BackupNode, BackupNodes, WITHIN } from './backup-nodes.ts'
 const { signal } = new AbortController()
 const MEADOW = { '01 Dawn.mp3': 'd'.repeat(BLOCK_BYTES + 1), '02 Noon.mp3': 'noon' }
 
-describe('The kept lists of a group', () => {
+describe('The stored file lists of offline group members', () => {
   let net: BackupNodes
   let ana: BackupNode
   let ben: BackupNode

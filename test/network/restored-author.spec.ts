@@ -83,7 +83,7 @@ describe('An album whose member restores a backup', function () {
       assert.equal(kept(), undefined)
     })
 
-  it('reports the files that a follower kept to their author, and recovers the unedited ones without overwriting', async () => {
+  it('reports to the author which files a follower has retained, and recovers the unedited ones without overwriting', async () => {
     await ben.node.group.backup(at('group.key'))
     await replace(OWN, 'stick')
     await assert.rejects(ben.node.recoverShare(ownShare().id), /no follower has reported/)

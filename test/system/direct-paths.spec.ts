@@ -14,7 +14,7 @@ import {
 const RELAY_BYTES = 2_000_000
 const FILE_BYTES = 3_000_000
 
-describe(`two homes behind routers${ifRouters}`, function () {
+describe(`two nodes behind separate NAT routers${ifRouters}`, function () {
   this.timeout(180_000)
   skipWithoutRouters()
 

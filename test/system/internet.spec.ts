@@ -3,12 +3,12 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { codeOf, internetHomes, whyNoHomes } from '../network/internet-homes.ts'
 
-describe(`two homes without a public node${whyNoHomes ? ` (skipped: ${whyNoHomes})` : ''}`, () => {
+describe(`two nodes behind NAT routers without a public node${whyNoHomes ? ` (skipped: ${whyNoHomes})` : ''}`, () => {
   before(function () {
     if (whyNoHomes) this.skip()
   })
 
-  it('exchange a folder by code, while send in a third home fails and reports that UDP is blocked', async () => {
+  it('exchange a folder by code, while send behind a third router fails and reports that UDP is blocked', async () => {
     await using homes = await internetHomes('plain', 'plain', 'plain')
     homes.filter(2, 'meta l4proto udp', 'drop')
     const photos = join(homes.folder, 'photos')

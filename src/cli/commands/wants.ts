@@ -14,7 +14,7 @@ import { wantGapLine } from '../render/coverage.ts'
 import { safe } from '../render/safe-text.ts'
 import { table } from '../render/table.ts'
 
-/** The number of matches shown for each want. */
+/** The maximum number of matches shown for each want. */
 const MAX_SHOWN_MATCHES = 3
 
 export function addWantCommands(program: Command, run: Runner): void {

@@ -160,7 +160,7 @@ export const shareSchema = z
     warning: z.string().nullable(),
     /** Informational notes about the share for its owner; they do not indicate a problem. */
     remarks: z.array(z.string()),
-    /** `paused`: the share's folder is missing, or hashing was paused. */
+    /** `paused`: the share's folder is missing, hashing was paused, or the share is not running. */
     state: z.enum(['scanning', 'ready', 'paused']),
     /** Null if no files are waiting to be hashed. */
     progress: hashProgressSchema.nullable(),

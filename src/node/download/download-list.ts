@@ -116,7 +116,7 @@ export class DownloadList {
     return this.#records
   }
 
-  /** Returns the downloads in the user's list whose destination is `target`. */
+  /** Returns the downloads in the user's list, including cleared ones, whose destination is `target`. */
   at(target: string): DownloadItem[] {
     return [...this.items()].filter(item => item.record.target === target && item.isListed)
   }

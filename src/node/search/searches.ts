@@ -65,7 +65,6 @@ export interface SearchesOptions extends Pick<SearchResponderPorts, 'folderPage'
   self: PeerKey
   /** This node's nickname, at most MAX_NICKNAME_BYTES. */
   nickname: string
-  /** Nickname of a peer, when it is known. */
   nicknameOf(peer: PeerKey): string | undefined
   store: Pick<EntryStore, 'search' | 'count' | 'byCid'>
   /** The kept lists of offline members, and a store that combines them with `store`. Only this node's own searches read them. */

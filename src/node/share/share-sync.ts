@@ -225,7 +225,7 @@ export class ShareSync implements ActiveShare {
   }
 
   view(): Share {
-    // The rows may carry the verdicts of a ledger that has been lost since.
+    // The rows may have been classified as public or private by a private ledger that has since been lost.
     const ledgerGap = this.#wasIdle ? undefined : this.#ports.ledger.gapFor(this.saved)
     const files = this.#files.view(this.#state(), ledgerGap)
     const { notes } = this.#scan

@@ -5,7 +5,7 @@
  * other tabs.
  */
 
-/** How often a waiting tab checks that the holder still responds, ms. */
+/** How often a waiting tab checks that the tab holding the lock still responds, in ms. */
 const PROBE_MS = 2_000
 
 /**

@@ -73,12 +73,12 @@ describe('The hashes in the file index', () => {
     { status: '3 a' }
   ]
   for (const change of changes)
-    it(`do not apply to a file with a different ${Object.keys(change)[0]}`, async () => {
+    it(`are invalid for a file with a different ${Object.keys(change)[0]}`, async () => {
       await using index = await filled()
       assert.equal(index.lookup({ ...smallFile, ...change }), undefined)
     })
 
-  it('apply to a file whose permissions have changed', async () => {
+  it("remain valid after a file's permissions change", async () => {
     await using index = await filled()
     assert.equal(index.find({ ...smallFile, status: '3 b' }), small.root)
   })

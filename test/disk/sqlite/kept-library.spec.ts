@@ -19,7 +19,7 @@ const NEAR = [
   'notes'
 ]
 
-describe('A kept library', () => {
+describe('The stored library of an offline member', () => {
   it('lists the folders of one member from the disk, without dropped pages @slow', async () => {
     await using folder = await temporaryFolder()
     const open = () => new SqliteEntryStore(folder.join('kept.db'), { isKept: true, tidy: false })

@@ -61,7 +61,7 @@ function keeper(init: Partial<KeptCatalogInit> = {}) {
   }
 }
 
-describe('The kept catalog', () => {
+describe('KeptCatalog, which stores the file lists of offline members', () => {
   it('shows only pages of the newest list that it has received, in any order and across restarts @slow', async () => {
     const lists = await Promise.all(
       [300, 520, 290, 0].map((count, i) => listOf(ANA, entries(count), NOW + 10 * i))

@@ -123,7 +123,7 @@ export function remove(path: string, expected: ExpectedFile, trashed?: string): 
   return !isEdited
 }
 
-/** Implements `PartFiles.move`. */
+/** Performs the rename for `PartFiles.move`. The parent folder of `to` must exist. */
 export function move(from: string, to: string, { expected, replaces }: MoveOptions): PlaceResult | undefined {
   const before = expected === undefined ? lstatSync(from) : statsIfExpected(from, expected)
   if (before === undefined) return undefined

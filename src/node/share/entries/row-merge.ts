@@ -20,7 +20,7 @@ export class RowMerge {
     this.#entries = entries
   }
 
-  /** Marks a row as seen, because its file is unchanged. */
+  /** Marks a row as seen, so that `end` does not remove it. */
   keepRow({ id }: Pick<FileRow, 'id'>): void {
     this.#seen.add(id)
   }
